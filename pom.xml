@@ -500,7 +500,6 @@
         <module>kvclient/spring-boot-starter/sample/boot-3.xml</module>
       </modules>
     </profile>
-    <!-- ./kv builds what is committed, and was checked when it was: the linter takes two thirds of a compilation. -->
     <!-- The same small service with four clients: docs/java-client.md. -->
     <profile>
       <id>comparison</id>
@@ -508,6 +507,7 @@
         <module>kvclient/comparison</module>
       </modules>
     </profile>
+    <!-- ./kv builds what is committed, and was checked when it was: the linter takes two thirds of a compilation. -->
     <profile>
       <id>unchecked</id>
       <activation>
@@ -530,6 +530,14 @@
                 <compilerArgs combine.self="override"/>
                 <annotationProcessorPaths combine.self="override"/>
               </configuration>
+              <executions>
+                <execution>
+                  <id>default-testCompile</id>
+                  <configuration>
+                    <compilerArgs combine.self="override"/>
+                  </configuration>
+                </execution>
+              </executions>
             </plugin>
           </plugins>
         </pluginManagement>
