@@ -22,7 +22,7 @@ final class NextChange implements WatchListener {
      * Watches until an event matters, or until the wait is over.
      *
      * @param over ends the watch
-     * @param look is called after a change that matters, or that may have been missed; also if the wait is over
+     * @param look is called after a change that matters, or that may have been missed, unless the wait is over
      * @param refused gets the server's reason if it refuses the watch
      */
     static void await(
@@ -43,7 +43,9 @@ final class NextChange implements WatchListener {
         over.whenComplete((done, failure) -> next.changed.complete(null));
         next.changed.thenRun(() -> {
             watch.close();
-            look.run();
+            if (!over.isDone()) {
+                look.run();
+            }
         });
     }
 

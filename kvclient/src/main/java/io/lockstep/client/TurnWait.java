@@ -4,7 +4,6 @@ import io.grpc.Status;
 import io.lockstep.api.ResponseOp;
 import io.lockstep.api.TxnResponse;
 import io.lockstep.api.WatchCreateRequest;
-import io.lockstep.api.WatchResponse;
 import io.lockstep.api.mvcc.Event;
 import java.time.Duration;
 import java.util.List;
@@ -144,47 +143,12 @@ final class TurnWait<R> {
     }
 
     private void await(WatchCreateRequest.Builder request, Predicate<Event> matters, Runnable again) {
-        CompletableFuture<Void> changed = new CompletableFuture<>();
-        Watch watch;
-        try {
-            watch = client.watch(request.build(), new Listener(matters, changed));
-        } catch (RuntimeException mistake) {
-            client.channels().restart(again); // an interceptor of the user's has thrown
-            return;
-        }
-        result.whenComplete((got, failure) -> changed.complete(null));
-        changed.thenRun(() -> {
-            watch.close();
-            if (!result.isDone()) {
-                again.run();
-            }
-        });
-    }
-
-    private final class Listener implements WatchListener {
-        private final Predicate<Event> matters;
-        private final CompletableFuture<Void> changed;
-
-        Listener(Predicate<Event> matters, CompletableFuture<Void> changed) {
-            this.matters = matters;
-            this.changed = changed;
-        }
-
-        @Override
-        public void onAnswer(WatchResponse answer) {
-            if (answer.getEventsList().stream().anyMatch(matters)) {
-                changed.complete(null);
-            }
-        }
-
-        @Override
-        public void onCompacted(WatchResponse answer) {
-            changed.complete(null); // perhaps nothing has changed: the next look will see
-        }
-
-        @Override
-        public void onRefused(String reason) {
-            fail(Status.Code.FAILED_PRECONDITION, reason);
-        }
+        NextChange.await(
+                client,
+                request.build(),
+                matters,
+                result,
+                again,
+                reason -> fail(Status.Code.FAILED_PRECONDITION, reason));
     }
 }
