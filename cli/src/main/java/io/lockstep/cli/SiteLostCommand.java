@@ -73,12 +73,25 @@ final class SiteLostCommand extends ClientCommand {
             SiteStatus there = look.of(leads).status();
             String name = look.name(leads.endpoints());
             if (there.role() != Role.LEADS) {
-                throw new CommandFailed("nothing is lost: " + name + " does not lead");
+                throw new CommandFailed(
+                        follows(there, site.status())
+                                ? "nothing is lost: " + name + " follows this site"
+                                : name + " does not lead: name the site that does, with --other-endpoints "
+                                        + there.source()
+                                                .map(OtherSite::endpoints)
+                                                .orElse("HOST:PORT"));
             }
             long shared = there.sharedRevision();
-            if (shared == 0) {
-                note("nothing was lost: " + name + " took over with everything");
+            boolean isStandby = site.status().role() == Role.FOLLOWS;
+            if (follows(site.status(), there) || (isStandby && shared == 0)) {
+                note("nothing to list: this site is a standby, and " + name + " has all its changes");
                 return CommandFailed.DONE;
+            }
+            // Sites remember only the newest promotion. A later one has revisions that this site never reached.
+            if (!isStandby && (shared == 0 || shared > newest)) {
+                throw new CommandFailed(
+                        name
+                                + " does not know the last revision that came from this site: give it with --since, as \"kv site promote\" printed it");
             }
             LostChanges changes = new LostChanges(client, shared, this::print);
             long compacted = changes.fromHistory(shared, newest);
@@ -91,6 +104,13 @@ final class SiteLostCommand extends ClientCommand {
             }
             return done(shared);
         }
+    }
+
+    private static boolean follows(SiteStatus standby, SiteStatus source) {
+        return standby.role() == Role.FOLLOWS
+                && standby.source()
+                        .filter(site -> site.clusterId() == source.clusterId())
+                        .isPresent();
     }
 
     private int done(long shared) {

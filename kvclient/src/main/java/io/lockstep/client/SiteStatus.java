@@ -18,7 +18,7 @@ import java.util.Optional;
  *     right. 0: there has been no change yet
  * @param source the site that this one follows, or that has taken over from it; empty: this one leads
  * @param standbys the sites that follow this one
- * @param sharedRevision after a promotion: the newest revision that came from the former source; otherwise 0
+ * @param sharedRevision the last revision that came from the site that the newest promotion replaced; 0: none is known
  * @param copiedRevision the revision of the source that is being copied, because this site was too far behind to follow.
  *     Until the copy is complete, reads see the state before it. 0: there is no copy in progress
  * @param link what the member knows about the source; empty: the site does not follow one

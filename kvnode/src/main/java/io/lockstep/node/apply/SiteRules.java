@@ -45,8 +45,10 @@ final class SiteRules {
         require(source.getEndpointsCount() > 0, "no endpoint of the site to follow is given");
         require(source.getClusterId() != clusterId, "a site can't follow itself");
         requireNotOver(now, change.getEpoch());
+        // A copy replaces this site's history, and so its promotions.
+        SiteRecord.Builder follows = change.getCopyFirst() ? SiteRecord.newBuilder() : promotionOf(now);
         // An unfinished copy stays, as it can be continued from another source.
-        return SiteRecord.newBuilder()
+        return returned(follows, source)
                 .setRole(Role.FOLLOWS)
                 .setEpoch(change.getEpoch())
                 .setSource(source)
@@ -77,9 +79,9 @@ final class SiteRules {
                 "the copy of the source at revision " + now.getCopiedRevision()
                         + " is incomplete: wait for it, or have it undone");
         require(change.getSkippedRevisions() >= 0, "revisions can't be skipped backwards");
-        SiteRecord.Builder leads = SiteRecord.newBuilder().setEpoch(change.getEpoch());
+        SiteRecord.Builder leads = promotionOf(change.getYielded()).setEpoch(change.getEpoch());
         if (change.getSkippedRevisions() > 0) {
-            leads.setFormerSource(now.getSource());
+            leads.setPromotedEpoch(change.getEpoch()).setFormerSource(now.getSource());
         }
         return change.hasStandby() ? leads.addStandbys(change.getStandby()).build() : leads.build();
     }
@@ -96,10 +98,24 @@ final class SiteRules {
             require(standbys.size() < MAX_STANDBYS, "this site has " + MAX_STANDBYS + " standbys already");
             standbys.add(standby);
         }
-        SiteRecord.Builder after = now.toBuilder().clearStandbys().addAllStandbys(standbys);
-        return now.getFormerSource().getClusterId() == standby.getClusterId()
-                ? after.clearFormerSource().build()
-                : after.build();
+        return returned(now.toBuilder(), standby)
+                .clearStandbys()
+                .addAllStandbys(standbys)
+                .build();
+    }
+
+    /** The part of a record that outlives planned switches, because the lost site may return at any time. */
+    private static SiteRecord.Builder promotionOf(SiteRecord record) {
+        SiteRecord.Builder kept = SiteRecord.newBuilder()
+                .setPromotedEpoch(record.getPromotedEpoch())
+                .setSharedRevision(record.getSharedRevision())
+                .setFirstRevision(record.getFirstRevision());
+        return record.hasFormerSource() ? kept.setFormerSource(record.getFormerSource()) : kept;
+    }
+
+    /** If the site is the lost one, nobody has to look for it any more. */
+    private static SiteRecord.Builder returned(SiteRecord.Builder record, Site site) {
+        return record.getFormerSource().getClusterId() == site.getClusterId() ? record.clearFormerSource() : record;
     }
 
     private static void requireNotOver(SiteRecord now, long epoch) {

@@ -17,6 +17,7 @@ import io.lockstep.proto.site.RegisterSiteRequest;
 import io.lockstep.proto.site.SiteLease;
 import io.lockstep.proto.site.SiteLeasesRequest;
 import io.lockstep.proto.site.SiteLeasesResponse;
+import io.lockstep.proto.site.SiteRecord;
 import io.lockstep.proto.site.SiteRecord.Role;
 import io.lockstep.proto.site.SiteRevisionRequest;
 import io.lockstep.proto.site.SiteRevisionResponse;
@@ -112,10 +113,18 @@ final class SitesService {
                         .thenApply(status -> LeadSiteResponse.newBuilder()
                                 .setHeader(status.getHeader())
                                 .setRecord(status.getRecord())
-                                .setSharedRevision(status.getRecord().getSharedRevision())
+                                .setSharedRevision(sharedRevision(status))
                                 .setSourceRevision(before.getNewestRevision())
                                 .setHeardMillisAgo(before.getHeardMillisAgo())
                                 .build()));
+    }
+
+    /** After a planned switch every revision is shared, whatever an earlier promotion has lost. */
+    private static long sharedRevision(SiteStatusResponse status) {
+        SiteRecord record = status.getRecord();
+        return record.getPromotedEpoch() == record.getEpoch()
+                ? record.getSharedRevision()
+                : status.getHeader().getRevision();
     }
 
     private CompletableFuture<SiteStatusResponse> changed(Supplier<CompletableFuture<SetSite>> change, RpcCall call) {

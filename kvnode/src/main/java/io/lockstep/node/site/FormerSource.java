@@ -2,13 +2,14 @@ package io.lockstep.node.site;
 
 import io.lockstep.proto.site.Site;
 import io.lockstep.proto.site.SiteRecord;
+import io.lockstep.proto.site.SiteRecord.Role;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ends the writes of the site from which this one took over by a promotion. That site may never have heard of this one, and so not ask here
+ * Ends the writes of the site that the newest promotion has replaced. That site may never have heard of this one, and so not ask here
  * when it runs again ({@link SupersededCheck}). So each member of this site looks for it once a second, and introduces this site. From then on
  * the other one asks, and finds the higher epoch.
  */
@@ -45,9 +46,10 @@ public final class FormerSource implements AutoCloseable {
         }
         askedNanos = nowNanos;
         SiteRecord site = others.record();
-        if (!site.getFormerSource().equals(asked)) {
+        Site lost = site.getRole() == Role.LEADS ? site.getFormerSource() : Site.getDefaultInstance();
+        if (!lost.equals(asked)) {
             close();
-            asked = site.getFormerSource();
+            asked = lost;
             client = asked.getEndpointsCount() == 0 ? null : others.clientOf(asked.getEndpointsList());
         }
         SourceClient former = client;

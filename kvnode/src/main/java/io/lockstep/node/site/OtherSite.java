@@ -53,6 +53,15 @@ record OtherSite(long clusterId, long revision, SiteRecord record, boolean etcd)
                 && record.getEpoch() > knownEpoch;
     }
 
+    /**
+     * Whether it proves that the site with this id and epoch has been replaced. A standby's higher epoch alone proves nothing: it may have
+     * been made the standby of an unrelated store.
+     */
+    boolean supersedes(long otherClusterId, long otherEpoch) {
+        return record.getEpoch() > otherEpoch
+                && (leads() || record.getFormerSource().getClusterId() == otherClusterId);
+    }
+
     /** For a person: whom it follows, or who has taken over from it. */
     String whoLeadsIt() {
         return (record.getRole() == Role.FOLLOWS ? "it follows " : "it was superseded by ") + name(record.getSource());

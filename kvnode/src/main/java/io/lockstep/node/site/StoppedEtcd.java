@@ -6,6 +6,7 @@ import io.lockstep.node.mvcc.ChangeChunk;
 import io.lockstep.node.mvcc.EveryChange;
 import io.lockstep.node.mvcc.KeyChange;
 import io.lockstep.node.mvcc.ReadView;
+import io.lockstep.proto.site.SiteRecord;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.Set;
@@ -43,7 +44,8 @@ final class StoppedEtcd {
                     long now = System.nanoTime();
                     if (standstill.isOver(newest.revision(), askedNanos, now)) {
                         return leases.of(etcd, self)
-                                .thenApply(found -> new TakeOver.Yielded(newest.revision(), newest.epoch(), 0, found));
+                                .thenApply(found -> new TakeOver.Yielded(
+                                        newest.revision(), SiteRecord.getDefaultInstance(), 0, found));
                     }
                     if (deadlineNanos - now < TimeUnit.MILLISECONDS.toNanos(PAUSE_MILLIS)) {
                         return CompletableFuture.failedFuture(new KvException.Failed(

@@ -100,8 +100,9 @@ public final class SupersededCheck implements AutoCloseable {
         return client.status(PATIENCE)
                 .thenCompose(status -> {
                     OtherSite other = OtherSite.of(status);
-                    return other.leads() && other.record().getEpoch() > site.getEpoch()
-                            ? giveWay(site, standby, other.record().getEpoch())
+                    Site successor = other.leads() ? standby : other.record().getSource();
+                    return other.supersedes(self.clusterId(), site.getEpoch())
+                            ? giveWay(site, successor, other.record().getEpoch())
                             : CompletableFuture.completedFuture(null);
                 })
                 .exceptionally(failure -> {

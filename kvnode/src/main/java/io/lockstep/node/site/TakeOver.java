@@ -43,10 +43,11 @@ public final class TakeOver {
      * The end of the source's time.
      *
      * @param revision its last one
+     * @param record its record; an etcd has the empty one
      * @param follower the source's cluster id, if it follows this site now; 0: it is an etcd, which can't
      * @param leases those without keys
      */
-    record Yielded(long revision, long epoch, long follower, List<SourceLease> leases) {}
+    record Yielded(long revision, SiteRecord record, long follower, List<SourceLease> leases) {}
 
     /**
      * Waits until this site has everything.
@@ -101,9 +102,7 @@ public final class TakeOver {
                             .build())
                     .toList();
             return complete(
-                    new Yielded(other.revision(), other.record().getEpoch(), other.clusterId(), leases),
-                    site,
-                    deadlineNanos);
+                    new Yielded(other.revision(), other.record(), other.clusterId(), leases), site, deadlineNanos);
         }
         if (!other.leads() && !other.follows(self.clusterId())) {
             return OtherSite.refused("the site that this one follows does not lead: " + other.whoLeadsIt());
@@ -141,11 +140,12 @@ public final class TakeOver {
                     () -> complete(last, site, deadlineNanos));
         }
         Lead.Builder lead = Lead.newBuilder()
-                .setEpoch(Math.max(last.epoch(), now.getEpoch() + 1))
+                .setEpoch(Math.max(last.record().getEpoch(), now.getEpoch() + 1))
                 .addAllLeases(last.leases())
                 .setAllLeases(true);
         if (last.follower() != 0) {
-            lead.setStandby(now.getSource().toBuilder().setClusterId(last.follower()));
+            lead.setStandby(now.getSource().toBuilder().setClusterId(last.follower()))
+                    .setYielded(last.record());
         }
         return CompletableFuture.completedFuture(
                 ThisSite.changeOf(now).setLead(lead).build());

@@ -199,6 +199,53 @@ class SitesTest {
     }
 
     @Test
+    void lostSite_returnsAfterItsSuccessorHasYielded_takesNoWrite() {
+        try (EmbeddedCluster c = EmbeddedCluster.start(1)) {
+            loseAThenSwitchTo(c);
+            c.kill(0); // so only b can tell
+
+            a.restart(0);
+
+            assertThatThrownBy(() -> Calls.put(a.channel(0), "old", "1")).hasMessageContaining("has taken over");
+            assertThat(record(a).getSource().getEndpointsList()).isEqualTo(c.endpoints());
+        }
+    }
+
+    @Test
+    void lostSite_returnsWhenItsSuccessorIsGone_isStoppedByTheSiteThatLeads() {
+        try (EmbeddedCluster c = EmbeddedCluster.start(1)) {
+            loseAThenSwitchTo(c);
+            b.kill(0);
+
+            a.restart(0);
+
+            awaitRole(a, Role.SUPERSEDED);
+            assertThat(record(c).getSharedRevision()).isEqualTo(1);
+        }
+    }
+
+    private void loseAThenSwitchTo(EmbeddedCluster c) {
+        follow(b, a.endpoints(), false);
+        awaitKnown(a, b);
+        a.kill(0);
+        promote(b, false);
+        long newest = Calls.put(b.channel(0), "new", "1");
+        follow(c, b.endpoints(), false);
+        await().atMost(PATIENCE).until(() -> status(c).getHeader().getRevision() == newest);
+        yieldTo(b, c);
+        lead(c);
+    }
+
+    @Test
+    void promotion_ofASiteWhoseSourceHasYielded_sharesEveryRevision() {
+        follow(b, a.endpoints(), false);
+        long last = Calls.put(a.channel(0), "k", "1");
+        yieldTo(a, b);
+
+        assertThat(promote(b, false).getSharedRevision()).isEqualTo(last);
+    }
+
+    @Test
     void standby_whoseSourceHasYieldedToAnother_followsThatOne() {
         try (EmbeddedCluster c = EmbeddedCluster.start(1)) {
             Calls.put(a.channel(0), "k", "1");
