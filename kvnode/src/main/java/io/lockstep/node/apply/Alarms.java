@@ -11,13 +11,15 @@ import io.lockstep.proto.log.Command;
 import java.util.List;
 
 /**
- * The alarms, and the commands that they stop. NOSPACE stops commands that make the state grow, but not those that free space. CORRUPT
- * stops every command that changes keys or leases.
+ * Keeps the raised alarms, and rejects the commands that they block. NOSPACE blocks writes of keys and leases that need
+ * space, but not those that free it. CORRUPT blocks every command that changes keys or leases, except keep-alives.
  */
 @ApplyThread
 final class Alarms {
     private final ApplyBatch batch;
-    /** Including the command under way: an alarm command can't be rejected after it has changed them. */
+    /**
+     * The raised alarms, updated as a command executes. That is safe: no command is rejected after it has changed them.
+     */
     private List<AlarmMember> raised;
 
     Alarms(ApplyBatch batch) {
@@ -50,7 +52,7 @@ final class Alarms {
         return raised.stream().anyMatch(alarm -> alarm.getAlarm() == kind);
     }
 
-    /** Raises or ends an alarm. The response contains the alarm, or nothing if there was none to end. */
+    /** Raises or clears an alarm. The response contains the alarm, or nothing if there was none to clear. */
     AlarmResponse change(AlarmRequest request) {
         AlarmMember alarm = AlarmMember.newBuilder()
                 .setMemberID(request.getMemberID())

@@ -8,10 +8,10 @@ import java.util.List;
  *
  * @param after the revision before the batch
  * @param to the revision after the batch; the same if no key changed
- * @param changes in order of revision and place within it; see {@link #areOnDisk}
+ * @param changes the changed keys, ordered by revision and by position within it; see {@link #areOnDisk}
  */
 public record AppliedChanges(long after, long to, List<KeyChange> changes) {
-    /** Whether the changes are too many for memory. They must be read from history. */
+    /** Whether the changes must be read from history, because the batch made a large deletion or skipped revisions. */
     public boolean areOnDisk() {
         return to != after && changes.isEmpty();
     }

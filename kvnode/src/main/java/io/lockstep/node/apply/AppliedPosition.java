@@ -4,8 +4,9 @@ package io.lockstep.node.apply;
  * How much of the log a state contains.
  *
  * @param index the last entry that the state contains completely
- * @param term of that entry
- * @param partialIndex the next entry, if the state contains its first commands: an entry whose changes exceed a batch is written in pieces
+ * @param term the term of that entry
+ * @param partialIndex the next entry, if the state contains its first commands: an entry whose changes exceed a batch
+ *     is written in pieces
  * @param partialCommands how many of its commands the state contains
  */
 record AppliedPosition(long index, long term, long partialIndex, int partialCommands) {

@@ -34,7 +34,10 @@ final class Applier {
     private final PublishedViews views;
     private final Housekeeping housekeeping;
 
-    /** The results of those commands in the batch that this node has proposed since it started: only their callers wait here. */
+    /**
+     * The results of the batch's commands that this node has proposed since it started. No other command has a caller
+     * waiting on this node.
+     */
     private final List<CommandResult> results = new ArrayList<>();
 
     private int commandsInBatch;
@@ -123,7 +126,7 @@ final class Applier {
     }
 
     /**
-     * The log has nothing more for now: whatever was executed becomes visible, and its callers get their results.
+     * Publishes the executed commands and reports their results. Called when the log has no more entries for now.
      *
      * @throws ApplyException this member can't continue
      */
@@ -156,7 +159,10 @@ final class Applier {
         }
     }
 
-    /** The order matters: auth events speak of users that the view has, and results of log-ins need the tokens that the events bring. */
+    /**
+     * Notifies the listener. The order matters: auth events refer to users in the new view, and the result of a log-in
+     * needs the token from its auth event.
+     */
     private void report(AppliedChanges changes) {
         ApplyListener listener = setup.listener();
         listener.onViewPublished(views.newest());
@@ -170,7 +176,7 @@ final class Applier {
         listener.onResults(delivered);
     }
 
-    /** Frees the memory of results that nobody will get: the state closes, or a snapshot replaces it. */
+    /** Releases the memory of undelivered results, when the state is closed or replaced by a snapshot. */
     void dropResults() {
         results.forEach(result -> result.delivered().run());
         results.clear();

@@ -3,8 +3,8 @@ package io.lockstep.node.apply;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This member can't execute an entry that the cluster agreed on, and must stop: to skip the entry would be to diverge from the other
- * members. No command of the entry became visible in part.
+ * This member can't execute a committed entry and must stop, because skipping the entry would make it diverge from the
+ * other members. Readers never see a partly executed command.
  */
 public final class ApplyException extends RuntimeException {
     private static final long serialVersionUID = 1L;

@@ -7,9 +7,9 @@ import java.util.stream.Collectors;
 /**
  * Which commands may go into the log: those that every member can execute. {@link FeatureLevel} explains levels.
  *
- * @param inUse the highest level that a command in the log has needed so far. It never falls. While it is 1, members can go back to the
- *     first release
- * @param members with the level that each has published
+ * @param inUse the highest level that a command in the log has needed so far. It never falls. While it is 1, members
+ *     can go back to the first release
+ * @param members all members, each with the level that it has published
  */
 public record ClusterLevel(int inUse, List<MemberRecord> members) {
     public ClusterLevel {
@@ -39,7 +39,7 @@ public record ClusterLevel(int inUse, List<MemberRecord> members) {
         return level;
     }
 
-    /** The members that can't execute this level, for a message. */
+    /** Names the members that can't execute this level, for an error message. */
     public String missing(int level) {
         return members.stream()
                 .filter(member -> !executes(member, level))

@@ -7,9 +7,9 @@ import io.lockstep.node.auth.RequestAccess;
 import io.lockstep.proto.log.CommandOrBuilder;
 
 /**
- * What the user who sent a command may do. The decision counts where the command is applied, by the permissions that the commands before it
- * left: there every member decides alike, while the member that accepted the call may have lagged (invariant I10). {@link CommandKind} says
- * which permission each command needs.
+ * Checks the permissions of the user who sent a command. The binding check is made when the command is applied, against
+ * the permissions at that point in the log. There all members decide alike, whereas the member that accepted the call
+ * may have lagged (invariant I10). {@link CommandKind} says which permission each command needs.
  */
 public final class CommandAccess {
     private final Asker asker;
@@ -38,7 +38,7 @@ public final class CommandAccess {
         permissions.requireRoot(asker);
     }
 
-    /** For commands that need permission for the keys that they name. */
+    /** Returns the permission checks for the keys and leases that a command names. */
     RequestAccess keys() {
         return RequestAccess.of(permissions, asker, leaseKeys);
     }

@@ -13,10 +13,13 @@ import io.lockstep.node.storage.ApplyBatch;
 import io.lockstep.proto.log.Command;
 import org.jspecify.annotations.Nullable;
 
-/** Executes one command: all of it, or, if it is rejected, nothing. {@link CommandKind} says how each kind is executed, by what is here. */
+/**
+ * Executes one command atomically: a rejected command changes nothing. The command's row in {@link CommandKind} calls
+ * back into this class to do the work.
+ */
 @ApplyThread
 final class CommandExecutor {
-    /** See {@link CommandResult}; if no answer was wanted, at most the rejection is set. */
+    /** The outcome of a command; see {@link CommandResult}. The response may be incomplete if no answer was wanted. */
     record Outcome(@Nullable Message response, @Nullable KvError rejection, String detail, TxnReads reads) {}
 
     private final StateSetup setup;
@@ -28,12 +31,12 @@ final class CommandExecutor {
     private final AuthTable auth;
     private final SiteCommands sites;
     private final LeaseKeys leaseKeys;
-    /** Of all commands except transactions. */
+    /** An empty set of reads, shared by all commands except transactions. */
     private final TxnReads noReads;
 
-    /** Of the entry that holds the command under way. */
+    /** The term of the log entry that holds the current command. */
     private long term;
-    /** Whether anybody is going to see the response of the command under way: if not, none is built. */
+    /** Whether this node answers the current command. If not, the response omits previous values and range results. */
     private boolean answered;
 
     private TxnReads reads;
@@ -59,8 +62,8 @@ final class CommandExecutor {
     }
 
     /**
-     * @param entryTerm of the entry that holds the command
-     * @param wantsAnswer whether anybody is going to see the response
+     * @param entryTerm the term of the log entry that holds the command
+     * @param wantsAnswer whether this node answers the command, and so needs the complete response
      */
     Outcome execute(Command command, long entryTerm, boolean wantsAnswer) {
         term = entryTerm;

@@ -18,11 +18,12 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All that is decided about a command, in one row for each kind that the log may hold. To add a command, add it to {@code log.proto} and
- * then a row here: without it this class does not compile. Its test is a block in {@code transcripts}.
+ * The table of commands. Each kind has one row: its effect, permission, execution, cost and feature level. To add a
+ * command, add it to {@code log.proto} and then add its row, without which this class does not compile. Test it with a
+ * block in {@code transcripts}.
  *
- * <p>The row of an old command may only change together with its feature level, since members of two releases execute the same log during
- * an upgrade: see {@link FeatureLevel}.
+ * <p>The row of an old command may only change together with its feature level, since members of two releases execute
+ * the same log during an upgrade: see {@link FeatureLevel}.
  */
 public record CommandKind(
         CommandKind.Effect effect,
@@ -30,17 +31,23 @@ public record CommandKind(
         CommandKind.Execution execution,
         ToLongFunction<CommandOrBuilder> cost,
         ToIntFunction<CommandOrBuilder> level) {
-    /** What a command changes. An alarm stops commands by this, on every member alike. */
+    /** What a command changes. Every member uses this to decide whether an alarm blocks the command. */
     enum Effect {
-        /** Keys or leases. The alarm CORRUPT stops such a command, and NOSPACE if it also needs space: see {@link #withCost}. */
+        /**
+         * The command changes keys or leases. The CORRUPT alarm blocks it, and so does NOSPACE if it needs space: see
+         * {@link #withCost}.
+         */
         KEYS,
-        /** The member list or the alarms. No alarm stops it, and both are read again for the next view. */
+        /**
+         * The command changes the member list, the alarms or the site record, so these are read again for the next
+         * view. No alarm blocks it.
+         */
         CLUSTER,
-        /** Anything else. No alarm stops it: who may do what can always be corrected. */
+        /** The command concerns auth or renews leases. No alarm blocks it, so permissions can always be corrected. */
         OTHER
     }
 
-    /** Throws if the user who sent the command may not do that. */
+    /** Throws if the user who sent the command lacks the permission for it. */
     @FunctionalInterface
     private interface Permission {
         void require(CommandAccess user, CommandOrBuilder command);
@@ -48,16 +55,16 @@ public record CommandKind(
 
     @FunctionalInterface
     private interface Execution {
-        /** Returns the response without its header, or null if what the command read is too much for one. */
+        /** Returns the response without its header, or null if the command read more than a response can hold. */
         @Nullable
         Message run(CommandExecutor on, Command command);
     }
 
     private static final Permission USER = (user, command) -> user.requireUser();
     private static final Permission ROOT = (user, command) -> user.requireRoot();
-    /** Nobody is asked: only members propose such a command, no method of the client port leads to it. */
+    /** Checks no permission: members build these commands themselves, and a client can't submit one directly. */
     private static final Permission MEMBERS_ONLY = (user, command) -> {};
-    /** Nobody is asked: the command says who somebody is, and a password has proven that. */
+    /** Checks no permission: the command is a log-in, whose password was verified before it was proposed. */
     private static final Permission ANYBODY = (user, command) -> {};
 
     private static CommandKind rowOf(CommandCase command) {
@@ -134,7 +141,7 @@ public record CommandKind(
         };
     }
 
-    /** The first release ends itself when it finds an IPv6 address among the members. */
+    /** An IPv6 peer URL needs level 2, because a node of the first release stops if the member list contains one. */
     private static int levelOf(List<String> peerUrls) {
         return peerUrls.stream().anyMatch(url -> url.indexOf('[') >= 0) ? 2 : FeatureLevel.FIRST;
     }
@@ -147,7 +154,7 @@ public record CommandKind(
         }
     }
 
-    /** A command that needs no space, and that every release can execute. */
+    /** Returns the row of a command that needs no space, and that every release can execute. */
     private static CommandKind row(Effect effect, Permission permission, Execution execution) {
         return new CommandKind(effect, permission, execution, command -> 0, command -> FeatureLevel.FIRST);
     }
@@ -164,12 +171,14 @@ public record CommandKind(
         return Objects.requireNonNull(ROWS.get(command.getCommandCase()));
     }
 
-    /** The disk space that the command needs, as the quota counts it. 0: none, so that it is accepted even if the disk is full. */
+    /**
+     * The disk space that the command needs, as the quota counts it. A full disk never blocks a command that costs 0.
+     */
     public long costBytes(CommandOrBuilder command) {
         return cost.applyAsLong(command);
     }
 
-    /** Whether such a command changes keys or leases. At a standby only its source does that. */
+    /** Whether this kind of command changes keys or leases. A standby accepts such changes only from its source. */
     public boolean changesKeys() {
         return effect == Effect.KEYS;
     }

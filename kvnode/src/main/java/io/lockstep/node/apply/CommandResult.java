@@ -8,12 +8,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * The outcome of a command that this node has proposed since it started. Exactly one of response and rejection is set.
  *
- * @param counter of the command's origin: names the call that waits for the result
+ * @param counter the counter in the command's origin, which identifies the call that waits for the result
  * @param revision the store's revision right after this command, not after its batch
- * @param term of the entry that held the command
+ * @param term the term of the log entry that held the command
  * @param response the API's response without its top header (nested headers carry the revision only)
- * @param rejection why every member rejected the command; or ANSWER_LOST, if the command was executed but its response is too large
- * @param detail what exactly was wrong; empty: the text of the rejection says all
+ * @param rejection why every member rejected the command; or ANSWER_LOST, if the command was executed but its response
+ *     is too large
+ * @param detail what exactly was wrong; empty if there is nothing to add to the rejection's text
  * @param delivered must be run once, after the response is delivered or dropped: until then its memory counts as used
  */
 public record CommandResult(
@@ -34,7 +35,7 @@ public record CommandResult(
         this(counter, revision, term, response, rejection, "", delivered);
     }
 
-    /** Why the command was rejected, as its caller gets it; null: it was not. */
+    /** Returns the rejection as an exception for the caller, or null if there is no rejection. */
     public @Nullable KvException refusal() {
         if (rejection == null) {
             return null;

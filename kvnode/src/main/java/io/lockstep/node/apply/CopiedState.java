@@ -15,8 +15,9 @@ import java.nio.file.Path;
 import java.util.Set;
 
 /**
- * A state made of another store's keys at one revision, with the revisions, versions and leases that they have there. Nobody
- * starts on it directly: it becomes a backup, from which the members of a new cluster are restored. One thread.
+ * Builds a state from another store's keys at one revision, keeping their revisions, versions and leases. No node
+ * starts from this state directly: it becomes a backup, from which the members of a new cluster are restored. Not
+ * thread-safe.
  */
 public final class CopiedState implements AutoCloseable {
     private static final long MEMORY_BYTES = 64L << 20;
@@ -30,7 +31,7 @@ public final class CopiedState implements AutoCloseable {
             new CopiedLeases(LeaseLimits.of(StateLimits.defaults().batch().commandChangeBytes()));
     private Mutations rows;
 
-    /** @param directory of its database; absent or empty */
+    /** @param directory where to create the database; must be absent or empty */
     public CopiedState(Path directory, long revision) {
         this.revision = revision;
         this.database = Database.open(directory, memory);
@@ -38,7 +39,7 @@ public final class CopiedState implements AutoCloseable {
         this.rows = database.newMutations();
     }
 
-    /** Each key once, in any order. */
+    /** Adds a key. Keys may be added in any order, but each only once. */
     public void put(KeyValue kv) {
         int storedBytes = keys.put(kv, rows);
         if (kv.getLease() != 0) {
@@ -49,17 +50,17 @@ public final class CopiedState implements AutoCloseable {
         }
     }
 
-    /** What happened at the copied revision itself, in this order: watches may start there. */
+    /** Records an event of the copied revision, so that a watch can start there. Events must be added in order. */
     public void changed(Event event) {
         keys.changed(event, rows);
     }
 
-    /** The leases that keys carry; each must be granted. */
+    /** The ids of the leases that the keys are attached to. The caller must {@link #grant} each of them. */
     public Set<Long> leases() {
         return leases.ids();
     }
 
-    /** @throws IllegalArgumentException with a one-line message for a person: the lease carries more than one may */
+    /** @throws IllegalArgumentException the lease's keys exceed its limits; the message is one line for the operator */
     public void grant(long lease, long ttlSeconds) {
         leases.grant(lease, ttlSeconds, rows);
     }
@@ -67,7 +68,7 @@ public final class CopiedState implements AutoCloseable {
     /**
      * Writes the files of the complete state. Called last, and once.
      *
-     * @param clusterId whose keys these are
+     * @param clusterId the id of the cluster that the keys were copied from
      * @param checkpoint a directory that does not exist yet
      * @return the format of the state
      */

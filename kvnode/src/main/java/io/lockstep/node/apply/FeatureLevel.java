@@ -10,10 +10,13 @@ import io.lockstep.proto.log.CommandOrBuilder;
  * that level: see {@link ClusterLevel}. {@link CommandKind} says which level each command needs.
  */
 public final class FeatureLevel {
-    /** The first release. 0 in a batch means the same. */
+    /** The level of the first release. Level 0 in a batch means the same. */
     public static final int FIRST = 1;
 
-    /** The highest that this software can execute. Raised once per release, with the first command that needs it. */
+    /**
+     * The highest level that this software can execute. It is raised once per release, with the first command that
+     * needs it.
+     */
     public static final int SUPPORTED = 2;
 
     private FeatureLevel() {}

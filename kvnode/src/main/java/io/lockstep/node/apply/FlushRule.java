@@ -3,11 +3,12 @@ package io.lockstep.node.apply;
 import java.util.SplittableRandom;
 
 /**
- * When memtables are flushed to disk: by bytes, by commands, and by the age of the oldest write that is not flushed. This limits how far
- * back a node starts that can't reach a quorum, and how much of the log it has to execute again.
+ * Decides when memtables are flushed to disk: by bytes, by commands, and by the age of the oldest unflushed write. This
+ * limits how much of the log a node replays after a crash, and how stale its state is if it restarts without a quorum.
  *
- * <p>All members write the same. By the limits alone they would all flush at the same moment, and every write would wait for a member that
- * does. So each flush comes somewhat earlier, by a random share that differs between members.
+ * <p>All members apply the same writes. With fixed limits they would all flush at the same moment, and every write
+ * would wait for a flushing member. So each flush starts early, at a random fraction of the limits that differs between
+ * members.
  *
  * <p>Synchronized: the apply thread counts writes, and the housekeeping thread flushes.
  */
@@ -24,7 +25,7 @@ final class FlushRule {
     private boolean dirty;
     private long firstWriteNanos;
 
-    /** @param seed differs between members */
+    /** @param seed must differ between members, so that they flush at different times */
     FlushRule(StateLimits.Flush limits, long seed) {
         this.limits = limits;
         this.random = new SplittableRandom(seed);
@@ -52,7 +53,7 @@ final class FlushRule {
                                 >= share * limits.interval().toNanos());
     }
 
-    /** A flush starts: later writes wait for the next one. */
+    /** Notes that a flush is starting. Later writes count towards the next flush. */
     synchronized void flushing() {
         dirty = false;
         bytes = 0;

@@ -9,18 +9,18 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 
 /**
- * Removes history from disk that a compaction has made unreadable. The rows go in short steps ({@link io.lockstep.node.mvcc.Compactor}), so
- * that flushes on the same thread never wait long. The space on disk is free after a merge, which rewrites all history that is kept and has
- * a thread of its own.
+ * Removes compacted history from disk. Rows are deleted in short steps ({@link io.lockstep.node.mvcc.Compactor}), so
+ * that flushes on the same thread never wait long. Disk space is freed by a later merge, which rewrites all remaining
+ * history on a thread of its own.
  */
 final class HistoryRemoval {
     /** After each step the thread rests this many times as long as the step took: writes need the same database and the same cores. */
     private static final int RESTS_PER_STEP = 5;
 
-    /** Flushes wait behind a rest. */
+    /** Limits the pause between two steps, because flushes run on the same thread and have to wait for it. */
     private static final long MAX_REST_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
-    /** Fewer are left to the merges that RocksDB makes anyway. */
+    /** If fewer revisions were removed, freeing their space is left to RocksDB's own merges. */
     private static final int MIN_REVISIONS_PER_MERGE = 10_000;
 
     private final LongSupplier nanoTime;
@@ -29,10 +29,13 @@ final class HistoryRemoval {
     private final Executor merges;
     /** Set by the background thread when it asks for a merge, cleared by the merge thread when it starts one: at most one waits. */
     private final AtomicBoolean mergeQueued = new AtomicBoolean();
-    /** Guarded by itself: callers of {@link #removed} add, the background thread completes. */
+    /**
+     * The futures that wait for history to be removed, by revision. Guarded by itself: callers of {@link #removed} add
+     * them, and the background thread completes them.
+     */
     private final NavigableMap<Long, CompletableFuture<Void>> waiters = new TreeMap<>();
 
-    /** Up to which revision history was removed at the last merge. Background thread only. */
+    /** The revision up to which history had been removed at the last merge. Background thread only. */
     private long mergedTo;
 
     HistoryRemoval(StateSetup setup, PublishedViews views, Executor background, Executor merges) {
@@ -72,7 +75,10 @@ final class HistoryRemoval {
         }
     }
 
-    /** A merge rewrites the history that is kept, so at least as much must have been removed since the last one. */
+    /**
+     * Merges only if at least as many revisions were removed since the last merge as remain, because a merge rewrites
+     * all that remain.
+     */
     private void mergeIfWorthwhile(long revision) {
         long kept = views.newest().revision() - revision;
         if (revision - mergedTo >= Math.max(MIN_REVISIONS_PER_MERGE, kept)) {
@@ -86,13 +92,15 @@ final class HistoryRemoval {
         }
     }
 
-    /** After a flush, which has added a table of history, however small. */
+    /**
+     * Merges if history is spread over too many table files. Called after each flush, which adds one, however small.
+     */
     void mergeIfScattered() {
         if (views.live().compactor().isScattered()) {
             merges.execute(() -> {
                 LiveState state = views.live();
                 state.use(() -> {
-                    // Another merge may have been under way when this one was requested.
+                    // Check again: another merge may have been running when this one was requested.
                     if (state.compactor().isScattered()) {
                         merge(state);
                     }

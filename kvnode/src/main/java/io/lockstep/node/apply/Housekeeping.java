@@ -7,8 +7,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a state does besides applying the log: it flushes, removes compacted history, and ends views that are held for too long. Each task
- * on the background thread is short, so that a flush never waits long.
+ * The background work of a state: flushing, removing compacted history, and invalidating views that are held for too
+ * long. Each task on the background thread is short, so that a flush never waits long.
  */
 final class Housekeeping implements AutoCloseable {
     private final LongSupplier nanoTime;
@@ -16,14 +16,17 @@ final class Housekeeping implements AutoCloseable {
     private final Executor background;
     private final FlushRule flushRule;
     private final HistoryRemoval history;
-    /** A merge takes longer the more history is kept, and flushes must not wait for it. */
+    /** Merges have their own thread: they take longer the more history is kept, and flushes must not wait for them. */
     private final HousekeepingThread merges = new HousekeepingThread("lockstep-merge");
 
-    /** Set by the apply thread or the one that ticks, cleared by the background thread: at most one flush waits. */
+    /**
+     * Ensures that at most one flush is queued. Set by the apply thread or the caller of {@link #tick}, cleared by the
+     * background thread.
+     */
     private final AtomicBoolean flushQueued = new AtomicBoolean();
 
     private @Nullable HousekeepingThread ownThread;
-    /** Set by the thread that closes the state, read by the background and merge threads: what still waits there is dropped. */
+    /** Set by the thread that closes the state. The background and merge threads then drop their queued tasks. */
     private volatile boolean closed;
 
     Housekeeping(StateSetup setup, PublishedViews views, Executor background) {
@@ -42,12 +45,12 @@ final class Housekeeping implements AutoCloseable {
         });
     }
 
-    /** Has the thread end with this object. */
+    /** Takes ownership of the thread, so that {@link #close} stops it. */
     void ownThread(HousekeepingThread thread) {
         ownThread = thread;
     }
 
-    /** The apply thread has written a batch. */
+    /** Counts a batch that the apply thread has written, and schedules a flush if one is due. */
     void written(long bytes, long commands) {
         flushRule.written(bytes, commands, nanoTime.getAsLong());
         flushIfDue();

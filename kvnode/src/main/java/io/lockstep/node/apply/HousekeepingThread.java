@@ -34,7 +34,10 @@ final class HousekeepingThread implements Executor, AutoCloseable {
         }
     }
 
-    /** Failed work is repeated later anyway. But an exception must not end the thread silently. */
+    /**
+     * Logs a task's exception, which would otherwise be lost and would cancel a periodic task. The next flush or
+     * compaction makes up for the failed work.
+     */
     private static Runnable guarded(Runnable task) {
         return () -> {
             try {

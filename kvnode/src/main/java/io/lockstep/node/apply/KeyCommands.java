@@ -18,7 +18,7 @@ import io.lockstep.proto.log.DeletionBounds;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Puts and deletions, alone and as steps of a transaction, and compactions. Responses come without header. */
+/** Executes puts, deletions (both also within transactions) and compactions. The responses have no header. */
 @ApplyThread
 final class KeyCommands {
     private final MvccWriter writer;
@@ -29,7 +29,7 @@ final class KeyCommands {
         this.leases = leases;
     }
 
-    /** A put outside of a transaction: as in etcd, the lease is checked before the old value. */
+    /** Executes a put outside a transaction. As in etcd, the lease is checked before the old value. */
     PutResponse.Builder put(PutRequest put, boolean answer) {
         requireKey(put.getKey());
         requireLease(put.getLease());
@@ -38,7 +38,9 @@ final class KeyCommands {
         return write(put, old, answer);
     }
 
-    /** Checks a put of a transaction before any of its steps: here etcd checks the old value before the lease. */
+    /**
+     * Checks a put before any step of its transaction runs. In this case etcd checks the old value before the lease.
+     */
     void check(PutRequest put) {
         requireKey(put.getKey());
         if (put.getIgnoreValue() || put.getIgnoreLease()) {
@@ -89,7 +91,7 @@ final class KeyCommands {
         }
     }
 
-    /** A deletion that may be too large for memory, and so never returns {@code prev_kv}. It has a batch to itself. */
+    /** Deletes a range that may not fit in memory, and so never returns {@code prev_kv}. Needs a batch to itself. */
     DeleteRangeResponse.Builder deleteLarge(DeleteRangeRequest delete, DeletionBounds bounds) {
         LeaseTable.RangeDetachment leased = leases.newRangeDetachment(bounds.getMaxLeases());
         long deleted = writer.deleteLarge(

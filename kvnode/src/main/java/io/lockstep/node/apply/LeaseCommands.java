@@ -17,9 +17,9 @@ import io.lockstep.proto.log.RenewedLeases;
 import java.util.List;
 
 /**
- * Grants and renews leases, and ends them: by a client's revoke, or because their time is over. The leader decides when that is. Here an
- * expiry is rejected if the lease was renewed since, or if another leader was elected (etcd #15247: a leader that was stuck for long must
- * not end leases that others kept alive).
+ * Grants, renews, revokes and expires leases. The leader decides when a lease expires. Its command is rejected if the
+ * lease was renewed or a new leader was elected in the meantime (etcd #15247: a leader that was stuck for a long time
+ * must not expire leases that other members kept alive).
  */
 @ApplyThread
 final class LeaseCommands {
@@ -74,11 +74,11 @@ final class LeaseCommands {
         return LeaseRevokeResponse.getDefaultInstance();
     }
 
-    /** Deletes the lease and its keys, in their order, in one revision. */
+    /** Deletes the lease and its keys. The keys are deleted in key order, in one revision. */
     private void end(long id) {
         List<ByteString> keys = table.reader().keys(id);
         for (ByteString key : keys) {
-            // Not bounded: a lease of a former source may carry more than one that was granted here.
+            // No size limit applies: a lease inherited from a former source may exceed this site's limits.
             writer.remove(key, writer.newest(key));
         }
         table.detachAll(id, keys);

@@ -24,19 +24,19 @@ import java.util.List;
 final class LiveState {
     private final StateSetup setup;
     private final Database database;
-    /** Lies over the database, so that each command sees the changes of those before it. */
+    /** The unwritten changes. They overlay the database, so that each command sees the changes of earlier ones. */
     private final ApplyBatch batch;
 
     private final MvccWriter writer;
     private final CommandExecutor executor;
     private final Compactor compactor;
 
-    /** Up to where the database has applied the log. This field and the next two leave out the batch that is being built. */
+    /** How much of the log the database contains. This field and the next two exclude the unwritten batch. */
     private AppliedPosition position;
 
     private ClusterFacts cluster;
     private Permissions permissions;
-    /** Whether a command in the batch changed the member list, the alarms or the level. */
+    /** Whether a command in the batch may have changed the member list, the alarms, the site record or the level. */
     private boolean clusterChanged;
     /** Written by the apply thread, read by threads that propose commands. */
     private volatile ClusterLevel level;
@@ -76,7 +76,7 @@ final class LiveState {
     void raiseLevel(int featureLevel) {
         if (featureLevel > level.inUse() && featureLevel > StateMeta.levelInUse(batch)) {
             int format = StateFormat.of(featureLevel);
-            // The file first: after a crash, older software must not open a state that holds newer commands.
+            // Write the FORMAT file first: after a crash, older software must not open a state with newer commands.
             setup.directory().mark(format);
             StateMeta.putIdentity(
                     batch, new StateMeta.Identity(format, setup.config().clusterId()));
@@ -99,7 +99,7 @@ final class LiveState {
         return batch.sizeBytes() >= setup.limits().batch().bytes() || batch.mustBeWritten();
     }
 
-    /** After the last command, including the batch. */
+    /** The revisions after the last executed command, even if its batch is not written yet. */
     Revisions revisions() {
         return writer.revisions();
     }
@@ -123,7 +123,7 @@ final class LiveState {
         return changes;
     }
 
-    /** A view of what is written; the caller holds it. */
+    /** Returns a view of the database without the unwritten batch. The caller must close it. */
     DatabaseView newView() {
         return new DatabaseView(
                 database.snapshot(),
@@ -134,7 +134,10 @@ final class LiveState {
                 writer.counts());
     }
 
-    /** Keeps the database open for the work. Returns false and does nothing if an installed snapshot has replaced the state. Any thread. */
+    /**
+     * Runs the work while holding the database open. Returns false and does nothing if the database is already closed,
+     * for example after a snapshot replaced it. Any thread.
+     */
     boolean use(Runnable work) {
         if (!database.tryAcquire()) {
             return false;
@@ -163,7 +166,7 @@ final class LiveState {
         return level;
     }
 
-    /** All leases, as written. */
+    /** All leases in the database, ignoring the unwritten batch. */
     List<Lease> leases() {
         return new LeaseReader(database).all();
     }

@@ -10,8 +10,8 @@ final class LogEntry {
     private static final byte FORMAT = 0x01;
 
     /**
-     * How deep messages may be nested. {@code rpc.RequestChecks} rejects requests that are nested far less deeply, so that no entry reaches
-     * this limit.
+     * How deeply messages may be nested. No entry reaches this limit, because {@code rpc.RequestChecks} enforces a far
+     * lower one on requests.
      */
     private static final int MAX_NESTED_MESSAGES = 1_000;
 

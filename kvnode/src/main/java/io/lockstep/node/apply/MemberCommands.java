@@ -72,8 +72,8 @@ final class MemberCommands {
     }
 
     /**
-     * No other member may have one of these addresses, not even one that is leaving: the others could not tell the two apart. URLs with and
-     * without TLS count as the same, since the port is.
+     * Rejects addresses that another member has, even one that is leaving: peers could not tell the two members apart.
+     * URLs that differ only in their scheme count as equal, since they name the same port.
      */
     private static void requireFree(List<MemberRecord> members, List<String> urls, long except) {
         List<String> wanted = urls.stream().map(MemberCommands::withoutScheme).toList();
@@ -160,7 +160,7 @@ final class MemberCommands {
     }
 
     private MemberList claim(MemberRecord member, ClaimMember claim) {
-        // Founders don't claim: the other founders remember their disks. And a member that is leaving can't start.
+        // An initial member makes no claim, since its peers remember its disk. A leaving member must not start.
         if (member.getIncarnation() == 0 || member.getStage() == MemberRecord.Stage.LEAVING) {
             throw new KvException.Rejected(KvError.MEMBER_NOT_FOUND);
         }
@@ -205,8 +205,8 @@ final class MemberCommands {
     }
 
     /**
-     * Stores the lowest level of all members, once all have published theirs. It never falls. Only claims without {@code executes_level}
-     * need it, but all members must store the same rows.
+     * Stores the highest feature level that all members know, once all have published theirs. The stored level never
+     * falls. Only claims without {@code executes_level} need it, but all members must store the same rows.
      */
     private void noteLevelKnown() {
         List<MemberRecord> members = StateMeta.members(batch);

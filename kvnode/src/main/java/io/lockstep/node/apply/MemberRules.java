@@ -7,18 +7,19 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Rejects changes of the member list that would leave too few running members, by the list alone. Checked when a call arrives, so that
- * errors come in etcd's order, and again where the command is applied. Only the second check is binding.
+ * Rejects changes of the member list that would leave too few started members, judging by the list alone. The rules are
+ * checked when a call arrives, so that errors come in etcd's order, and again when the command is applied. Only the
+ * second check is binding.
  */
 public final class MemberRules {
     private MemberRules() {}
 
-    /** Members that vote or are going to, without those that leave. */
+    /** The voters, including those that are still joining but not those that are leaving. */
     public static Stream<MemberRecord> voters(List<MemberRecord> members) {
         return staying(members).filter(member -> !member.getLearner());
     }
 
-    /** Members that do not leave. */
+    /** The members that are not being removed. */
     public static Stream<MemberRecord> staying(List<MemberRecord> members) {
         return members.stream().filter(member -> member.getStage() != MemberRecord.Stage.LEAVING);
     }
@@ -27,7 +28,7 @@ public final class MemberRules {
     public static void requireEnoughStartedWithOneMore(List<MemberRecord> members) {
         long voters = voters(members).count() + 1;
         long started = started(voters(members));
-        // A single member may always get a second one, or no cluster could ever grow.
+        // A single-member cluster may always add a second member, or it could never grow.
         if (!(started == 1 && voters == 2)) {
             requireQuorum(started, voters);
         }

@@ -10,25 +10,29 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What readers see: the newest view of the live state, and older views that somebody still holds. A view pins its snapshot in RocksDB, and
- * with it everything that a compaction would remove from disk. So a view that is held for too long after a newer one replaced it is cut
- * off.
+ * What readers see: the newest view of the live state, and older views that somebody still holds. A view pins its
+ * snapshot in RocksDB, and with it everything that a compaction would remove from disk. So a view that is held for too
+ * long after a newer one replaced it is cut off.
  *
- * <p>Lock: between a write and the publication of its view, the database holds what no view shows yet, and nobody may take a snapshot or a
- * checkpoint then. So the apply thread does both under the lock of this object, and the housekeeping thread and backups take it as well.
+ * <p>Locking: between a write and the publication of its view, the database is ahead of every view, and no thread may
+ * take a snapshot or a checkpoint. So the apply thread writes and publishes under this object's lock, which
+ * housekeeping and backups take as well.
  */
 final class PublishedViews {
     private record Superseded(DatabaseView view, long atNanos) {}
 
-    /** @param view of what the checkpoint holds, acquired */
+    /** @param view a view of the checkpoint's contents, which the caller must close */
     record Checkpoint(ReadView view, int format) {}
 
     private final StateSetup setup;
     /** Written by the apply thread when it installs a snapshot; read by housekeeping, and for sizes and levels by any thread. */
     private volatile LiveState live;
-    /** Written by the apply thread, read by every thread that reads. Null: closed. */
+    /**
+     * The newest view, or null after closing. Written under the lock by the apply thread and by callers of
+     * {@link #refresh} and {@link #close}; read by any thread.
+     */
     private volatile @Nullable DatabaseView newest;
-    /** Oldest first; guarded by this. */
+    /** Replaced views that readers may still hold, oldest first. Guarded by this object's lock. */
     private final Deque<Superseded> superseded = new ArrayDeque<>();
 
     PublishedViews(StateSetup setup, LiveState live) {
@@ -49,15 +53,15 @@ final class PublishedViews {
         return changes;
     }
 
-    /** From now on readers see the state that a snapshot brought. */
+    /** Switches readers to a state that was installed from a snapshot. */
     synchronized void replaceState(LiveState installed) {
         live = installed;
         replaceNewest(installed.newView());
     }
 
     /**
-     * Replaces the newest view by one with a newer snapshot of the same state. The old snapshot keeps on disk what compactions removed
-     * since then, forever if nothing is written.
+     * Replaces the newest view with one on a fresh RocksDB snapshot of the same state. Otherwise the old snapshot would
+     * keep compacted rows on disk until the next write, which may never come.
      */
     synchronized void refresh() {
         DatabaseView view = newest;
@@ -66,7 +70,7 @@ final class PublishedViews {
         }
     }
 
-    /** Takes over the caller's hold. */
+    /** Publishes the view and takes ownership of it: the caller must not close it. */
     private void replaceNewest(DatabaseView view) {
         DatabaseView before = newest;
         newest = view;
@@ -90,7 +94,10 @@ final class PublishedViews {
         return new Checkpoint(acquire(), StateFormat.of(live.level().inUse()));
     }
 
-    /** Not acquired: only for what can be read from a view that may be released at any moment. */
+    /**
+     * Returns the newest view without acquiring it. It may be released at any moment, so read only its in-memory
+     * fields.
+     */
     ReadView newest() {
         DatabaseView view = newest;
         if (view == null) {
@@ -102,14 +109,14 @@ final class PublishedViews {
     ReadView acquire() {
         while (true) {
             ReadView view = newest();
-            // Fails only if a newer one was published in between.
+            // Acquiring fails only if the view was replaced or closed in the meantime.
             if (view.tryAcquire()) {
                 return view;
             }
         }
     }
 
-    /** Ends views that were replaced long ago and are still held. */
+    /** Invalidates views that readers still hold too long after they were replaced. */
     synchronized void cutOffOld() {
         long now = setup.nanoTime().getAsLong();
         long maxAgeNanos = setup.limits().upkeep().viewAge().toNanos();

@@ -19,11 +19,12 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * The replicated state on this node's disk: opened, read, saved in snapshots, replaced by them, and closed. How the log changes it is in
- * {@link Applier}.
+ * The replicated state on this node's disk. This class opens and closes it, hands out views, and saves and installs
+ * snapshots. {@link Applier} applies the log to it.
  *
- * <p>Only the apply thread changes the state, through the methods marked {@link ApplyThread}. The first thread that calls one of them
- * becomes the apply thread, until {@link #handOver}. After an {@link ApplyException} the state accepts no more changes.
+ * <p>Only the apply thread changes the state, through the methods marked {@link ApplyThread}. The first thread that
+ * calls one of them becomes the apply thread, until {@link #handOver}. After an {@link ApplyException} the state
+ * accepts no more changes.
  */
 public final class ReplicatedState implements AutoCloseable {
     private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
@@ -43,7 +44,7 @@ public final class ReplicatedState implements AutoCloseable {
     private final Object changing = new Object();
     /** Guarded by {@link #changing}. */
     private boolean closed;
-    /** Guarded by {@link #changing}. An installed snapshot gets a new one. */
+    /** Guarded by {@link #changing}. The applier is replaced whenever a snapshot is installed. */
     private Applier applier;
 
     private ReplicatedState(StateSetup setup, Executor background) {
@@ -63,7 +64,9 @@ public final class ReplicatedState implements AutoCloseable {
         housekeeping.compactTo(live, live.revisions().compact());
     }
 
-    /** Opens the state, or creates it. A thread of its own flushes, compacts, and ends views that are held too long. */
+    /**
+     * Opens or creates the state. Starts a thread that flushes, compacts, and invalidates views that are held too long.
+     */
     public static ReplicatedState open(StateConfig config, ApplyListener listener) {
         HousekeepingThread thread = new HousekeepingThread("lockstep-state");
         try {
@@ -78,7 +81,7 @@ public final class ReplicatedState implements AutoCloseable {
     }
 
     /**
-     * The same with the clock and the background thread given. The caller must call {@link #tick} regularly.
+     * Opens or creates the state with the given clock and executor. The caller must call {@link #tick} regularly.
      *
      * @param background runs flushes and compaction, one at a time
      * @throws StateOpenException with a one-line message for the person who starts the node
@@ -107,7 +110,7 @@ public final class ReplicatedState implements AutoCloseable {
         }
     }
 
-    /** The log has nothing more for now: whatever was executed becomes visible, and its callers get their results. */
+    /** Publishes the executed commands and reports their results. Called when the log has no more entries for now. */
     @ApplyThread
     public void endOfBatch() {
         applyThread.check();
@@ -117,7 +120,7 @@ public final class ReplicatedState implements AutoCloseable {
         }
     }
 
-    /** Hard-links the state as applied into a directory that does not exist yet. */
+    /** Publishes the executed commands, then hard-links the state into a directory that does not exist yet. */
     @ApplyThread
     public void checkpoint(Path target) {
         synchronized (changing) {
@@ -127,10 +130,11 @@ public final class ReplicatedState implements AutoCloseable {
     }
 
     /**
-     * Replaces the state by a checkpoint, whose files were verified before; they stay as they are. Commands that were executed and not yet
-     * published are dropped: the checkpoint must not be older than what is published.
+     * Replaces the state with a copy of a checkpoint, whose files the caller has verified. The checkpoint is left
+     * unchanged, and must not be older than the published state. Commands that were executed but not yet published are
+     * dropped.
      *
-     * @throws ApplyException this member can't continue with it; the current state is untouched
+     * @throws ApplyException the checkpoint can't be installed; the current state is untouched
      */
     @ApplyThread
     public void install(Path checkpoint) {
@@ -158,7 +162,10 @@ public final class ReplicatedState implements AutoCloseable {
         listener.onStateReplaced(installed.position().index());
     }
 
-    /** The next thread that changes the state becomes the apply thread. By the apply thread, or before there is one. */
+    /**
+     * Makes the next thread that changes the state the apply thread. Only the current apply thread may call this, if
+     * there is one.
+     */
     public void handOver() {
         applyThread.check();
         applyThread.handOver();
@@ -170,7 +177,7 @@ public final class ReplicatedState implements AutoCloseable {
         }
     }
 
-    /** The newest view, acquired. Any thread. */
+    /** Acquires the newest view, which the caller must close. Any thread. */
     public ReadView acquireView() {
         return views.acquire();
     }
@@ -195,7 +202,7 @@ public final class ReplicatedState implements AutoCloseable {
         return views.newest().alarms();
     }
 
-    /** How this cluster stands to others, as readers see it. Any thread. */
+    /** This site's role, epoch, source and standbys, as readers see them. Any thread. */
     public SiteRecord site() {
         return views.newest().site();
     }
@@ -205,7 +212,10 @@ public final class ReplicatedState implements AutoCloseable {
         return views.live().level();
     }
 
-    /** Completes once a compaction to this revision has also removed everything from this member's disk. Any thread. */
+    /**
+     * Completes once this member has deleted the history that a compaction to this revision discards. The disk space
+     * may be freed later. Any thread.
+     */
     public CompletableFuture<Void> compacted(long revision) {
         return housekeeping.compacted(revision);
     }
@@ -218,14 +228,14 @@ public final class ReplicatedState implements AutoCloseable {
     /**
      * What a frozen copy of the state holds.
      *
-     * @param keys of the newest revision
+     * @param keys the number of keys at the newest revision
      * @param format which software can read it: see {@link #requireFormat}
      */
     public record Frozen(long revision, long compactRevision, long appliedIndex, long term, long keys, int format) {}
 
     /**
-     * @param holder what has the format; the message starts with it
-     * @throws StateOpenException this software can't read it
+     * @param holder where the state is, such as "the state in the backup"; the error message starts with it
+     * @throws StateOpenException this software can't read the format
      */
     public static void requireFormat(int format, String holder) {
         StateFormat.require(format, holder);
@@ -248,12 +258,12 @@ public final class ReplicatedState implements AutoCloseable {
         views.live().database().compact();
     }
 
-    /** Ends {@link #compactFiles} early, for a close. Any thread. */
+    /** Cancels {@link #compactFiles}, including future calls, so that the state can close quickly. Any thread. */
     public void cancelCompactFiles() {
         views.live().database().cancelCompaction();
     }
 
-    /** Flushes what has waited long enough, and ends views that are held for too long. Any thread. */
+    /** Schedules a flush if one is due, and invalidates views that are held for too long. Any thread. */
     public void tick() {
         housekeeping.tick();
     }
@@ -268,7 +278,7 @@ public final class ReplicatedState implements AutoCloseable {
         return new StateSizes(database.totalBytes(), database.inUseBytes());
     }
 
-    /** Flushes and closes. From then on the apply thread gets an error, and views that are still held end. */
+    /** Flushes and closes the state. Later changes fail, and views that are still held become invalid. */
     @Override
     public void close() {
         close(Housekeeping::flush);

@@ -20,13 +20,14 @@ import java.util.List;
  */
 public final class RestoredState {
     private static final long CACHE_BYTES = 32L << 20;
-    /** The first software that knows how to follow another site. */
+    /** The first state format that supports following another site. */
     private static final int SITES_FORMAT = StateFormat.of(2);
 
     /**
-     * @param bumpRevisions how many revisions to skip, so that no revision that a client saw after the backup is used again
+     * @param bumpRevisions how many revisions to skip, so that no revision that a client saw after the backup is used
+     *     again
      * @param markCompacted whether watches from before the restore are notified that they missed changes
-     * @param source client URLs of the cluster that the new one follows. Empty: it leads
+     * @param source the client URLs of the cluster that the new one follows; empty if the new cluster leads
      */
     public record Changes(
             long clusterId,
@@ -49,7 +50,7 @@ public final class RestoredState {
     private RestoredState() {}
 
     /**
-     * Creates the state in a directory that has none. After a crash in between it still has none.
+     * Creates the state in a directory that has none. A crash part-way through leaves the directory without a state.
      *
      * @throws StateOpenException with a one-line message for a person
      */
@@ -74,7 +75,10 @@ public final class RestoredState {
         state.markCreated(format);
     }
 
-    /** Returns the format of the state. It never falls, since the backup may hold commands that the first release does not know. */
+    /**
+     * Adapts the database to the new cluster and returns its format. The format is never lowered, since the backup may
+     * hold commands that the first release does not know.
+     */
     private static int change(Database database, Changes changes) {
         StateMeta.Identity found = StateMeta.identity(database);
         if (found == null) {
@@ -103,7 +107,10 @@ public final class RestoredState {
         return format;
     }
 
-    /** The backup may be of a standby that was becoming a copy of its source. The new cluster begins with what readers saw there. */
+    /**
+     * Rolls back an unfinished copy, in case the backup was taken while a standby was copying its source. The new
+     * cluster starts with the state that the standby's readers saw.
+     */
     private static void undoCopy(Database database, long clusterId) {
         ApplyBatch batch = new ApplyBatch(database);
         MvccWriter writer = new MvccWriter(batch, StateMeta.position(database).revisions(), Long.MAX_VALUE);
@@ -118,16 +125,16 @@ public final class RestoredState {
     }
 
     /**
-     * How the new cluster stands to others.
+     * Returns the new cluster's site record, which says whether it leads or follows.
      *
-     * @param before of the cluster in the backup
+     * @param before the site record in the backup
      */
     private static SiteRecord site(SiteRecord before, long clusterId, List<String> source) {
         if (source.isEmpty()) {
             return SiteRecord.getDefaultInstance();
         }
-        // A standby has its source's revisions, so a backup of either one will do. Then the source's id is not known
-        // yet.
+        // A standby has its source's revisions, so a backup of either one will do. If the backup is a standby's, the
+        // source's id is left unknown (0) for now.
         long sourceId = before.getRole() == SiteRecord.Role.LEADS ? clusterId : 0;
         return SiteRecord.newBuilder()
                 .setRole(SiteRecord.Role.FOLLOWS)

@@ -12,16 +12,19 @@ import io.lockstep.proto.log.SetSite;
 import io.lockstep.proto.site.SiteRecord;
 import io.lockstep.proto.site.SiteRecord.Role;
 
-/** Which site leads, and the changes that a site takes over from the one that it follows. Each command returns the record after it. */
+/**
+ * Executes the commands that change this site's role or replicate its source's changes. Each command returns the
+ * resulting site record.
+ */
 @ApplyThread
 final class SiteCommands {
     private final ApplyBatch batch;
     private final SourceChanges changes;
     private final long clusterId;
-    /** Including the command under way. */
+    /** The site record, including any change by the current command. */
     private SiteRecord record;
 
-    /** @param clusterId of this site */
+    /** @param clusterId the cluster id of this site */
     SiteCommands(ApplyBatch batch, SourceChanges changes, long clusterId) {
         this.batch = batch;
         this.changes = changes;
@@ -34,16 +37,16 @@ final class SiteCommands {
     }
 
     /**
-     * Whether the command skips revisions. Watchers find out from history what that means for them, so no other change may be published
-     * together with it.
+     * Whether the command may skip revisions. Watchers must then catch up from history, so no other change may be
+     * published in the same batch.
      */
     static boolean skipsRevisions(Command command) {
         return command.getSetSite().hasLead() || command.getPlace().hasComplete();
     }
 
     /**
-     * A site that does not lead changes nothing of its own accord, also if a member that lagged has proposed it. A standby may compact, as
-     * its source does.
+     * Rejects local changes of keys and leases unless this site leads; a lagging member may still propose them. A
+     * standby may apply its source's changes, and compactions that the cluster itself proposes.
      *
      * @throws KvException.Rejected SITE_FOLLOWS, SITE_SUPERSEDED
      */
@@ -63,7 +66,7 @@ final class SiteCommands {
     }
 
     private static boolean changesKeysOrLeases(Command command) {
-        // Keep-alives pass every alarm, so their effect is another one.
+        // Keep-alives change leases too, but their effect is OTHER so that no alarm blocks them.
         return CommandKind.of(command).effect() == CommandKind.Effect.KEYS || command.hasRenewLeases();
     }
 
@@ -96,7 +99,7 @@ final class SiteCommands {
             throw SiteRules.refused("a copy of the source at revision " + record.getCopiedRevision() + " is under way");
         }
         if (record.getCopyFirst()) {
-            // Equal revisions mean nothing until then.
+            // Until the copy is made, the same revision may mean different states at the two sites.
             throw SiteRules.refused("this site must become a copy of the source first");
         }
         changes.follow(revision);
@@ -123,7 +126,7 @@ final class SiteCommands {
         };
     }
 
-    /** Takes back a part of the copy under way. */
+    /** Rolls back part of the unfinished copy. */
     SiteRecord undo(int mostChanges) {
         return put((changes.undo(mostChanges) ? withoutCopy() : withPiece()).build());
     }
@@ -145,7 +148,10 @@ final class SiteCommands {
         }
     }
 
-    /** Who places a piece has compared the source with what all pieces before it have left here. */
+    /**
+     * Rejects a piece of a copy that is out of order. Its proposer computed it by comparing the source with the state
+     * that all earlier pieces left here.
+     */
     private void requireNextPiece(Place piece) {
         if (piece.getPreviousPieces() != record.getCopiedPieces()) {
             throw SiteRules.refused("the copy has " + record.getCopiedPieces() + " pieces, and not "

@@ -12,11 +12,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Which changes of a site's role are possible. The epoch never falls, and a site begins to lead with a new one. So of two sites that lead,
- * the one with the higher epoch is right.
+ * Decides which changes of a site's role are allowed. The epoch never falls, and a site needs a new epoch to start
+ * leading. So if two sites claim to lead, the one with the higher epoch wins.
  */
 final class SiteRules {
-    /** People set up standbys by hand. */
+    /** A small limit is enough, because operators set up standbys by hand. */
     private static final int MAX_STANDBYS = 16;
 
     private SiteRules() {}
@@ -24,7 +24,7 @@ final class SiteRules {
     /**
      * Returns the record after the change.
      *
-     * @param clusterId of this site
+     * @param clusterId the cluster id of this site
      * @throws KvException.Rejected SITE_CHANGED
      */
     static SiteRecord after(SiteRecord now, SetSite change, long clusterId) {
@@ -45,7 +45,7 @@ final class SiteRules {
         require(source.getEndpointsCount() > 0, "no endpoint of the site to follow is given");
         require(source.getClusterId() != clusterId, "a site can't follow itself");
         requireNotOver(now, change.getEpoch());
-        // A copy replaces this site's history, and so its promotions.
+        // A copy replaces this site's history, so the record of the last promotion is dropped too.
         SiteRecord.Builder follows = change.getCopyFirst() ? SiteRecord.newBuilder() : promotionOf(now);
         // An unfinished copy stays, as it can be continued from another source.
         return returned(follows, source)
@@ -90,10 +90,10 @@ final class SiteRules {
         require(now.getRole() == Role.LEADS, "this site does not lead: register at the one that does");
         require(standby.getClusterId() != clusterId, "a site can't follow itself");
         List<Site> standbys = new ArrayList<>(now.getStandbysList());
-        // A cluster that was set up anew at the same addresses replaces the one before.
+        // A new cluster at the same addresses replaces the old one.
         standbys.removeIf(known -> known.getClusterId() == standby.getClusterId()
                 || known.getEndpointsList().equals(standby.getEndpointsList()));
-        // Without endpoints it is only removed.
+        // A standby without endpoints is a request to remove it.
         if (standby.getEndpointsCount() > 0) {
             require(standbys.size() < MAX_STANDBYS, "this site has " + MAX_STANDBYS + " standbys already");
             standbys.add(standby);
@@ -104,7 +104,10 @@ final class SiteRules {
                 .build();
     }
 
-    /** The part of a record that outlives planned switches, because the lost site may return at any time. */
+    /**
+     * Copies the fields that describe the last promotion. They outlive planned switches, because the lost site may
+     * return at any time.
+     */
     private static SiteRecord.Builder promotionOf(SiteRecord record) {
         SiteRecord.Builder kept = SiteRecord.newBuilder()
                 .setPromotedEpoch(record.getPromotedEpoch())
@@ -113,7 +116,9 @@ final class SiteRules {
         return record.hasFormerSource() ? kept.setFormerSource(record.getFormerSource()) : kept;
     }
 
-    /** If the site is the lost one, nobody has to look for it any more. */
+    /**
+     * Clears the record's former source if the given site is that source: it is back, so the search for it can stop.
+     */
     private static SiteRecord.Builder returned(SiteRecord.Builder record, Site site) {
         return record.getFormerSource().getClusterId() == site.getClusterId() ? record.clearFormerSource() : record;
     }

@@ -16,7 +16,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Takes over what the source changed, with the numbers that it gave: equal revisions are equal states on both sites. */
+/**
+ * Applies the source's changes with their original revisions and versions, so that a revision means the same state at
+ * both sites.
+ */
 @ApplyThread
 final class SourceChanges {
     private final MvccWriter writer;
@@ -28,7 +31,8 @@ final class SourceChanges {
     }
 
     /**
-     * One revision of the source. What comes twice, late or out of order is rejected, so nobody has to store a position.
+     * Applies one revision of the source. A duplicate, late or out-of-order revision is rejected, so no replication
+     * position has to be stored.
      *
      * @throws KvException.Rejected NOT_NEXT_REVISION
      */
@@ -47,7 +51,10 @@ final class SourceChanges {
         leases.endAbandoned();
     }
 
-    /** An etcd may change a key twice in one revision, by nested transactions. Here a revision has one version of a key, the last. */
+    /**
+     * Keeps only the last event of each key. With nested transactions etcd may change a key twice in one revision, but
+     * Lockstep stores one version per revision.
+     */
     private static Collection<Event> lastOfEachKey(List<Event> events) {
         if (events.size() == 1) {
             return events;
@@ -72,7 +79,9 @@ final class SourceChanges {
         }
     }
 
-    /** @throws KvException.Rejected SITE_CHANGED: revisions never fall here */
+    /**
+     * @throws KvException.Rejected SITE_CHANGED: the copied revision is not above this site's, which must never fall
+     */
     void requireAhead(long copiedRevision) {
         long current = writer.revisions().current();
         if (copiedRevision <= current) {
@@ -81,7 +90,7 @@ final class SourceChanges {
         }
     }
 
-    /** Keys as they are at a later revision of the source. Readers do not see them before {@link #complete}. */
+    /** Stores keys copied from a later revision of the source. Readers do not see them before {@link #complete}. */
     void place(PlacedKeys keys) {
         writer.beginCopy();
         leases.begin(keys.getLeasesList());
@@ -99,7 +108,7 @@ final class SourceChanges {
         }
     }
 
-    /** Takes back a part of what was placed. Returns whether none is left. */
+    /** Rolls back part of the unfinished copy. Returns whether the whole copy is now rolled back. */
     boolean undo(int mostChanges) {
         leases.begin(List.of());
         boolean gone = writer.undoCopy(mostChanges, (key, placed, before) -> {
@@ -113,10 +122,10 @@ final class SourceChanges {
     }
 
     /**
-     * Everything is placed: readers see it from now on.
+     * Makes the copy visible to readers, once all its keys are stored.
      *
-     * @param events of the copied revision
-     * @throws KvException.Rejected SITE_CHANGED: the copy lacks one of them
+     * @param events the events of the copied revision
+     * @throws KvException.Rejected SITE_CHANGED: the copy lacks one of these events
      */
     void complete(long copiedRevision, List<Event> events) {
         Collection<Event> last = lastOfEachKey(events);
@@ -138,7 +147,10 @@ final class SourceChanges {
         }
     }
 
-    /** This site leads from now on. Returns its newest revision before that. */
+    /**
+     * Prepares this site to lead: skips the requested revisions and takes over the leases. Returns the newest revision
+     * before the skip.
+     */
     long lead(Lead request) {
         long shared = writer.revisions().current();
         if (request.getSkippedRevisions() > 0) {

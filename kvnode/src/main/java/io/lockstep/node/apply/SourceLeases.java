@@ -17,19 +17,23 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The leases of the site that this one follows. Its changes name leases, but do not tell when one is granted or ends. So a lease is here
- * from its first key to its last. What the source allows a lease to carry is never refused here.
+ * Mirrors the leases of the site that this one follows. The source's events name leases, but don't report grants or
+ * revocations. So a lease is created here with its first key, and removed with its last. This site's limits on a
+ * lease's keys don't apply.
  */
 @ApplyThread
 final class SourceLeases {
-    /** For a lease whose TTL nobody has told. Nothing expires before this site leads, and then a client that lives renews it. */
+    /**
+     * The TTL of a lease for which the source reported none. No lease expires until this site leads, and then a live
+     * client renews its lease.
+     */
     private static final long UNKNOWN_TTL_SECONDS = 60;
 
     private final LeaseTable table;
     private final LeaseEvents events;
-    /** Of the command under way, in seconds. */
+    /** The TTLs that came with the current command, in seconds, by lease id. */
     private final Map<Long, Long> ttls = new TreeMap<>();
-    /** Those that a key has left in the command under way. */
+    /** The leases that have lost a key in the current command. */
     private final SortedSet<Long> left = new TreeSet<>();
 
     SourceLeases(ApplyBatch batch, LeaseEvents events) {
@@ -37,7 +41,7 @@ final class SourceLeases {
         this.events = events;
     }
 
-    /** A command begins, which can no longer be rejected. */
+    /** Starts a command with the TTLs that it carries. The command must not be rejected after this call. */
     void begin(List<SourceLease> known) {
         ttls.clear();
         left.clear();
@@ -45,10 +49,10 @@ final class SourceLeases {
     }
 
     /**
-     * A key was put.
+     * Moves a key that was put from its old lease to its new one, which is granted if it is unknown.
      *
-     * @param lease 0: it carries none from now on
-     * @param storedBytes of the key-value pair
+     * @param lease the key's new lease, or 0 for none
+     * @param storedBytes the stored size of the key-value pair
      */
     void moved(ByteString key, @Nullable StoredKeyValue old, long lease, int storedBytes) {
         if (lease != 0 && !table.has(lease)) {
@@ -60,7 +64,7 @@ final class SourceLeases {
         }
     }
 
-    /** A key was deleted. */
+    /** Detaches a deleted key from its lease. */
     void detach(ByteString key, @Nullable StoredKeyValue old) {
         moved(key, old, 0, 0);
     }
@@ -75,7 +79,10 @@ final class SourceLeases {
         left.stream().filter(table::isWithoutKeys).forEach(this::end);
     }
 
-    /** A copy is complete or gone: only now is it known which leases have lost their last key. */
+    /**
+     * Removes all leases without keys. Called once a copy is complete or rolled back, because until then a lease may
+     * get keys again.
+     */
     void endAllWithoutKeys() {
         table.reader().all().stream()
                 .map(Lease::id)
@@ -84,10 +91,10 @@ final class SourceLeases {
     }
 
     /**
-     * This site leads from now on, and nobody knows how old its leases are: each starts again with its full TTL.
+     * Restarts every lease with its full TTL when this site starts to lead, because the ages of the leases are unknown.
      *
-     * @param known leases of the former source; those without keys are known from here only
-     * @param all whether these are all that it had
+     * @param known the former source's leases; this site learns of those without keys only from this list
+     * @param all whether the list is complete; if so, other leases without keys are removed
      */
     void takeOver(List<SourceLease> known, boolean all) {
         Set<Long> ids = new TreeSet<>();
@@ -103,7 +110,7 @@ final class SourceLeases {
         }
         List<Lease> leases = table.reader().all();
         events.loaded(leases);
-        // Otherwise those that this member knows would keep their age.
+        // Restart each lease, or those that this member already tracks would keep their age.
         leases.forEach(events::begins);
     }
 

@@ -7,8 +7,9 @@ import java.util.List;
 /**
  * How to open a state.
  *
- * @param directory created if absent
- * @param bootId random, drawn at each start of the node. Results are reported for commands of this member id and boot id alone
+ * @param directory the state's directory, which is created if absent
+ * @param bootId a random number, drawn at each start of the node. Results are reported only for commands with this
+ *     member id and boot id
  * @param founders the first member list; used for a new state only
  */
 public record StateConfig(

@@ -103,7 +103,7 @@ final class StateDatabases implements AutoCloseable {
         }
     }
 
-    /** After the databases. */
+    /** Frees the memory that the databases share. Close the databases first. */
     @Override
     public void close() {
         memory.close();

@@ -105,7 +105,7 @@ final class StateDirectory {
         return directory.resolve("db-" + (highest + 1));
     }
 
-    /** Creates a directory for a new database, synchronised. */
+    /** Creates a directory for a new database, and fsyncs its parent. */
     Path newDatabase() throws IOException {
         Path database = nextDatabase();
         Files.createDirectory(database);
@@ -165,7 +165,7 @@ final class StateDirectory {
         Files.copy(file, copy);
     }
 
-    /** From now on, and after any crash, this database is the state. */
+    /** Durably records this database as the live one, in the CURRENT file. */
     void makeCurrent(Path database) {
         replace(CURRENT_FILE, database.getFileName() + "\n");
     }
@@ -177,7 +177,7 @@ final class StateDirectory {
         }
     }
 
-    /** From now on, and after any crash, only software that reads this format opens the state. */
+    /** Durably records the format, so that only software that can read it opens the state. */
     void mark(int format) {
         replace(FORMAT_FILE, FORMAT_PREFIX + format + "\n");
     }
@@ -202,7 +202,7 @@ final class StateDirectory {
         }
     }
 
-    /** On Linux this works for directories as well. */
+    /** Fsyncs a file. On Linux this works for directories as well. */
     private static void sync(Path path) throws IOException {
         try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
             channel.force(true);

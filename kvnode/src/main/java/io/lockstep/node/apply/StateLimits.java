@@ -5,38 +5,38 @@ import java.time.Duration;
 /** The limits of a state, by subject. */
 public record StateLimits(Batch batch, Flush flush, Memory memory, Upkeep upkeep) {
     /**
-     * How much is written, published and answered as one.
+     * Limits a batch: the commands that are written, published and answered together.
      *
-     * @param bytes of changes that end a batch
-     * @param commands that end a batch
-     * @param commandChangeBytes the most that one command may change. Decides outcomes, so it must be the same on every member: only tests
-     *     use another value than the default
+     * @param bytes a batch ends once its changes reach this size
+     * @param commands a batch ends after this many commands
+     * @param commandChangeBytes the most that one command may change. It decides outcomes, so it must be the same on
+     *     every member: only tests override the default
      */
     public record Batch(long bytes, int commands, long commandChangeBytes) {}
 
     /**
-     * When memtables are flushed in the background: as soon as one of these is reached.
+     * Memtables are flushed in the background at the latest when one of these limits is reached.
      *
-     * @param bytes of changes since the last flush
-     * @param commands since the last flush
-     * @param interval age of the oldest write that is not flushed
+     * @param bytes the size of the changes since the last flush
+     * @param commands the number of commands since the last flush
+     * @param interval the age of the oldest unflushed write
      */
     public record Flush(long bytes, long commands, Duration interval) {}
 
     /**
      * Memory outside the heap.
      *
-     * @param blockCacheBytes of cached blocks and memtables together
-     * @param memtableBytes of memtables alone
+     * @param blockCacheBytes the limit for cached blocks and memtables together
+     * @param memtableBytes the limit for memtables alone
      */
     public record Memory(long blockCacheBytes, long memtableBytes) {}
 
     /**
-     * Housekeeping.
+     * The limits for old views and for removing compacted history.
      *
      * @param viewAge how long a view may be held after a newer one replaced it
-     * @param compactionStepChanges how many changes one step of physical compaction looks at; a step takes whole revisions, and writes wait
-     *     for the one write that it makes
+     * @param compactionStepChanges how many changes one step of physical compaction handles, rounded up to whole
+     *     revisions. Other writes wait while a step writes to the database
      */
     public record Upkeep(Duration viewAge, int compactionStepChanges) {}
 

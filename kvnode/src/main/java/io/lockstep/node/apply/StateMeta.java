@@ -35,7 +35,7 @@ final class StateMeta {
 
     private StateMeta() {}
 
-    /** The first row of every database. */
+    /** The row that marks a database as a Lockstep state, with its format and its cluster. */
     record Identity(int format, long clusterId) {}
 
     private static byte[] row(String name) {
@@ -101,7 +101,7 @@ final class StateMeta {
         return value == null ? null : parseMember(value);
     }
 
-    /** By member id, unsigned. */
+    /** Returns all members, sorted by unsigned member id. */
     static List<MemberRecord> members(Reader reader) {
         List<MemberRecord> members = new ArrayList<>();
         try (Cursor rows = reader.cursor(Family.META, MEMBERS_FROM, MEMBERS_TO)) {
@@ -131,7 +131,9 @@ final class StateMeta {
                 .array();
     }
 
-    /** How many members were ever added to the founders: each addition has its own number. */
+    /**
+     * How many members were added since the cluster was bootstrapped. The count gives each addition a unique number.
+     */
     static int countAdded(Reader reader) {
         return intIn(reader, MEMBERS_ADDED_ROW, 0);
     }
@@ -140,7 +142,10 @@ final class StateMeta {
         putInt(batch, MEMBERS_ADDED_ROW, count);
     }
 
-    /** Forever, since a removed member may come back at any time and must be rejected. There are few: people remove members by hand. */
+    /**
+     * Records a removed member forever, since it may come back at any time and must be rejected. These rows are few,
+     * because operators remove members by hand.
+     */
     static void putGone(ApplyBatch batch, long memberId) {
         batch.put(Family.META, memberRow(GONE_FROM, memberId), new byte[0]);
     }
@@ -172,7 +177,7 @@ final class StateMeta {
         batch.delete(Family.META, alarmRow(alarm));
     }
 
-    /** By kind, then by member id, unsigned. */
+    /** Returns the raised alarms, sorted by kind and then by unsigned member id. */
     static List<AlarmMember> alarms(Reader reader) {
         List<AlarmMember> alarms = new ArrayList<>();
         try (Cursor rows = reader.cursor(Family.META, ALARMS_FROM, ALARMS_TO)) {
@@ -201,7 +206,7 @@ final class StateMeta {
         }
     }
 
-    /** How this cluster stands to others; without a row it leads, and knows none. */
+    /** Returns the site record. If none is stored, this cluster leads and knows no other site. */
     static SiteRecord site(Reader reader) {
         byte[] value = reader.get(Family.META, SITE_ROW);
         try {

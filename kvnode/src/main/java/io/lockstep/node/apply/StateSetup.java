@@ -2,7 +2,7 @@ package io.lockstep.node.apply;
 
 import java.util.function.LongSupplier;
 
-/** What a state was opened with; its parts share it. */
+/** The configuration and dependencies that all parts of a state share. */
 record StateSetup(StateConfig config, ApplyListener listener, LongSupplier nanoTime, StateDirectory directory) {
     StateLimits limits() {
         return config.limits();

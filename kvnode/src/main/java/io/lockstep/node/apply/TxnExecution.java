@@ -14,8 +14,9 @@ import io.lockstep.node.mvcc.TxnReads;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Executes one transaction in etcd's order: first all comparisons, which choose the branches; then the checks of all puts in these; then
- * those of all ranges; then the steps, each of which sees the changes of those before it. The other branches are ignored.
+ * Executes one transaction in etcd's order. First the comparisons choose the branches. Then all puts in the chosen
+ * branches are checked, and then all ranges. Finally the steps run, and each sees the changes of earlier ones. The
+ * other branches are ignored.
  */
 @ApplyThread
 final class TxnExecution {
@@ -71,7 +72,7 @@ final class TxnExecution {
         ResponseOp.Builder response = ResponseOp.newBuilder();
         switch (op.getRequestCase()) {
             case REQUEST_RANGE -> {
-                // A range that passed its check can't fail any more, so a member that answers nobody need not read it.
+                // A checked range can't fail, so only the member that answers the client has to read it.
                 RangeResponse.Builder read = answer ? reads.read(op.getRequestRange()) : null;
                 if (read != null) {
                     response.setResponseRange(read);

@@ -1,8 +1,8 @@
 /**
- * Applies the log to the replicated state. Start with {@code Applier}, which executes the commands, and {@code CommandKind}, the table of
- * all commands. The apply thread (JRaft's FSM thread) is the only writer; {@code ReplicatedState} is the entry point for other packages.
- * Whatever decides an outcome here reads no clock, no random numbers and no order of a hash map, so that all members come to the same
- * state.
+ * Applies the log to the replicated state. Start with {@code Applier}, which executes the commands, and
+ * {@code CommandKind}, the table of all commands. The apply thread (JRaft's FSM thread) is the only writer;
+ * {@code ReplicatedState} is the entry point for other packages. No outcome depends on a clock, random numbers or the
+ * order of a hash map, so all members reach the same state.
  */
 @NullMarked
 package io.lockstep.node.apply;

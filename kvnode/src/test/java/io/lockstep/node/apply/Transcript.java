@@ -40,20 +40,25 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 
 /**
- * The language of transcripts. One command a block; in a txn, lines deeper by two blanks belong to the line above.
+ * Runs the blocks of a transcript. Each block holds one command. In a txn, indented lines belong to the txn above them.
  *
  * <pre>
  * put KEY VALUE [prev_kv] [ignore_value] [ignore_lease] [lease=N]
- * del KEY [END] [prev_kv]                 END: "\0" is to the last key
+ * del KEY [END] [prev_kv]                 an END of \0 means all keys from KEY on
  * get KEY [END] [rev=N] [limit=N] [order=asc|desc] [by=TARGET] [keys_only] [count_only] [min_mod=N] ...
- * compact N                               physically, too
+ * compact N                               also removes the compacted history from the database
  * txn
  *   if TARGET KEY[..END] =|!=|&lt;|&gt; VALUE
- *   then COMMAND
+ *   then COMMAND                          COMMAND is put, del, get or txn
  *   else COMMAND
+ * grant LEASE TTL                         LEASE is a lease id; TTL is in seconds
+ * revoke LEASE
+ * renew LEASE...
+ * expire LEASE grant=N renewals=N term=N  all three are required, in this order
+ * leases                                  lists every lease with its keys
  * alarm activate|deactivate KIND MEMBER
- * command TEXT                            any other command, as protobuf's text of a Command: command user_add { name: "u" }
- * restart                                 a clean one
+ * command TEXT                            any Command in protobuf text format: command user_add { name: "u" }
+ * restart                                 closes the state cleanly and opens it again
  * </pre>
  *
  * Answers show a key as {@code key=value (create mod version)}.
