@@ -9,11 +9,12 @@ import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
 /**
- * How much history is kept, by etcd's two rules: this class alone decides when history is compacted, and up to which revision. {@link
- * AutoCompaction} asks it and sends the command; {@link CompactionRule} is the setting. Pure; one thread calls it.
+ * Decides when history is compacted automatically, and up to which revision, by one of etcd's two rules.
+ * {@link AutoCompaction} polls it and proposes the command; {@link CompactionRule} is the setting. It has no clock or
+ * I/O, and one thread calls it.
  */
 sealed interface Retention {
-    /** Empty: history is compacted only when a client asks. */
+    /** Returns the retention for this setting, or empty if history is compacted only when a client asks. */
     static Optional<Retention> of(CompactionRule setting) {
         if (setting instanceof CompactionRule.Periodic periodic) {
             return Optional.of(new Periodic(periodic.retention()));
@@ -25,21 +26,24 @@ sealed interface Retention {
     }
 
     /**
-     * Called every few milliseconds.
+     * Checks whether a compaction is due. Called every few milliseconds.
      *
-     * @param revision the newest
-     * @param leads only the leader compacts; the other members follow the revisions, in case they lead next
-     * @return the revision to compact to now
+     * @param revision the store's newest revision
+     * @param leads whether this member is the leader. Only the leader compacts; the others track revisions in case they
+     *     lead next
+     * @return the revision to compact to, or empty if no compaction is due
      */
     OptionalLong due(long nowNanos, long revision, boolean leads);
 
-    /** History is compacted up to this revision. Without this call, {@link #due} asks again at its next check. */
+    /**
+     * Records a successful compaction to this revision. Without this call, {@link #due} asks again at its next check.
+     */
     void done(long nowNanos, long revision);
 
     /**
-     * Keeps the history of a period, for example of the last 3 hours. The revision is sampled ten times an hour, or ten times in a period
-     * that is shorter. The first compaction comes after a whole period, the next ones every hour, or every period if that is shorter. Each
-     * goes to the oldest sample, which is one period old.
+     * Keeps the history of a period, for example the last 3 hours. The first compaction comes after a whole period.
+     * Later ones come every hour, or once per period if that is shorter. The revision is sampled ten times in each such
+     * interval. History is compacted up to the oldest sample, which is at least one period old.
      */
     final class Periodic implements Retention {
         private static final long HOUR_NANOS = TimeUnit.HOURS.toNanos(1);
@@ -48,7 +52,7 @@ sealed interface Retention {
         private final long intervalNanos;
         private final long sampleNanos;
         private final int maxSamples;
-        /** Oldest first. */
+        /** The sampled revisions, oldest first. */
         private final Deque<Long> samples = new ArrayDeque<>();
 
         private long waitNanos;
@@ -89,7 +93,7 @@ sealed interface Retention {
         }
     }
 
-    /** Keeps a number of revisions, checked every five minutes. */
+    /** Keeps a fixed number of revisions, and compacts older ones every five minutes. */
     final class KeepRevisions implements Retention {
         private static final long CHECK_NANOS = TimeUnit.MINUTES.toNanos(5);
 
