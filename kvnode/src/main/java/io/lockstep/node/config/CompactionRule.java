@@ -2,21 +2,27 @@ package io.lockstep.node.config;
 
 import java.time.Duration;
 
-/** When history is forgotten without being asked: etcd's {@code --auto-compaction-mode} and {@code -retention}. */
+/**
+ * The setting for automatic compaction: etcd's {@code --auto-compaction-mode} and {@code --auto-compaction-retention}.
+ */
 public sealed interface CompactionRule {
-    /** Only when a client asks. */
+    /** History is compacted only when a client asks. */
     record Off() implements CompactionRule {}
 
-    /** History is kept for this long; done every hour, or as often as it is kept if that is shorter. */
+    /**
+     * Keeps history for at least {@code retention}. Compacts every hour, or once per retention period if that is
+     * shorter.
+     */
     record Periodic(Duration retention) implements CompactionRule {}
 
-    /** So many revisions are kept; done every five minutes. */
+    /** Keeps the newest {@code count} revisions, and compacts older ones every five minutes. */
     record KeepRevisions(long count) implements CompactionRule {}
 
     /**
      * @param mode {@code periodic} or {@code revision}
-     * @param text hours, or a time such as {@code 30m}; or a number of revisions
-     * @throws ConfigException if it is neither
+     * @param text in periodic mode, a number of hours or a duration such as {@code 30m}; in revision mode, a number of
+     *     revisions. 0 turns automatic compaction off
+     * @throws ConfigException if the text is not valid for the mode
      */
     static CompactionRule of(String mode, String text) {
         String setting = Settings.AUTO_COMPACTION_RETENTION.name();
