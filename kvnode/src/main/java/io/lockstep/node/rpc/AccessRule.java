@@ -6,13 +6,16 @@ import java.util.Map;
 
 /** What a method of the client port demands of its caller once auth is on. A method without a rule can't be served. */
 enum AccessRule {
-    /** Nothing: callers become users by it, or learn whether this member can be called at all. */
+    /** Anyone may call the method. This rule is for logging in and for health checks. */
     OPEN,
-    /** The caller must be a user. */
+    /** The caller must be an authenticated user. */
     USER,
-    /** The caller must be a user with permission for the keys in the request: decided by the view, or when the command is applied. */
+    /**
+     * The caller must have permission for the keys that the request touches. Reads are checked against the view, and
+     * writes when they are applied.
+     */
     KEYS,
-    /** The caller must be the user, or have the role, that the request asks about; or be root. */
+    /** The caller must be root, be the user that the request asks about, or have the role that it asks about. */
     SELF,
     /** The caller must have the role root. */
     ROOT;
@@ -34,7 +37,7 @@ enum AccessRule {
             Map.entry("etcdserverpb.Cluster/MemberUpdate", ROOT),
             Map.entry("etcdserverpb.Cluster/MemberList", USER),
             Map.entry("etcdserverpb.Cluster/MemberPromote", ROOT),
-            // Except for its one action that only reads: see of(String, Message).
+            // Any user may list the alarms, though: see of(String, Message).
             Map.entry("etcdserverpb.Maintenance/Alarm", ROOT),
             Map.entry("etcdserverpb.Maintenance/Status", USER),
             Map.entry("etcdserverpb.Maintenance/Defragment", ROOT),
@@ -91,7 +94,7 @@ enum AccessRule {
         return readsOnly ? USER : of(fullMethodName);
     }
 
-    /** Whether the caller alone decides, so that it can be checked before the request is served. */
+    /** Whether the rule checks only who the caller is, so that it can be enforced before the request is served. */
     boolean needsOnlyCaller() {
         return this == USER || this == ROOT;
     }
