@@ -20,11 +20,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides who may vote for the first time.
+ * Decides whether a founder with a new data directory may start to vote.
  *
  * <p><b>Problem.</b> A member whose disk was wiped looks like one that was never started. Under its old identity it
- * would vote again in terms in which it has voted, and count as a copy of entries that it has lost. Two such members of
- * three forget acknowledged writes.
+ * would vote again in terms in which it has voted, and count as a copy of entries that it has lost. With two such
+ * members out of three, the cluster can lose acknowledged writes.
  *
  * <p><b>Rule.</b> Each data directory gets a random nonce. A member with an empty directory asks every other founder.
  * The answer depends on the founder that is asked:
@@ -43,10 +43,10 @@ import org.slf4j.LoggerFactory;
  * in any order meanwhile.
  */
 final class Bootstrap {
-    /** On the wire: members of all releases use it. */
+    /** The name of the bootstrap call. It must not change, because members of all releases send it. */
     static final String KIND = "founding";
 
-    /** What to do with a member that has lost its disk. */
+    /** The advice in error messages about a member that has lost its disk. */
     static final String REMEDY = "bring its data directory back, or remove the member and add it again";
 
     private static final Logger LOG = LoggerFactory.getLogger(Bootstrap.class);
@@ -58,7 +58,7 @@ final class Bootstrap {
     private final RaftConfig config;
     private final Path file;
 
-    /** Guarded by this: the asking thread and the event loops of the peer port write it. */
+    /** Guarded by this: the bootstrap thread and the event loops of the peer port write it. */
     private FoundingRecord record;
 
     private Bootstrap(RaftConfig config, Path file, FoundingRecord record) {
@@ -87,12 +87,12 @@ final class Bootstrap {
         return bootstrap;
     }
 
-    /** Whether this directory was opened before, and still has what was written then. */
+    /** Whether the data directory holds the bootstrap record, which the first start writes. */
     static boolean isRecorded(RaftConfig config) {
         return Files.exists(config.raftDirectory().resolve(FILE));
     }
 
-    /** Whether the file is the record, or an unfinished one that a crash has left. */
+    /** Whether the file is the bootstrap record, or a temporary copy of it left by a crash. */
     static boolean isRecord(Path file) {
         return file.getFileName().toString().startsWith(FILE);
     }
@@ -113,7 +113,7 @@ final class Bootstrap {
         } catch (InvalidProtocolBufferException e) {
             return CompletableFuture.failedFuture(e);
         } catch (IOException e) {
-            // The nonce is not stored, so this is no answer, and the founder asks again.
+            // The nonce was not stored, so the call must fail. The other founder will retry.
             LOG.error("the founding record {} can't be written", file, e);
             return CompletableFuture.failedFuture(e);
         }
@@ -135,7 +135,7 @@ final class Bootstrap {
     /**
      * Asks the other founders until this member may vote. Blocks, so it needs a thread of its own.
      *
-     * @return null once it may; otherwise why it never may
+     * @return null once this member may vote; otherwise the reason why it is refused for good
      */
     @Nullable
     String run(PeerMessenger messenger) throws InterruptedException, IOException {

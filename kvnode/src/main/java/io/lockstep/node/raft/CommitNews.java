@@ -13,15 +13,15 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The leader notifies the others at once of what is committed.
+ * Sends the leader's commit index to the other members as soon as it advances.
  *
  * <p><b>Problem.</b> By itself, a follower learns that an entry is committed from the next entry, and only after it has
  * synchronised that one to disk, or from the next heartbeat. At low load, this is most of the time until a write can be
  * read there.
  *
  * <p><b>Rule.</b> One message at a time is in flight to each member. Entries that are committed meanwhile go into the
- * next one, so a slow member costs nothing. A lost message is not sent again, because entries and heartbeats say the
- * same.
+ * next one, so a slow member costs nothing. A lost message is not sent again, because entries and heartbeats carry the
+ * commit index too.
  *
  * <p><b>Why it is safe.</b> The message names the leader's term, and JRaft handles it like a heartbeat of that term:
  * {@link SelfRequests#learnCommitted}. So an old message can't commit anything.
@@ -41,18 +41,18 @@ final class CommitNews {
     private final Map<Long, Follower> followers = new HashMap<>();
 
     /**
-     * The newest message that the log has not accepted yet. Event loops write it, and so do the threads that receive
-     * entries.
+     * The newest commit notice that the log has not accepted yet. Written by event loops and by the threads that
+     * receive entries.
      */
     private final AtomicReference<@Nullable Committed> heard = new AtomicReference<>();
 
     /** This member's log. */
     interface Log {
-        /** Returns false if that entry is not here yet: try again when more entries have arrived. */
+        /** Marks an entry as committed. Returns false if that is not possible yet: retry when more entries arrive. */
         boolean learnCommitted(long term, long index);
     }
 
-    /** @param announced is given each index before the other members are */
+    /** @param announced receives each commit index before it is sent to the other members */
     CommitNews(
             PeerMessenger messenger,
             Supplier<RaftLeadership> leadership,
@@ -67,8 +67,8 @@ final class CommitNews {
     }
 
     /**
-     * Apply thread: an entry of this term is committed, and all entries before it. Notifies the others if this member
-     * leads.
+     * If this member leads in the given term, notifies the others that the log is committed up to the index. Called by
+     * the apply thread.
      */
     void committed(long term, long index) {
         RaftLeadership known = leadership.get();
@@ -84,7 +84,7 @@ final class CommitNews {
         }
     }
 
-    /** A message of the leader. Called by an event loop of the peer port. */
+    /** Handles a commit notice from the leader. Called by an event loop of the peer port. */
     CompletableFuture<ByteString> hear(ByteString payload) {
         try {
             hear(Committed.parseFrom(payload));
@@ -94,7 +94,7 @@ final class CommitNews {
         return CompletableFuture.completedFuture(ByteString.EMPTY);
     }
 
-    /** The same, learned from another message. */
+    /** Handles a commit index that the leader sent in another kind of message. */
     void hear(long term, long index) {
         hear(Committed.newBuilder().setTerm(term).setIndex(index).build());
     }
@@ -104,7 +104,7 @@ final class CommitNews {
         entriesCame();
     }
 
-    /** The log has grown, and may hold the announced entry now. */
+    /** Retries the pending commit notice, because the log may hold its entry by now. */
     void entriesCame() {
         Committed news = heard.get();
         if (news != null && log.learnCommitted(news.getTerm(), news.getIndex())) {
@@ -112,7 +112,10 @@ final class CommitNews {
         }
     }
 
-    /** Another member. The apply thread sends, and event loops send the next message after each answer. */
+    /**
+     * Sends commit notices to one member. The apply thread sends the first, and an event loop sends the next after each
+     * response.
+     */
     private final class Follower {
         private final long memberId;
         /** Guarded by this. */

@@ -8,7 +8,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.security.SecureRandom;
 
-/** Small files that tell whose data is on a disk. After a crash each is there complete, or not at all. */
+/** Writes the small files that identify a data directory. A crash never leaves one half-written. */
 public final class DurableFiles {
     private DurableFiles() {}
 
@@ -30,7 +30,7 @@ public final class DurableFiles {
         }
     }
 
-    /** Identifies a disk; never 0, which stands for none. */
+    /** Returns a random number that identifies a disk. It is never 0, which means "no nonce". */
     static long newNonce() {
         SecureRandom random = new SecureRandom();
         long nonce = 0;

@@ -3,15 +3,15 @@ package io.lockstep.node.raft;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Is notified once when the group can't continue. The node has stopped voting and answering, and the process should
+ * Handles the first fatal error of the Raft group. The node has stopped voting and answering, and the process should
  * end.
  */
 @FunctionalInterface
 public interface FatalHandler {
     /**
-     * Any thread; must not block.
+     * Reports the fatal error. Called on any thread; must not block.
      *
-     * @param what one line for a person
+     * @param what a one-line description for the operator
      * @param cause null if there is no exception
      */
     void onFatal(String what, @Nullable Throwable cause);

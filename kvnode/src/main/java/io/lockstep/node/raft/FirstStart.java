@@ -14,9 +14,9 @@ import java.util.concurrent.TimeUnit;
  * The first start of a founder, on a thread of its own: bootstraps the cluster, starts JRaft's node, and holds the
  * first election.
  *
- * <p>Founders start together, so their election timeouts end together too. They would wait for one in vain, and then
- * often split the vote. Instead, the one with the lowest id stands as soon as the others can vote. This only saves
- * time: if it fails, the timeouts do their work.
+ * <p>Founders start together, so their election timeouts end together too. They would sit out a whole timeout, and then
+ * often split the vote. Instead, the founder with the lowest id starts an election as soon as the others can vote. This
+ * only saves time: if it fails, the usual timeouts start an election.
  */
 final class FirstStart implements AutoCloseable {
     private static final String CAN_VOTE = "voting";
@@ -74,7 +74,7 @@ final class FirstStart implements AutoCloseable {
                         .allMatch(member -> Long.compareUnsigned(config.me().memberId(), member.memberId()) <= 0);
     }
 
-    /** Waits until all others can vote, for an election timeout at most. */
+    /** Waits up to one election timeout until all other founders can vote. Returns whether they can. */
     private boolean awaitVoters() throws InterruptedException {
         List<PeerMember> missing = new ArrayList<>(config.cluster().initialMembers());
         missing.remove(config.me());
@@ -96,14 +96,14 @@ final class FirstStart implements AutoCloseable {
                     .get();
             return true;
         } catch (ExecutionException e) {
-            return false; // not yet, or its version does not know the question
+            return false; // the member is not ready, or its version does not support this call
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return false;
         }
     }
 
-    /** Ends the thread if it still runs. */
+    /** Interrupts the bootstrap thread and waits up to 5 s for it to end. */
     @Override
     public void close() {
         thread.interrupt();

@@ -3,7 +3,7 @@ package io.lockstep.node.raft;
 import java.util.concurrent.Executor;
 
 /**
- * What the parts of the group share.
+ * The objects that all parts of the Raft group share.
  *
  * @param background a few threads for work that may block, such as snapshots
  */

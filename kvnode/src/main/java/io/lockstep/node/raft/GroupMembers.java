@@ -5,12 +5,11 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Who belongs to the cluster, by the newest replicated member list that this member has applied. It decides who may
- * talk to this member, and at which address. Who votes is decided by Raft's configuration, which may be one step
- * behind.
+ * The newest replicated member list that this member has applied. The list decides who may talk to this member, and at
+ * which address. Raft's configuration decides who votes, and may be one step behind.
  *
- * @param members includes this member, unless it was removed
- * @param gone ids of members that were removed; they are notified if they call
+ * @param members the current members, including this one unless it was removed
+ * @param gone the ids of removed members; one that connects is notified of its removal
  */
 public record GroupMembers(List<PeerMember> members, Set<Long> gone) {
     public GroupMembers {

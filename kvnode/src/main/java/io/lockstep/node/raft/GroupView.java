@@ -7,9 +7,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Who leads and who belongs to the cluster, as the apply thread last heard. That thread writes and all others read. The
- * writing methods are synchronized because the thread that starts the node writes the member list once, at a time when
- * the apply thread may already run.
+ * The leader and the member list, as last seen by the apply thread. That thread writes and all others read. The writing
+ * methods are synchronized because the thread that starts the node writes the member list once, at a time when the
+ * apply thread may already run.
  */
 final class GroupView {
     private static final Logger LOG = LoggerFactory.getLogger(GroupView.class);
@@ -17,13 +17,13 @@ final class GroupView {
     private final long self;
     private final RaftListener listener;
 
-    /** Written by the apply thread, read by each call. */
+    /** Written by the apply thread, read by callers' threads. */
     private volatile GroupMembers members;
 
-    /** Written by the apply thread, read by each call. */
+    /** Written by the apply thread, read by callers' threads. */
     private volatile RaftLeadership leadership = new RaftLeadership(0, 0, false);
 
-    /** Guarded by this: the leader that this member follows, by JRaft's name for it. */
+    /** JRaft's id of the leader that this member follows, or null. Guarded by this. */
     private @Nullable PeerId followed;
 
     private long followedTerm;
@@ -38,7 +38,7 @@ final class GroupView {
         return members;
     }
 
-    /** A leader that was in no list before may be in this one, and is known by its id from then on. */
+    /** Replaces the member list. If the leader was missing from the old list, looks up its member id again. */
     synchronized void members(GroupMembers next) {
         members = next;
         if (followed != null && !leadership.isKnown()) {
@@ -96,7 +96,7 @@ final class GroupView {
         inform(() -> listener.onLeaderChanged(next.leaderId(), next.term()));
     }
 
-    /** An exception of the listener must not end the apply thread. */
+    /** Calls the listener and logs any exception, which must not end the apply thread. */
     private static void inform(Runnable call) {
         try {
             call.run();

@@ -56,15 +56,15 @@ final class Identity {
             return false;
         }
         try (Stream<Path> files = Files.list(config.raftDirectory())) {
-            // A disk of its own may be mounted there, and a new one has lost+found.
+            // The Raft directory may be the mount point of a separate disk, and a new file system has lost+found.
             return files.anyMatch(file -> !Bootstrap.isRecord(file) && !file.endsWith("lost+found"));
         }
     }
 
-    /** Whose the directory is, by its FORMAT file. */
+    /** The member that owns a data directory, according to the FORMAT file. */
     record Owner(long clusterId, long memberId, int incarnation) {}
 
-    /** Empty for a directory without a FORMAT file. */
+    /** Returns the owner of a data directory; empty if the directory has no FORMAT file. */
     static Optional<Owner> owner(Path directory) throws IOException, RaftStartException {
         Path file = directory.resolve(FILE);
         if (!Files.exists(file)) {

@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 
 /** The options of JRaft's node. */
 final class JRaftOptions {
-    /** Entries of one AppendEntries request; one more entry may follow, whatever its size. */
+    /** The limit on the bytes of entries in one AppendEntries request. The last entry may exceed it by any amount. */
     static final int MAX_BODY_BYTES = 1 << 20;
 
     private static final int SNAPSHOT_CHUNK_BYTES = 1 << 20;
@@ -49,8 +49,8 @@ final class JRaftOptions {
         options.setSharedStepDownTimer(true);
         options.setSharedSnapshotTimer(true);
         options.setSharedTimerPool(true);
-        // JRaft keeps a third of these threads for responses of peers, and an event loop handles most of those: 3
-        // instead of 26.
+        // JRaft keeps a third of this pool alive for responses from peers: 3 threads instead of its default 26. That is
+        // enough, because an event loop handles most responses.
         options.setRpcProcessorThreadPoolSize(9);
         options.setRpcConnectTimeoutMs(
                 (int) Math.max(20, config.electionTimeout().toMillis() / 10));

@@ -52,12 +52,12 @@ public final class Joining {
         }
     }
 
-    /** What the cluster answered when the member of this directory joined; empty if it never did. */
+    /** Returns the cluster's stored reply to the join request; empty if this directory's member never joined. */
     public static Optional<JoinReply> welcome(Path directory) throws IOException, RaftStartException {
         return record(directory).filter(JoinRecord::hasWelcome).map(JoinRecord::getWelcome);
     }
 
-    /** Whose this directory is, if it has been used: cluster id and member id. */
+    /** Returns the cluster id, member id and incarnation of the directory's owner; empty if it has no owner yet. */
     public static Optional<JoinReply> owner(Path directory) throws IOException, RaftStartException {
         return Identity.owner(directory)
                 .map(owner -> JoinReply.newBuilder()

@@ -11,8 +11,8 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What the nodes of one JVM share, because JRaft keeps it in static fields by group id and address. Hence the only
- * mutable static state of this project.
+ * Tracks the peer addresses and group executors in use in this JVM. This mutable state has to be static, because JRaft
+ * keeps executors and nodes in static fields, by group id and address.
  *
  * <p>The executor of a group has an unbounded queue on purpose. A single RejectedExecutionException while JRaft wakes
  * its replicators leaves a gap in the leader's log (JRaft #1271). The length of the queue is limited by the number of

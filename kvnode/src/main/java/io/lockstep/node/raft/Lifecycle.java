@@ -7,9 +7,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This member's part in the group, from its start until the first fatal error or the close, whichever comes first. From
- * then on the member neither votes nor answers, no JRaft node starts any more, and further errors are a consequence of
- * the end and not reported.
+ * Tracks whether this member still takes part in the Raft group. It does so until the first fatal error, or until the
+ * group is closed. After that the member neither votes nor answers, and no JRaft node starts. Later errors are only
+ * consequences, and are not reported.
  */
 final class Lifecycle implements FatalHandler {
     private static final Logger LOG = LoggerFactory.getLogger(Lifecycle.class);
@@ -28,16 +28,16 @@ final class Lifecycle implements FatalHandler {
     private final String name;
     private final FatalHandler owner;
 
-    /** Written by the thread that finds the first error and by the one that closes the group, read by each call. */
+    /** Written by the thread that finds the first error or closes the group, read by callers' threads. */
     private final AtomicReference<Phase> phase = new AtomicReference<>(Phase.OPEN);
 
     /**
-     * Null until the cluster is bootstrapped. Written under the lock by the thread that starts the node, read by each
-     * call.
+     * JRaft's node; null until it has started. Written under the lock by the thread that starts the node, read by
+     * callers' threads.
      */
     private volatile @Nullable RaftNode node;
 
-    /** @param name of this member, for the log */
+    /** @param name this member's name, for log messages */
     Lifecycle(String name, FatalHandler owner) {
         this.name = name;
         this.owner = owner;
@@ -52,19 +52,19 @@ final class Lifecycle implements FatalHandler {
         return phase.get() == Phase.CLOSED;
     }
 
-    /** The node, which may have ended; null before it has started. */
+    /** Returns JRaft's node, even if it has stopped; null before it has started. */
     @Nullable
     RaftNode node() {
         return node;
     }
 
-    /** The node; null before it has started and after the end. */
+    /** Returns JRaft's node; null before it has started, and once the group has failed or closed. */
     @Nullable
     RaftNode running() {
         return isOpen() ? node : null;
     }
 
-    /** Does nothing after the end. The lock makes the end wait for a start that is in progress. */
+    /** Starts JRaft's node, unless the group has failed or closed. The lock makes a stop wait for the start. */
     synchronized void start(Starter starter) throws RaftStartException {
         if (isOpen()) {
             node = starter.start();
@@ -87,9 +87,9 @@ final class Lifecycle implements FatalHandler {
     }
 
     /**
-     * Ends this member's part. The node still runs, so that it can hand over leadership.
+     * Marks the group as closed. JRaft's node keeps running, so that it can hand over leadership.
      *
-     * @return false if the group was closed before
+     * @return false if the group was already closed
      */
     boolean close() {
         return phase.getAndSet(Phase.CLOSED) != Phase.CLOSED;

@@ -1,8 +1,8 @@
 package io.lockstep.node.raft;
 
 /**
- * One change of the Raft configuration. It changes one voter at most: while several change at once, JRaft asks a
- * majority of the new configuration only for reads.
+ * One change of the Raft configuration. It affects at most one voter: if several changed at once, reads would be
+ * confirmed by a majority of the new configuration only.
  */
 public enum MemberChange {
     ADD_LEARNER,

@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The Raft configuration as the leader sees and changes it, and how far the other members are. Any thread; does not
- * block.
+ * Lets the leader read and change the Raft configuration, and reports the replication progress of the other members.
+ * Any thread may call it. Calls never wait for the network, but some wait for JRaft's lock.
  */
 public final class Membership {
     private static final Logger LOG = LoggerFactory.getLogger(Membership.class);
@@ -26,7 +26,7 @@ public final class Membership {
         this.transport = transport;
     }
 
-    /** Who votes and who learns; empty unless this member leads. Takes JRaft's locks, so not for every call. */
+    /** Returns the voters and learners; empty unless this member leads. Takes JRaft's locks: avoid on hot paths. */
     public Optional<RaftMembers> configuration() {
         RaftNode node = context.life().running();
         return node == null ? Optional.empty() : node.configuration().current();
@@ -51,7 +51,7 @@ public final class Membership {
             try {
                 node.configuration().change(change, member, status -> end(result, change, member, status));
             } catch (IllegalArgumentException | IllegalStateException e) {
-                // JRaft throws if the configuration is like that already, or if another change is in progress.
+                // JRaft throws if the change has already been made, or if another change is in progress.
                 result.completeExceptionally(new KvException.Failed(KvError.TOO_MANY_REQUESTS));
             }
         });
@@ -92,12 +92,12 @@ public final class Membership {
         }
     }
 
-    /** Whether this member can talk to that one now. */
+    /** Whether the given member is reachable from this one now. */
     public boolean reaches(long memberId) {
         return memberId == context.config().me().memberId() || transport.isUsable(memberId);
     }
 
-    /** What this member has sent to another one as leader; empty if it has no link to it. */
+    /** Returns the progress of replication to the given member; empty if there is no link to that member. */
     public Optional<AppendProgress> progress(long memberId) {
         return transport.progress(memberId);
     }

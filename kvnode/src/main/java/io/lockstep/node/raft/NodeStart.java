@@ -68,7 +68,7 @@ final class NodeStart implements Lifecycle.Starter {
         context.life().onFatal(what, null);
     }
 
-    /** See {@link Snapshots#offer}. */
+    /** Whether this member has joined a running cluster and has no state yet. See {@link Snapshots#offer}. */
     private boolean needsSnapshot() {
         return config.joined() && context.state().appliedIndex() == 0;
     }

@@ -4,7 +4,7 @@ import com.google.common.net.InetAddresses;
 import java.util.Set;
 
 /**
- * Where a member's peer port is, and which incarnation of the member lives there.
+ * The address of a member's peer port, with the member's incarnation.
  *
  * @param host the advertised name or address: part of the member's identity in the log, so never resolved here
  * @param port the peer port
@@ -14,7 +14,7 @@ public record PeerAddress(String host, int port, int incarnation) {
     private static final Set<String> ANY = Set.of("0.0.0.0", "::");
 
     public PeerAddress {
-        // Underscores: gRPC does not connect to such names, and JRaft gets them for the colons of an IPv6 address.
+        // Underscores are invalid: gRPC does not connect to such names, and in JRaft's ids they replace IPv6 colons.
         boolean isText = !host.isBlank() && host.indexOf(',') < 0 && host.indexOf('%') < 0 && host.indexOf('_') < 0;
         boolean isIpv6 = host.indexOf(':') >= 0;
         if (!isText || ANY.contains(host) || (isIpv6 && !InetAddresses.isInetAddress(host))) {
@@ -30,9 +30,9 @@ public record PeerAddress(String host, int port, int incarnation) {
     }
 
     /**
-     * Reads the result of {@link #hostPort}, or what a person typed, with an IPv6 address in any of its forms.
+     * Parses host:port, as returned by {@link #hostPort} or typed by a user. Accepts any form of an IPv6 address.
      *
-     * @throws IllegalArgumentException if it is no address of a peer
+     * @throws IllegalArgumentException if the text is not a valid peer address
      */
     public static PeerAddress parse(String hostPort, int incarnation) {
         int colon = hostPort.lastIndexOf(':');
@@ -50,7 +50,7 @@ public record PeerAddress(String host, int port, int incarnation) {
                 incarnation);
     }
 
-    /** host:port, as a person reads it, with brackets around an IPv6 address. */
+    /** Formats the address as host:port, with brackets around an IPv6 address. */
     public String hostPort() {
         return (host.indexOf(':') >= 0 ? "[" + host + "]" : host) + ":" + port;
     }

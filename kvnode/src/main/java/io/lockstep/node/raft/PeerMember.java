@@ -1,8 +1,8 @@
 package io.lockstep.node.raft;
 
-/** One member of the group: its id, and where it is. */
+/** The id and peer address of one member of the group. */
 public record PeerMember(long memberId, PeerAddress address) {
-    /** Member ids are written in hexadecimal everywhere a person reads them, as etcd does. */
+    /** Returns the member id in hexadecimal, the form that users see everywhere, as in etcd. */
     public String idText() {
         return Long.toHexString(memberId);
     }

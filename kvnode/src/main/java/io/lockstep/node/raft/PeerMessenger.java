@@ -9,23 +9,23 @@ import org.jspecify.annotations.Nullable;
 /** Calls between the nodes of two members, over the peer port. Any thread; never blocks. */
 public interface PeerMessenger {
     /**
-     * Asks a member. Fails with a {@link io.lockstep.node.error.KvException}: Failed if nothing was sent or the other
-     * side says so, Unknown if the connection was lost or the time ran out after sending. The future completes on an
-     * event loop of the peer port or on its timer, so what follows must not take long.
+     * Sends a request to a member. The future fails with a {@link io.lockstep.node.error.KvException}: Failed if
+     * nothing was sent, Unknown if the connection was lost or the call timed out after sending, or the exception of the
+     * remote handler. It completes on an event loop or on the peer port's timer, so callbacks must be quick.
      */
     CompletableFuture<ByteString> call(long memberId, String kind, ByteString payload, Duration timeout);
 
-    /** Registers the handler of a kind of calls; once, before peers call. */
+    /** Registers the handler for one kind of call. Call it once for each kind, before peers send such calls. */
     void handle(String kind, Handler handler);
 
-    /** The event loop that the calling thread belongs to; null if it is no event loop of the peer port. */
+    /** Returns the calling thread's event loop; null if the thread is not an event loop of the peer port. */
     @Nullable
     Executor loopHere();
 
-    /** Answers calls. */
+    /** Answers one kind of call from other members. */
     @FunctionalInterface
     interface Handler {
-        /** Runs on an event loop and must not block. The caller receives a KvException unchanged. */
+        /** Answers a call, on an event loop; must not block. A KvException reaches the remote caller unchanged. */
         CompletableFuture<ByteString> handle(long fromMemberId, ByteString payload);
     }
 }

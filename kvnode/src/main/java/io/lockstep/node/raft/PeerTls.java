@@ -5,12 +5,12 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * TLS of the peer port, both ways: this member shows the certificate and demands one of the same authorities. The files
- * are read again when they change.
+ * The files for mutual TLS on the peer port. This member presents its certificate, and requires one from each peer that
+ * is signed by a trusted authority. The files are reloaded when they change.
  *
- * @param certificate PEM, the chain of this member, with a subject alternative name for its advertised host
- * @param key PEM, not encrypted
- * @param authorities PEM, whom to trust
+ * @param certificate this member's PEM certificate chain, with a subject alternative name for its advertised host
+ * @param key the unencrypted PEM private key
+ * @param authorities the PEM certificates of the trusted authorities
  */
 public record PeerTls(Path certificate, Path key, Path authorities) {
     public PemFiles files() {

@@ -25,11 +25,11 @@ final class ProfilerSignal {
 
     private ProfilerSignal() {}
 
-    /** Does nothing if NodeImpl has been initialised before. Any thread. */
+    /** Initialises NodeImpl and restores the SIGUSR2 handler. No effect if it is already initialised. Any thread. */
     static void keepFromJraft() {
         try {
             Signal signal = new Signal();
-            // A lock that all class loaders share: others in this JVM may load JRaft too.
+            // All class loaders share this lock, which matters because other code in the JVM may load JRaft too.
             synchronized (signal.type) {
                 Object before = signal.handle(signal.newIdleHandler());
                 try {
@@ -43,7 +43,7 @@ final class ProfilerSignal {
         }
     }
 
-    /** {@code sun.misc.Signal}, found by name: javac warns of each use in source code, and no option silences it. */
+    /** Calls {@code sun.misc.Signal} by reflection: javac warns of each direct use, and no option silences it. */
     private static final class Signal {
         private final Class<?> type = Class.forName("sun.misc.Signal");
         private final Class<?> handlerType = Class.forName("sun.misc.SignalHandler");
@@ -51,7 +51,7 @@ final class ProfilerSignal {
 
         Signal() throws ReflectiveOperationException {}
 
-        /** Returns the handler that was there. */
+        /** Installs a signal handler and returns the previous one. */
         @Nullable
         Object handle(@Nullable Object handler) throws ReflectiveOperationException {
             return type.getMethod("handle", type, handlerType).invoke(null, signal, handler);

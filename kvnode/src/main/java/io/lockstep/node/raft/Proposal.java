@@ -12,7 +12,7 @@ final class Proposal implements Closure {
     private static final Logger LOG = LoggerFactory.getLogger(Proposal.class);
 
     private final ProposalListener listener;
-    /** JRaft's threads may run the closure, and the proposing thread after an exception. */
+    /** Whether the closure has run. Set by JRaft's threads, or by the proposing thread after an exception. */
     private final AtomicBoolean ended = new AtomicBoolean();
 
     Proposal(ProposalListener listener) {

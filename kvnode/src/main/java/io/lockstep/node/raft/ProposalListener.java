@@ -2,12 +2,14 @@ package io.lockstep.node.raft;
 
 import io.lockstep.node.error.KvException;
 
-/** Is notified of the outcome of a proposal, at most once, on a thread of the group. Must not block. */
+/**
+ * Receives the outcome of a proposal at most once, on a thread of the group or on the proposing thread. Must not block.
+ */
 public interface ProposalListener {
-    /** Committed, and applied on this member. */
+    /** The entry is committed, and this member has applied it. */
     void committed();
 
-    /** Definitely not in the log, now or ever. */
+    /** The entry is definitely not in the log, and never will be. */
     void failed(KvException.Failed why);
 
     /** The entry may be in the log, and another leader may still commit it. */

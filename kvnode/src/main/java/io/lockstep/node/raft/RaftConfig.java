@@ -11,8 +11,8 @@ import java.util.Set;
  * Everything that the group needs to know before it starts.
  *
  * @param me this member, at the peer address that the others use
- * @param name this member's name, for messages to people
- * @param productVersion sent to peers and written into the FORMAT file
+ * @param name this member's name, for log and error messages
+ * @param productVersion the version that is sent to peers and written into the FORMAT file
  * @param directory the data directory, in which FORMAT and raft/ belong to this package
  */
 public record RaftConfig(
@@ -27,11 +27,11 @@ public record RaftConfig(
     /**
      * The cluster that this member belongs to.
      *
-     * @param id two clusters with different ids never talk to each other
-     * @param initialMembers the founders; for a member that joined, the members at that time; both include this
-     *     member
+     * @param id the cluster id; clusters with different ids never talk to each other
+     * @param initialMembers the founders or, if this member joined later, the members at that time; always includes
+     *     this member
      * @param isNew whether a founder with an empty data directory bootstraps the cluster together with the others
-     * @param members the member list by this member's state
+     * @param members the member list stored in this member's state
      */
     public record Cluster(long id, List<PeerMember> initialMembers, boolean isNew, GroupMembers members) {
         public Cluster {
@@ -54,15 +54,15 @@ public record RaftConfig(
     }
 
     /**
-     * The peer port.
+     * The settings of the peer port.
      *
-     * @param tls empty for plain text
+     * @param tls the TLS files; empty for plain text
      * @param gate which members can be reached, for tests with partitions
      */
     public record Port(InetSocketAddress listenAddress, Optional<PeerTls> tls, PeerLinkGate gate) {}
 
     /**
-     * Who notices a dead leader when.
+     * The intervals that determine how soon followers detect a dead leader.
      *
      * @param heartbeatInterval how often a leader without new entries contacts the others
      * @param electionTimeout how long followers wait for a silent leader
@@ -93,17 +93,17 @@ public record RaftConfig(
         return me.address().incarnation() > 0;
     }
 
-    /** The JRaft group: one per cluster. */
+    /** The id of the JRaft group. Each cluster has one group. */
     public String groupId() {
         return "lockstep-" + Long.toHexString(cluster.id());
     }
 
-    /** This member in messages to people. */
+    /** This member's name and id, for log and error messages. */
     String title() {
         return "member " + name + " (" + me.idText() + ")";
     }
 
-    /** Why this member does not start, or stops, once the cluster has removed it. */
+    /** The error message with which a removed member stops, or refuses to start. */
     String removal() {
         return title() + " was removed from the cluster " + Long.toHexString(cluster.id())
                 + ": to use it again, add it to the cluster and start it with an empty data directory";
@@ -113,12 +113,12 @@ public record RaftConfig(
         return timing.electionTimeout();
     }
 
-    /** A connection to a peer is given up if requests get no answer for this long. */
+    /** How long a peer may stay silent while requests time out, before its connections are dropped. */
     public Duration deadPeerTimeout() {
         return Duration.ofMillis(Math.max(1_000, 2 * electionTimeout().toMillis()));
     }
 
-    /** The largest message of a peer. */
+    /** The size limit of a message between peers. */
     public int maxFrameBytes() {
         return JRaftOptions.MAX_BODY_BYTES + limits.maxEntryBytes() + (1 << 20);
     }

@@ -18,27 +18,27 @@ import org.jspecify.annotations.Nullable;
 /**
  * JRaft's configuration: who votes and who only gets the log.
  *
- * <p>Every round of linearizable reads must know who votes, and JRaft tells that only under its lock, which may be held
- * while a vote is written to disk. So the voters are remembered. That is safe within one term and while no change is in
- * progress, because all changes of a term go through this object: JRaft makes none by itself.
+ * <p>Every round of linearizable reads must know who votes, and JRaft reveals that only under its lock, which may be
+ * held while a vote is written to disk. So the voters are cached. That is safe within one term and while no change is
+ * in progress, because all changes of a term go through this object: JRaft makes none by itself.
  */
 final class RaftConfiguration {
     private final NodeImpl jraft;
     private final PeerId self;
     private final LongSupplier term;
 
-    /** Guarded by itself: the changes in progress. */
+    /** The configuration changes in progress. Guarded by its own lock. */
     private final Set<Closure> openChanges = new HashSet<>();
 
     /**
-     * Null while a change is in progress. Written under the lock of the open changes, read without it by each round of
-     * reads.
+     * The cached voters; null while a change is in progress. Written under the lock of {@code openChanges}, read
+     * without it by each round of reads.
      */
     private volatile @Nullable Voters voters;
 
     private record Voters(long term, Set<PeerAddress> addresses) {}
 
-    /** @param term the newest that is durable here */
+    /** @param term supplies the newest term that this member has made durable */
     RaftConfiguration(NodeImpl jraft, PeerAddress self, LongSupplier term) {
         this.jraft = jraft;
         this.self = PeerIds.of(self);
@@ -67,7 +67,7 @@ final class RaftConfiguration {
         }
     }
 
-    /** Empty if this member does not lead. Waits for JRaft's lock. */
+    /** Returns the voters and learners; empty if this member does not lead. Waits for JRaft's lock. */
     Optional<RaftMembers> current() {
         try {
             return Optional.of(new RaftMembers(addresses(jraft.listPeers()), addresses(jraft.listLearners())));
@@ -80,7 +80,7 @@ final class RaftConfiguration {
         return peers.stream().map(PeerIds::address).collect(Collectors.toSet());
     }
 
-    /** Whether this member leads and knows that the other one has no vote. */
+    /** Whether this member leads and knows that the given member is not a voter. */
     boolean hasNoVote(PeerAddress member) {
         return current().filter(known -> !known.voters().contains(member)).isPresent();
     }
@@ -91,7 +91,7 @@ final class RaftConfiguration {
         return newest.getPeers().equals(List.of(self)) && newest.getLearners().isEmpty();
     }
 
-    /** Makes one change. The closure runs once it is committed, or with the reason why it is not. */
+    /** Makes one configuration change. The closure runs when the change is committed or has failed. */
     void change(MemberChange change, PeerAddress member, Closure done) {
         Closure ended = new Closure() {
             @Override
@@ -129,7 +129,7 @@ final class RaftConfiguration {
         }
     }
 
-    /** May be called twice: JRaft can refuse a change both by its closure and by an exception. */
+    /** Marks a change as finished. May run twice: JRaft can refuse a change both by closure and by exception. */
     private void endChange(Closure change) {
         synchronized (openChanges) {
             openChanges.remove(change);

@@ -74,7 +74,10 @@ final class RaftFsm extends StateMachineAdapter {
         snapshots.trigger().check();
     }
 
-    /** The proposals of this batch end with an unknown outcome: they are committed, but not applied here. */
+    /**
+     * Rolls the iterator back and stops the node. The batch's proposals end with an unknown outcome: they are
+     * committed, but not applied here.
+     */
     private void stop(Iterator entries, long first, long index, String what, @Nullable Throwable cause) {
         long applied = Math.max(state.appliedIndex(), first - 1);
         entries.setErrorAndRollback(Math.max(1, index - applied), new Status(RaftError.ESTATEMACHINE, "%s", what));
@@ -118,6 +121,6 @@ final class RaftFsm extends StateMachineAdapter {
 
     @Override
     public void onShutdown() {
-        // Lifecycle knows already.
+        // Lifecycle started the shutdown, so there is nothing to report.
     }
 }

@@ -27,11 +27,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This member's part in the Raft group, and the only way to JRaft.
+ * This member's part in the Raft group, and the only access to JRaft for other packages.
  *
- * <p>{@link #start} either fails with a message of one line, or returns a group that works. If the directory of a
- * founder is empty, the founders first bootstrap the cluster in the background. Until then there is no leader. Any
- * thread may call the methods, and only {@link #close} blocks.
+ * <p>{@link #start} either fails with a one-line message, or returns a group that works. If the directory of a founder
+ * is empty, the founders first bootstrap the cluster in the background. Until then there is no leader. Any thread may
+ * call the methods. Starting and closing block, and {@link #status} may wait for JRaft's locks.
  */
 public final class RaftGroup implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RaftGroup.class);
@@ -53,7 +53,7 @@ public final class RaftGroup implements AutoCloseable {
     private final FirstStart firstStart;
 
     /**
-     * Starts this member's part.
+     * Opens the peer port and starts this member of the Raft group.
      *
      * @param clientLoops the event loops that serve clients; they stay open until the group is closed
      */
@@ -132,8 +132,8 @@ public final class RaftGroup implements AutoCloseable {
     }
 
     /**
-     * Proposes one entry, in the term that the caller has in mind. The entry is refused if the term has changed. The
-     * buffer belongs to the group from now on.
+     * Proposes one entry, which is refused unless this member leads in the expected term. The group takes ownership of
+     * the buffer.
      */
     public void propose(ByteBuffer entry, long expectedTerm, ProposalListener listener) {
         RaftNode node = life.node();
@@ -164,17 +164,17 @@ public final class RaftGroup implements AutoCloseable {
         return node == null || state.appliedIndex() >= index || node.requests().learnCommitted(term, index);
     }
 
-    /** A leader has answered that the log is committed up to this entry of its term. */
+    /** Passes on a leader's report that the log is committed up to the given entry of its term. */
     public void learnCommitted(long term, long index) {
         news.hear(term, index);
     }
 
     /**
-     * Finds out up to where the log is committed, confirmed by a majority. Only the leader can.
+     * Gets the commit index, and has a majority confirm that this member still leads. Works on the leader only.
      *
-     * @return an index: a member that has applied it holds every write that was acknowledged before the call. Fails
-     *     with {@link KvException.Failed}. Completes at once or on an event loop of the peer port, so what follows must
-     *     not block.
+     * @return the read index: a member that has applied it holds every write that was acknowledged before the call. The
+     *     future fails with {@link KvException.Failed}. It may complete on an event loop of the client port or on a
+     *     thread of the peer port, so callbacks must not block.
      */
     public CompletableFuture<Long> readIndex() {
         RaftNode node = life.running();
@@ -196,7 +196,7 @@ public final class RaftGroup implements AutoCloseable {
     }
 
     /**
-     * The same on behalf of another member, which confirms it by its own term.
+     * Returns a read index for another member without a round trip: that member's term confirms this leader.
      *
      * @param itsTerm that member's {@link #durableTerm}, read after its reads had begun
      * @return empty unless this member leads in that term, and the two are a majority
@@ -208,22 +208,21 @@ public final class RaftGroup implements AutoCloseable {
     }
 
     /**
-     * Who leads, as the apply thread last heard; nobody, once this group has stopped. Cheap enough for every call. It
-     * may be slightly out of date, which is safe because JRaft refuses proposals of another term.
+     * Returns the leader as last seen by the apply thread, or no leader once the group has stopped. Cheap enough for
+     * every request. The result may be slightly out of date, which is safe because JRaft refuses proposals of another
+     * term.
      */
     public RaftLeadership leadership() {
         RaftLeadership known = view.leadership();
         return life.isOpen() ? known : known.lost();
     }
 
-    /** The newest term that this member knows, including elections without a winner. Without locks. */
+    /** The newest term that this member knows, including elections without a winner. Takes no lock. */
     public long term() {
         return Math.max(view.leadership().term(), durableTerm());
     }
 
-    /**
-     * The newest term that this member has made durable. From then on it takes no part in an election of an older term.
-     */
+    /** The newest term that this member has made durable. The member never votes in an older term again. */
     public long durableTerm() {
         RaftNode node = life.node();
         return node == null ? 0 : node.term();
@@ -235,11 +234,11 @@ public final class RaftGroup implements AutoCloseable {
      */
     public long applyLag() {
         RaftNode node = life.node();
-        // The state may pass the first number before the second is read.
+        // The applied index is read second, and may have overtaken the durable index by then.
         return node == null ? 0 : Math.max(0, node.durableIndex() - state.appliedIndex());
     }
 
-    /** Takes JRaft's locks, so not for every call. */
+    /** Returns this member's role, term and log positions. Takes JRaft's locks: avoid on hot paths. */
     public RaftStatus status() {
         RaftNode node = life.node();
         if (node == null || !life.isOpen()) {
@@ -264,7 +263,7 @@ public final class RaftGroup implements AutoCloseable {
         return new RaftStatus(role, term(), 0, 0, 0, state.appliedIndex());
     }
 
-    /** Who belongs to the cluster from now on. Apply thread; does not block. */
+    /** Replaces the member list. Called by the apply thread; does not block. */
     public void members(GroupMembers next) {
         view.members(next);
         transport.update(next);
@@ -278,47 +277,47 @@ public final class RaftGroup implements AutoCloseable {
         return snapshots;
     }
 
-    /** Who answers nodes that ask to join. */
+    /** Sets the handler for requests to join the cluster. */
     public void answerJoins(Function<JoinRequest, CompletableFuture<JoinReply>> handler) {
         transport.answerJoins(handler);
     }
 
     /**
-     * The event loop of the peer port that receives entries and responses, for the code that sends them. Its tasks must
-     * not block.
+     * Returns the peer port's first event loop. It handles the responses to replication, so the code that proposes
+     * entries runs there too. Its tasks must not block.
      */
     public ScheduledExecutorService sender() {
         return transport.firstLoop();
     }
 
-    /** Calls to other members that clients wait for. */
+    /** Returns the messenger for those calls to other members that a client is waiting on. */
     public PeerMessenger messenger() {
         return transport.clientCalls();
     }
 
     /**
-     * The same for calls made on the thread of {@link #sender}: through {@link #messenger}, that thread would have to
-     * wake another one.
+     * Returns the messenger for calls made on the {@link #sender} thread. With {@link #messenger}, that thread would
+     * have to wake another one.
      */
     public PeerMessenger messengerOfSender() {
         return transport.calls();
     }
 
     /**
-     * Makes this member look like a stopped process to the others, until the latch is down. A close must not wait for
-     * it.
+     * Makes this member look like a paused process to the others, until the latch is released. Release the latch before
+     * closing the group.
      */
     public void hold(CountDownLatch until) {
         transport.hold(until);
     }
 
-    /** Hands over leadership if this member has it, then leaves. Takes a few election timeouts at most. */
+    /** Hands over leadership if this member leads, then stops the group. Blocks; each wait has a time limit. */
     @Override
     public void close() {
         close(true);
     }
 
-    /** Leaves like a crash: nothing is handed over. */
+    /** Stops the group without handing over leadership, as a crash would. */
     public void abandon() {
         close(false);
     }

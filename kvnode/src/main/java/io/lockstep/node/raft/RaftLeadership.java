@@ -1,10 +1,10 @@
 package io.lockstep.node.raft;
 
 /**
- * Who leads in which term, as one value of one moment.
+ * The leader and its term, captured at the same moment.
  *
  * @param leaderId the leader's member id, 0 when none is known
- * @param term the term in which it leads; while no leader is known, the term of the last one
+ * @param term the leader's term; while no leader is known, the last leader's term
  * @param self whether this member leads
  */
 public record RaftLeadership(long leaderId, long term, boolean self) {

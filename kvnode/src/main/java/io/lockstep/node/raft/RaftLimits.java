@@ -1,15 +1,15 @@
 package io.lockstep.node.raft;
 
 /**
- * Bounds of the consensus. Start from {@link #DEFAULTS}, and change what differs.
+ * The limits of the Raft group. Start from {@link #DEFAULTS}, and change what differs.
  *
  * @param maxEntryBytes the largest log entry that may be proposed
- * @param maxLogMemoryBytes entries kept in memory until they are durable and applied; beyond that, proposals fail as
- *     busy
- * @param snapshotLogBytes a snapshot is saved after this much log
- * @param snapshotEntries or after this many entries, whichever comes first
- * @param truncationLagEntries entries that are kept although a snapshot holds them
- * @param maxPendingCalls requests in flight to one peer on one lane; more are refused at once
+ * @param maxLogMemoryBytes the total size of the entries kept in memory until they are durable and applied; beyond
+ *     that, proposals fail as busy
+ * @param snapshotLogBytes a snapshot is saved after this many bytes of log
+ * @param snapshotEntries a snapshot is saved after this many entries, unless the byte limit is reached first
+ * @param truncationLagEntries how many entries the log keeps although a snapshot holds them
+ * @param maxPendingCalls how many requests may be in flight to one peer on one lane; more are refused at once
  */
 public record RaftLimits(
         int maxEntryBytes,

@@ -1,19 +1,20 @@
 package io.lockstep.node.raft;
 
-/** Is notified of leadership, in order, on the apply thread. Must not block and must not throw. */
+/** Receives leadership changes, in order, on the apply thread. Must not block and must not throw. */
 public interface RaftListener {
     /** This member leads, and has committed and applied an entry of its term. May be called twice for one term. */
     void onLeaderStart(long term);
 
-    /** This member stops leading. May be called without a start before it. */
+    /** This member has stopped leading. May be called without an earlier {@link #onLeaderStart}. */
     void onLeaderStop();
 
-    /** Which member this one follows from now on; 0 if it knows no leader. */
+    /** The leader has changed, possibly to this member. The id is 0 if no leader is known. */
     void onLeaderChanged(long leaderMemberId, long term);
 
     /**
-     * This leader has committed a change of the Raft configuration. Such an entry is in no state, so reads can't wait
-     * for it. A command must follow, as after {@link #onLeaderStart}. Called on any thread.
+     * This leader has committed a change of the Raft configuration. The state machine never applies such an entry, so
+     * reads that wait for its index would hang. A command must therefore follow, as after {@link #onLeaderStart}.
+     * Called on any thread.
      */
     default void onMembersChanged() {}
 }

@@ -4,7 +4,7 @@ package io.lockstep.node.raft;
 public interface RaftMetrics {
     RaftMetrics NONE = new RaftMetrics() {};
 
-    /** One write to the log, fsync included. */
+    /** Records one write to the log. The time includes the fsync. */
     default void logWrite(long nanos, int entries) {}
 
     /** A snapshot of this member was saved. */

@@ -58,14 +58,14 @@ final class RaftNode {
         return storages.term();
     }
 
-    /** The last entry that is durable here. */
+    /** The index of the last entry that is durable in this member's log. */
     long durableIndex() {
         return log.durableIndex();
     }
 
     /**
-     * If this member leads, hands leadership to the member that has most of its log, and waits up to an election timeout
-     * for that.
+     * If this member leads, hands leadership to the most up-to-date member, and waits up to an election timeout for the
+     * transfer.
      */
     void handOver(GroupView view) {
         if (!jraft.isLeader(false)
@@ -83,7 +83,7 @@ final class RaftNode {
         }
     }
 
-    /** Blocks until JRaft has released its files, but for 10 s at most. */
+    /** Stops JRaft's node, and waits up to 10 s for it to release its files. */
     void stop() {
         if (stopped) {
             return;

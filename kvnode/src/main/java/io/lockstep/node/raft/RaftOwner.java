@@ -1,8 +1,8 @@
 package io.lockstep.node.raft;
 
 /**
- * The node around the group: what the group applies entries to, and whom it notifies.
+ * The parts that the node supplies to the Raft group: its state machine and its listeners.
  *
- * @param state is open, and stays open until the group is closed
+ * @param state the state machine, which must stay open until the group is closed
  */
 public record RaftOwner(StateMachine state, RaftListener listener, FatalHandler fatal, RaftMetrics metrics) {}

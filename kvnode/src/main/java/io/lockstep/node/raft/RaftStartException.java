@@ -2,7 +2,7 @@ package io.lockstep.node.raft;
 
 import org.jspecify.annotations.Nullable;
 
-/** The group does not start. The message is one line: what is wrong, with values, and what to do. */
+/** Thrown if the group can't start. The one-line message says what is wrong, with values, and what to do. */
 public final class RaftStartException extends Exception {
     private static final long serialVersionUID = 1L;
 

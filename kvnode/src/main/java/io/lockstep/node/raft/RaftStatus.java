@@ -3,7 +3,7 @@ package io.lockstep.node.raft;
 import com.alipay.sofa.jraft.core.State;
 
 /**
- * The state of the group. The fields are read one after the other, so they may be of slightly different moments.
+ * The state of the group. The fields are read one after the other, so they may reflect slightly different moments.
  *
  * @param leaderId the leader's member id, 0 when none is known
  * @param lastLogIndex the last entry of this member's log
@@ -12,7 +12,7 @@ import com.alipay.sofa.jraft.core.State;
  */
 public record RaftStatus(
         Role role, long term, long leaderId, long lastLogIndex, long committedIndex, long appliedIndex) {
-    /** BOOTSTRAPPING: waits for the other founders. STOPPED: closed, or stopped by a fatal error. */
+    /** A member's role. It is BOOTSTRAPPING while it waits for other founders, STOPPED once closed or failed. */
     public enum Role {
         BOOTSTRAPPING,
         FOLLOWER,

@@ -14,20 +14,20 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Finds out up to where the log is committed, for linearizable reads (Raft thesis, section 6.4).
+ * Determines the commit index for linearizable reads (Raft thesis, section 6.4).
  *
  * <p><b>Problem.</b> The leader knows what is committed, but a leader that was replaced without knowing it doesn't know
  * the newest writes. So a majority must confirm that it still leads.
  *
  * <p><b>Rule.</b> The leader notes the newest committed entry. Then it asks the voters for their terms. A voter that is
- * still in the leader's term confirms the leader, and the entry counts once a majority has done so.
+ * still in the leader's term confirms the leader, and the index is valid once a majority has done so.
  *
  * <p><b>Why it is safe.</b> A newer leader needs the votes of a majority first, and a voter makes the new term durable
  * before its vote counts. Two majorities share a member. So if a majority is still in the old term after the read has
  * begun, no newer leader had committed anything before that.
  *
  * <p>It does not matter how the leader learns a voter's term. A follower that asks for the index sends its own term
- * along, and where two members are a majority, the leader asks nobody else. JRaft has the same check by heartbeats,
+ * along, and where two members are a majority, the leader asks nobody else. JRaft makes the same check with heartbeats,
  * which wait for its locks and wake several of its threads on both sides.
  */
 final class ReadIndex {
@@ -68,7 +68,8 @@ final class ReadIndex {
     /**
      * Has a majority of the voters confirm that this member leads.
      *
-     * @param voters by the newest configuration in the log, committed or not; empty if this member does not lead
+     * @param voters the voters of the newest configuration in the log, committed or not; empty if this member does not
+     *     lead
      * @return see {@link RaftGroup#readIndex}
      */
     CompletableFuture<Long> ask(Set<PeerAddress> voters) {
@@ -96,9 +97,9 @@ final class ReadIndex {
     }
 
     /**
-     * The same for another member, which sent its term after the reads had begun that it asks for.
+     * Confirms this leader by the term of one other member, which must have read its term after its reads began.
      *
-     * @return empty if the two members are no majority: then the others must be asked too
+     * @return the read index; empty unless this member leads in that term and the two members form a majority
      */
     OptionalLong confirmedBy(long memberId, long itsTerm, Set<PeerAddress> voters) {
         RaftLeadership known = leadership.get();
@@ -113,7 +114,7 @@ final class ReadIndex {
         return confirmed > voters.size() / 2 && isStill(known.term()) ? OptionalLong.of(index) : OptionalLong.empty();
     }
 
-    /** To be checked last: this member may have voted for another leader meanwhile. */
+    /** Whether this member is still in the given term. Check it last: it may just have voted for another leader. */
     private boolean isStill(long ledTerm) {
         return term.getAsLong() == ledTerm;
     }
@@ -126,14 +127,14 @@ final class ReadIndex {
         }
     }
 
-    /** One question to all voters. Their answers come on several event loops. */
+    /** One round of asking all voters for their terms. Their responses arrive on several event loops. */
     private final class Round {
         private final long ledTerm;
         private final long index;
-        /** Confirmations that are still needed. */
+        /** How many more confirmations the round needs. */
         private final AtomicInteger lacking;
 
-        /** Voters that may still fail to confirm. */
+        /** How many more voters may fail to confirm without failing the round. */
         private final AtomicInteger spare;
 
         private final CompletableFuture<Long> end = new CompletableFuture<>();
@@ -146,7 +147,7 @@ final class ReadIndex {
             spare = new AtomicInteger(voters - majority);
         }
 
-        /** @param itsTerm 0 if the voter does not answer */
+        /** @param itsTerm the voter's term; 0 if the voter did not answer */
         void answered(long itsTerm) {
             if (itsTerm != ledTerm) {
                 if (spare.getAndDecrement() == 0) {

@@ -13,25 +13,25 @@ import java.util.stream.Collectors;
  * another leader. One follower then falls behind forever, or, if a majority is affected, every write hangs.
  *
  * <p><b>Rule.</b> A peer is stuck if it is reachable and lacks entries, and if for a long time nothing was even sent to
- * it. Then leadership goes to a healthy voter, which starts new replicators. If there is none, or if a peer is stuck
- * again after that, the node stops.
+ * it. Then leadership goes to a healthy voter, which starts new replicators. If there is none, or if this member keeps
+ * leading and a peer stays stuck, the node stops.
  *
  * <p><b>Why it does no harm.</b> A peer that is merely slow is sent entries or a snapshot all the time, and so is never
- * stuck. After a pause of the process the count starts again.
+ * stuck. After a pause of the process the timeouts restart.
  *
- * <p>Pure: time and facts are passed in, verdicts come out. One thread.
+ * <p>This class has no clock or I/O: one thread passes in the time and the peers' progress, and gets a verdict.
  */
 final class ReplicationWatchdog {
     /**
-     * How a peer is served.
+     * The progress of replication to one peer.
      *
-     * @param votes whether it may lead
-     * @param reachable connected and greeted
-     * @param lastActivityNanos when it was last sent entries, a probe or a snapshot, or became reachable
+     * @param votes whether the peer is a voter, and so may become leader
+     * @param reachable whether the peer is connected and has accepted the greeting
+     * @param lastActivityNanos when the peer was last sent entries, a probe or a snapshot, or became reachable
      */
     record PeerProgress(long memberId, boolean votes, boolean reachable, long matchedIndex, long lastActivityNanos) {}
 
-    /** What to do: almost always nothing. */
+    /** The action that a check calls for, which is almost always none. */
     sealed interface Verdict {
         record None() implements Verdict {}
 
@@ -45,8 +45,8 @@ final class ReplicationWatchdog {
     private final long patienceNanos;
     private boolean led;
     /**
-     * For each member that lacks entries: the first of the checks in a row that found so. One check alone proves nothing,
-     * because the entry may just have been appended.
+     * For each member that lacks entries, the time since which every check has found it behind. One check alone proves
+     * nothing, because the entry may just have been appended.
      */
     private Map<Long, Long> lackingSinceNanos = Map.of();
 
@@ -58,9 +58,9 @@ final class ReplicationWatchdog {
         this.patienceNanos = patienceNanos;
     }
 
-    /** To be called about once a second. */
+    /** Looks for a stuck peer and decides what to do. Call it about once a second. */
     Verdict check(long nowNanos, boolean leads, long lastLogIndex, List<PeerProgress> peers) {
-        // After a pause of the process nothing was sent for a while either, and nothing is wrong with that.
+        // A paused process sends nothing either, so a long gap between checks restarts the timeouts.
         boolean restarts = !led || nowNanos - checkedNanos > patienceNanos / 3;
         led = leads;
         checkedNanos = nowNanos;

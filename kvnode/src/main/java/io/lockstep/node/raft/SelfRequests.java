@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What this member makes its own JRaft do by requests that look like a peer's, because JRaft has no method for it. */
+/** Sends this member's own JRaft node requests that look like a peer's, for actions that JRaft has no method for. */
 final class SelfRequests {
     private static final Logger LOG = LoggerFactory.getLogger(SelfRequests.class);
 
@@ -23,14 +23,14 @@ final class SelfRequests {
     private final LongSupplier term;
     private final LongSupplier heardNanos;
 
-    /** Watchdog thread only: when a leader was last heard, and at how many checks in a row nothing new was heard. */
+    /** When a leader was last heard from, and how many checks in a row found it silent. Watchdog thread only. */
     private long lastHeardNanos;
 
     private int silentChecks;
 
     /**
-     * @param term the newest that is durable here
-     * @param heardNanos when a leader last sent something
+     * @param term supplies the newest term that this member has made durable
+     * @param heardNanos supplies the time of the last message from a leader
      */
     SelfRequests(RaftConfig config, NodeImpl jraft, LongSupplier term, LongSupplier heardNanos) {
         this.config = config;
@@ -41,10 +41,10 @@ final class SelfRequests {
     }
 
     /**
-     * Stands for election if the leader is gone and JRaft does not notice. JRaft starts no election timer for a member
-     * that is a learner when a term begins, not even if it gets a vote in that term. Such a member would wait forever
-     * for a leader that is gone, and refuse its vote to members with a shorter log. To be called every second by the
-     * watchdog.
+     * Starts an election if the leader is gone and JRaft does not notice. JRaft starts no election timer for a member
+     * that is a learner when a term begins, not even if it becomes a voter in that term. Such a member would wait
+     * forever for a leader that is gone, and refuse its vote to members with a shorter log. To be called every second
+     * by the watchdog.
      */
     void standIfLeaderIsGone() {
         long heard = heardNanos.getAsLong();
@@ -53,7 +53,7 @@ final class SelfRequests {
         // Counts checks instead of time: a process that was paused has heard nothing either.
         if (silentChecks < 3 + 3 * config.electionTimeout().toSeconds()
                 || jraft.getNodeState() != State.STATE_FOLLOWER
-                || jraft.getLeaderId() == null // then the election timer runs
+                || jraft.getLeaderId() == null // without a known leader, the election timer runs
                 || !jraft.getCurrentConf().contains(self)) {
             return;
         }
@@ -62,7 +62,7 @@ final class SelfRequests {
         stand(term.getAsLong());
     }
 
-    /** Stands for election at once, if nobody has done so since the cluster was bootstrapped. */
+    /** Starts an election at once, unless there has been one since the cluster was bootstrapped. */
     void standFirst() {
         stand(0);
     }
@@ -78,18 +78,19 @@ final class SelfRequests {
     }
 
     /**
-     * Makes JRaft know that an entry of a term is committed, as a heartbeat of that term's leader would.
+     * Notifies JRaft that an entry of a term is committed, as a heartbeat of that term's leader would.
      *
      * @return false if the entry is not here yet, or if no leader of that term is known: try again when entries have
      *     arrived
      */
     boolean learnCommitted(long newsTerm, long index) {
         try {
-            // Old news is dropped: JRaft would take it for a sign of life of a leader that may have been replaced.
+            // Drop an outdated notice: JRaft would treat it as a heartbeat from a leader that may have been replaced.
             if (term.getAsLong() > newsTerm || jraft.getLastCommittedIndex() >= index) {
                 return true;
             }
-            // Read after the term: this peer leads in that term or in a newer one, in which JRaft refuses the request.
+            // The leader is read after the term, so it leads in that term or a newer one. In a newer term, JRaft
+            // refuses the request.
             PeerId leader = term.getAsLong() == newsTerm ? jraft.getLeaderId() : null;
             if (leader == null || jraft.getLastLogIndex() < index) {
                 return false;
@@ -112,11 +113,11 @@ final class SelfRequests {
         }
     }
 
-    /** Drops JRaft's response: the outcome shows in who leads. */
+    /** A request context that discards JRaft's response. */
     private static final class NoAnswer implements RpcContext {
         @Override
         public void sendResponse(Object answer) {
-            // Nobody waits for it.
+            // No peer is waiting for this response.
         }
 
         @Override

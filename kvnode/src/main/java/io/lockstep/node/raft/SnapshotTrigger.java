@@ -3,14 +3,15 @@ package io.lockstep.node.raft;
 import java.util.function.LongPredicate;
 
 /**
- * Requests a snapshot once enough log has been applied since the last one. The apply thread counts.
+ * Requests a snapshot once enough log has been applied since the last one. The apply thread counts the entries and
+ * their bytes.
  *
  * <p><b>Problem.</b> A snapshot cuts the log up to the snapshot before it. A member that has just installed that older
  * one could not continue from there and would need the next one, and so on forever, if installing takes longer than
- * writing so much log.
+ * writing the log between two snapshots.
  *
- * <p><b>Rule.</b> A snapshot waits for members that are being brought up to the newest one, but the log grows to
- * {@link #PATIENCE} times its usual length at most.
+ * <p><b>Rule.</b> The next snapshot is delayed while a member is catching up to the newest one, but only until the log
+ * has grown to {@link #PATIENCE} times its usual length.
  */
 final class SnapshotTrigger {
     static final int PATIENCE = 10;
@@ -26,7 +27,7 @@ final class SnapshotTrigger {
     private long entries;
     private long newestIndex;
 
-    /** @param awaited whether a member is being brought up to this entry, and needs the log after it */
+    /** @param awaited tests whether a member is still catching up to an index, and so needs the log after it */
     SnapshotTrigger(RaftLimits limits, LongPredicate awaited, Runnable request) {
         this.limits = limits;
         this.awaited = awaited;
@@ -34,8 +35,8 @@ final class SnapshotTrigger {
     }
 
     /**
-     * At a start, before the apply thread runs: what the log has after the newest snapshot, and the state holds
-     * already.
+     * Initialises the counters with the entries that were applied after the newest snapshot. Called at startup, before
+     * the apply thread runs.
      */
     void resume(long snapshotIndex, long loggedEntries, long loggedBytes) {
         newestIndex = snapshotIndex;
@@ -62,7 +63,7 @@ final class SnapshotTrigger {
         return bytes / times >= limits.snapshotLogBytes() || entries / times >= limits.snapshotEntries();
     }
 
-    /** A snapshot up to this entry is being saved, on request or because it was due. */
+    /** Records that a snapshot up to the given index is being saved, on request or because it was due. */
     void saving(long index) {
         newestIndex = index;
     }

@@ -19,8 +19,8 @@ import org.slf4j.LoggerFactory;
  * The snapshots of this member: saved on request or once the log has grown enough, and installed when the leader sends
  * one.
  *
- * <p>To save one takes three steps. A background thread flushes the state, so that little is left for the next step.
- * The apply thread makes a checkpoint, which mostly links files. A background thread then computes checksums and
+ * <p>Saving a snapshot takes three steps. A background thread flushes the state, so that little is left for the next
+ * step. The apply thread makes a checkpoint, which mostly links files. A background thread then computes checksums and
  * synchronises the files.
  */
 public final class Snapshots {
@@ -97,7 +97,10 @@ public final class Snapshots {
         }
     }
 
-    /** Whether this member leads and is in contact with a member that lacks this entry. For every batch: no locks. */
+    /**
+     * Whether this member leads and a reachable member lacks the given entry. May run for every batch, so it avoids
+     * JRaft's locks.
+     */
     private boolean isBringingUpTo(long index) {
         GroupView view = context.view();
         return view.leads()
@@ -114,7 +117,7 @@ public final class Snapshots {
         var unused = save().whenComplete((done, error) -> trigger.finished());
     }
 
-    /** JRaft asks for the files of a snapshot. Apply thread. */
+    /** Writes the files of a snapshot for JRaft. Called by the apply thread; finishes in the background. */
     void write(SnapshotWriter writer, Closure done) {
         long startNanos = System.nanoTime();
         trigger.saving(context.state().appliedIndex());
@@ -136,19 +139,25 @@ public final class Snapshots {
         });
     }
 
-    /** The closure must run: JRaft waits for it without a limit, and saves no snapshot meanwhile. */
+    /**
+     * Fails the snapshot and stops the node. The closure must run: JRaft waits for it forever, and saves no other
+     * snapshot meanwhile.
+     */
     private void fail(Closure done, Throwable cause) {
         String what = "saving a snapshot failed: " + cause;
         done.run(new Status(RaftError.EIO, "%s", what));
         context.life().onFatal(what, cause);
     }
 
-    /** JRaft has a snapshot that is newer than what it has applied. Apply thread, or the thread that starts JRaft. */
+    /**
+     * Replaces the state with the snapshot, if the snapshot is newer. Called by the apply thread, or by the thread that
+     * starts JRaft.
+     */
     boolean install(SnapshotReader reader) {
         Path snapshot = Path.of(reader.getPath());
         long index = reader.load().getLastIncludedIndex();
         if (context.state().appliedIndex() >= index) {
-            // At a start the state on disk is newer, and only the entries after it are replayed.
+            // At startup the state on disk may already cover the snapshot. Only the later entries are replayed.
             return true;
         }
         long startNanos = System.nanoTime();

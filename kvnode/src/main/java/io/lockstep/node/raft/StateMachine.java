@@ -14,7 +14,7 @@ public interface StateMachine {
      */
     void apply(long index, long term, ByteBuffer entry);
 
-    /** No further entry is committed for now, so what was applied becomes visible. */
+    /** Makes the applied entries visible. Called at the end of each batch of committed entries. */
     void endOfBatch();
 
     /** Writes the applied state into this directory, which does not exist yet. */
@@ -23,10 +23,10 @@ public interface StateMachine {
     /** Replaces the state by this verified checkpoint. */
     void install(Path checkpoint) throws IOException;
 
-    /** The last entry that is part of the state. Any thread. */
+    /** The index of the last applied entry. Any thread. */
     long appliedIndex();
 
-    /** The term of that entry. Any thread. */
+    /** The term of the last applied entry. Any thread. */
     long appliedTerm();
 
     /** Makes the applied state durable, so that the next checkpoint is quick. Called by a background thread; blocks. */

@@ -7,9 +7,9 @@ import io.lockstep.node.error.KvException;
 /**
  * Translates the status of a proposal from JRaft: did it definitely not enter the log, or is the outcome unknown?
  *
- * <p>The code alone does not tell. JRaft uses EPERM both for "Is not leader.", which it says before the entry is in the
- * log, and for "Leader stepped down", when the next leader may still commit the entry. So only the statuses listed here
- * by code and text are definite failures. They come from the places in JRaft's NodeImpl that refuse an entry before
+ * <p>The error code alone is not always enough. JRaft uses EPERM both for "Is not leader.", which it says before the
+ * entry is in the log, and for "Leader stepped down", when the next leader may still commit the entry. So only the
+ * statuses listed here are definite failures. They come from the places in JRaft's NodeImpl that refuse an entry before
  * they append it. Everything else is unknown.
  */
 final class StatusClassifier {

@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Looks once a second whether JRaft still does its work, and acts on the findings of {@link ReplicationWatchdog}. */
+/** Checks once a second for a silent leader, and acts on the verdicts of {@link ReplicationWatchdog}. */
 final class WatchdogThread implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(WatchdogThread.class);
 
