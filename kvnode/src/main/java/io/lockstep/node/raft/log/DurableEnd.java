@@ -27,7 +27,10 @@ final class DurableEnd {
     /** Written under the lock by JRaft's log thread; read by the apply thread, and by the admission of each write. */
     private volatile End end;
 
-    /** Written under the lock by the thread that finds an error or closes the log; read by JRaft's log thread. */
+    /**
+     * Written under the lock by the thread that finds an error or closes the log; read by JRaft's log thread and the
+     * apply thread.
+     */
     private volatile boolean stopped;
 
     /** @param termInLog looks up the term of an entry on disk */
@@ -58,7 +61,7 @@ final class DurableEnd {
                 end.terms().stream().filter(start -> start.index() <= last).toList()));
     }
 
-    /** The log is empty, and its next entry is the one after this. */
+    /** Records that the log is empty, and that its next entry will follow the given index. */
     void restartAfter(long index) {
         move(new End(index, List.of()));
     }
@@ -80,7 +83,7 @@ final class DurableEnd {
         notifyAll();
     }
 
-    /** Nothing more will be written. */
+    /** Records that nothing more will be written to the log, and wakes the apply thread if it is waiting. */
     synchronized void stop() {
         stopped = true;
         notifyAll();
@@ -103,7 +106,7 @@ final class DurableEnd {
         }
     }
 
-    @SuppressWarnings("ReferenceEquality") // whether anything was written meanwhile, even if it looks the same
+    @SuppressWarnings("ReferenceEquality") // a new End object reveals a write, even if its value is equal
     private boolean isDurable(long index, long term) {
         End now = end;
         if (index > now.index()) {
@@ -114,7 +117,7 @@ final class DurableEnd {
                 return now.terms().get(i).term() == term;
             }
         }
-        // Written before the log was opened: few such entries are applied after that.
+        // The entry predates the opening of the log, so its term is read from disk. Few such entries are applied.
         return termInLog.applyAsLong(index) == term && now == end;
     }
 }

@@ -36,8 +36,8 @@ import org.slf4j.LoggerFactory;
  *       not hold. Such an append is refused, and the node stops.
  *   <li>After the first failed write nothing more is written.
  *   <li>A start is refused if the log ends before {@link LogMark}.
- *   <li>The head of the log is cut late. JRaft checks the bounds of the log before it reads an entry, and takes a
- *       missing entry for corruption.
+ *   <li>The head of the log is cut late. JRaft checks the bounds of the log before it reads an entry, and treats a
+ *       missing entry as corruption.
  *   <li>The apply thread waits for {@link #awaitDurable}.
  * </ul>
  */
@@ -56,7 +56,10 @@ public final class GuardedLogStorage implements LogStorage {
     private final NewestEntries newest = new NewestEntries();
     private final DurableEnd durable;
 
-    /** JRaft closes the log, and so does the thread that stops the node, in case JRaft has not started. */
+    /**
+     * Makes the log close only once: JRaft closes it, and so does the thread that stops the node, in case JRaft has not
+     * started.
+     */
     private final AtomicBoolean closed = new AtomicBoolean();
 
     /**
@@ -64,8 +67,8 @@ public final class GuardedLogStorage implements LogStorage {
      *
      * @param newestSnapshot the last entry in the newest snapshot on disk, 0 for none: later entries are only in the
      *     log
-     * @param truncationLag entries to keep before the point up to which JRaft cuts the log
-     * @param onBroken is given the reason when the log can't continue
+     * @param truncationLag how many entries to keep before the point up to which JRaft cuts the log
+     * @param onBroken receives the reason when the log fails
      * @throws RaftStartException if the log is damaged
      */
     public GuardedLogStorage(
@@ -111,12 +114,12 @@ public final class GuardedLogStorage implements LogStorage {
         }
     }
 
-    /** The highest index ever marked as durable. */
+    /** The index up to which {@link LogMark} says the log is durable; 0 if there is no valid mark. */
     long markedIndex() {
         return mark.index();
     }
 
-    /** The last entry that is durable. Any thread, without locks. */
+    /** The index of the last durable entry. Any thread; takes no lock. */
     public long durableIndex() {
         return durable.index();
     }
@@ -139,7 +142,7 @@ public final class GuardedLogStorage implements LogStorage {
         return configurations.metaOf(index, newestOnDisk);
     }
 
-    /** About how many bytes the entries after the first index take, up to the last one. Reads a few of them. */
+    /** Estimates from a sample the total size of the entries from {@code after + 1} to {@code last}. */
     public long estimateBytes(long after, long last) {
         long count = last - after;
         if (count <= 0) {
@@ -227,8 +230,8 @@ public final class GuardedLogStorage implements LogStorage {
     }
 
     /**
-     * Stops the log if the change fails: JRaft writes nothing after a failure, and the apply thread must not wait for
-     * the rest.
+     * Runs a change to the log, and stops the log if it fails. JRaft writes nothing after a failure, so the apply
+     * thread must not wait for further entries.
      */
     private boolean must(String what, BooleanSupplier change) {
         boolean done = false;
@@ -251,7 +254,7 @@ public final class GuardedLogStorage implements LogStorage {
             durable.restartAfter(firstIndexKept - 1);
             return done;
         }
-        // JRaft takes the point where it started for a snapshot, and may want to cut up to there.
+        // JRaft treats its StartingPoint as a snapshot and may ask to cut up to it. Never cut past the real snapshot.
         long kept = Math.min(firstIndexKept - truncationLag, newestSnapshot.getAsLong() + 1);
         durable.forgetBefore(kept);
         return kept <= log.getFirstLogIndex() || must("cut", () -> log.truncatePrefix(kept));

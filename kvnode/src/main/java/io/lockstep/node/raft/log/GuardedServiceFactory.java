@@ -16,7 +16,7 @@ public final class GuardedServiceFactory extends DefaultJRaftServiceFactory {
     private final GuardedLogStorage log;
     private final long stateAppliedIndex;
     private final Consumer<String> onBroken;
-    /** Written by the thread that starts JRaft, read by each call that needs the term. */
+    /** Written by the thread that starts JRaft, read by any thread that needs the term. */
     private volatile @Nullable GuardedVoteStorage votes;
 
     public GuardedServiceFactory(GuardedLogStorage log, long stateAppliedIndex, Consumer<String> onBroken) {

@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 final class GuardedVoteStorage implements RaftMetaStorage {
     private final RaftMetaStorage votes;
     private final Consumer<String> onBroken;
-    /** Written by JRaft's threads under its lock, read by each call that needs the term. */
+    /** Written by JRaft's threads under its lock, read by any thread that needs the term. */
     private volatile long term;
 
     GuardedVoteStorage(RaftMetaStorage votes, Consumer<String> onBroken) {

@@ -10,12 +10,12 @@ import java.util.zip.CRC32C;
 /**
  * Remembers the last index that is durable in the log, in a file of its own.
  *
- * <p><b>Problem.</b> If the end of the log is cut off at the border of a record, or its last record is damaged, the
- * rest looks like a sound but shorter log. RocksDB can't tell.
+ * <p><b>Problem.</b> If the end of the log is cut off at a record boundary, or its last record is damaged, the rest
+ * looks like a sound but shorter log. RocksDB can't tell.
  *
  * <p><b>Rule.</b> The mark is raised after an append is synchronised. The mark itself is not synchronised, so after a
- * power cut it may be too low, which only proves less, but never too high. Before the log is shortened on purpose, the
- * mark is lowered, and that is synchronised.
+ * power cut it may be too low, but never too high. A low mark only weakens the check. Before the log is shortened on
+ * purpose, the mark is lowered, and that is synchronised.
  *
  * <p>One aligned word holds the index (48 bits) and its checksum (16 bits), so a half-written mark is never read.
  */
@@ -38,19 +38,19 @@ final class LogMark implements AutoCloseable {
         }
     }
 
-    /** 0 if nothing was marked, or if the mark is damaged. */
+    /** Returns the marked index; 0 if nothing was marked, or if the mark is damaged. */
     long index() {
         long word = memory.getLong(0);
         long index = word >>> 16;
         return word == wordOf(index) ? index : 0;
     }
 
-    /** To be called after the log is durable up to here. */
+    /** Raises the mark. Call it only after the log is durable up to the index. */
     void raise(long index) {
         memory.putLong(0, wordOf(index));
     }
 
-    /** To be called before the log is cut after this entry. */
+    /** Lowers the mark durably. Call it before removing the entries after the index. */
     void lower(long index) {
         if (index < index()) {
             memory.putLong(0, wordOf(index));

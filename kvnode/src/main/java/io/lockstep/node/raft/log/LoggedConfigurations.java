@@ -14,9 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The configuration entries of the log at its start. JRaft keeps copies of them in a column family of their own, and a
- * crash while it cuts the log's tail leaves a copy of an entry that is gone. Such copies are dropped. Only the thread
- * that starts JRaft uses this.
+ * The configuration entries that the log holds at startup. JRaft keeps copies of them in a column family of their own,
+ * and a crash while it cuts the log's tail leaves a copy of an entry that is gone. Such copies are dropped. Only the
+ * thread that starts JRaft uses this class.
  */
 final class LoggedConfigurations {
     private static final Logger LOG = LoggerFactory.getLogger(LoggedConfigurations.class);
@@ -29,7 +29,7 @@ final class LoggedConfigurations {
         this.log = log;
     }
 
-    /** Filled by JRaft's storage when it opens. */
+    /** Returns JRaft's copies of the configuration entries, which its log storage loads when it opens. */
     ConfigurationManager copies() {
         return copies;
     }
@@ -41,7 +41,7 @@ final class LoggedConfigurations {
 
     private List<ConfigurationEntry> collect() {
         copies.truncateSuffix(log.getLastLogIndex());
-        // The manager only gives its last entry.
+        // ConfigurationManager exposes only its last entry, so take the entries off from the end.
         List<ConfigurationEntry> kept = new ArrayList<>();
         while (copies.getLastConfiguration().getId().getIndex() > 0) {
             ConfigurationEntry entry = copies.getLastConfiguration();
@@ -64,10 +64,10 @@ final class LoggedConfigurations {
     }
 
     /**
-     * What the metadata of a snapshot up to exactly this entry would be.
+     * Builds the metadata that a snapshot up to exactly the given index would have.
      *
-     * @param newest of the newest snapshot on disk
-     * @return empty if that snapshot is no older, or if the entry is not in the log
+     * @param newest the metadata of the newest snapshot on disk; null if there is none
+     * @return empty if that snapshot covers the index, the entry is not in the log, or no configuration is known
      */
     Optional<SnapshotMeta> metaOf(long index, @Nullable SnapshotMeta newest) {
         LogEntry entry = index < log.getFirstLogIndex() ? null : log.getEntry(index);
@@ -81,7 +81,7 @@ final class LoggedConfigurations {
         if (last.isPresent()) {
             addMembers(meta, last.get());
         } else if (newest != null) {
-            // The configuration has not changed since that snapshot.
+            // The configuration has not changed since the newest snapshot.
             meta.mergeFrom(newest);
         } else {
             return Optional.empty();

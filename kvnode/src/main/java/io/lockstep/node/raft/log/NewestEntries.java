@@ -5,11 +5,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The last entry of the log and the one before, kept in memory: each message to a follower names the term of the entry
- * before its first one, and JRaft looks that up in the log.
+ * Caches the last entry of each of the two latest appends to the log. Each message to a follower names the term of the
+ * entry before its first one, and JRaft looks that entry up in the log.
  */
 final class NewestEntries {
-    /** Newest first, two at most. Written by JRaft's log thread, read by its threads that send to followers. */
+    /** At most two entries, newest first. Written by JRaft's log thread, read by its replication threads. */
     private volatile List<LogEntry> entries = List.of();
 
     @Nullable
@@ -37,7 +37,7 @@ final class NewestEntries {
     static final class IntactEntry extends LogEntry {
         IntactEntry(LogEntry entry) {
             super(entry.getType());
-            setId(entry.getId().copy()); // JRaft changes its own when it cuts the log
+            setId(entry.getId().copy()); // JRaft modifies the original id when it cuts the log
             setPeers(entry.getPeers());
             setOldPeers(entry.getOldPeers());
             setLearners(entry.getLearners());

@@ -7,11 +7,11 @@ import java.nio.file.Path;
 import java.util.OptionalLong;
 
 /**
- * Compares the log with everything on disk that tells how long it was. A member that has lost entries which it had
+ * Compares the log with everything on disk that shows how long it was. A member that has lost entries which it had
  * acknowledged must not vote: it could help to elect a leader without them, and acknowledged writes would be lost.
  */
 public final class StartChecks {
-    /** What to do with a member that is refused. */
+    /** The advice in error messages about a member that must not start with its disk. */
     public static final String RESTORE =
             "This member must not start with this disk. While a majority of the others is healthy:"
                     + " move the data directory away, remove the member from the cluster and add it again";

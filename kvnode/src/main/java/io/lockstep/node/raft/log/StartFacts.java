@@ -1,10 +1,10 @@
 package io.lockstep.node.raft.log;
 
 /**
- * What the rest of the disk tells about the length of the log.
+ * The evidence from the state and the snapshots of how long the log must be.
  *
  * @param stateAppliedIndex the last entry in the durable state
- * @param snapshotIndex the newest snapshot, 0 for none
+ * @param snapshotIndex the last entry in the newest snapshot, 0 for none
  * @param snapshotInstalled whether that snapshot came from another member, so that its entries may never have been in
  *     this log
  */
