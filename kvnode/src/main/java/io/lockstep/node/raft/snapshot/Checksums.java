@@ -26,7 +26,7 @@ final class Checksums {
     /** Guarded by this: snapshots are saved one at a time, but by any background thread. */
     private final Map<Identity, Integer> remembered = new LinkedHashMap<>();
 
-    /** The checksum of a file that may be a link to a known one. */
+    /** Returns a file's checksum, from the cache if the file is a hard link to a table file that was read before. */
     int ofLinked(Path file) throws IOException {
         BasicFileAttributes attributes = Files.readAttributes(file, BasicFileAttributes.class);
         Identity identity = attributes.fileKey() == null

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 
 /** Turns a checkpoint into a snapshot with a list of its files and their checksums, and verifies such a snapshot. */
 public final class SnapshotFiles {
-    /** Is increased when older members could not read newer snapshots. */
+    /** The version of the snapshot format. Increase it when older members can't read the new snapshots. */
     private static final int FORMAT = 1;
 
     private static final String CHECKPOINT = "state";
@@ -41,7 +41,7 @@ public final class SnapshotFiles {
 
     /**
      * Lists and synchronises the files of the checkpoint, with checksums, and adds them to JRaft's snapshot. Returns
-     * their bytes.
+     * their total size in bytes.
      */
     public long seal(SnapshotWriter writer) throws IOException {
         Path snapshot = Path.of(writer.getPath());
@@ -72,8 +72,8 @@ public final class SnapshotFiles {
     }
 
     /**
-     * Returns the bytes of the snapshot. Throws if a file is missing, unknown or changed, or if the snapshot has
-     * another cluster's id or another format.
+     * Verifies a snapshot and returns its size in bytes. Throws if a file is missing, unknown or changed, or if the
+     * snapshot has another cluster's id or another format.
      */
     public long verify(Path snapshot) throws IOException {
         SnapshotManifest manifest = read(snapshot);
@@ -111,7 +111,7 @@ public final class SnapshotFiles {
         return read(snapshot).getMemberId() != memberId;
     }
 
-    /** The newest snapshot below JRaft's directory of them. */
+    /** Returns the newest snapshot in JRaft's snapshot directory; empty if there is none. */
     public static Optional<Path> newestIn(Path directory) throws IOException {
         if (!Files.isDirectory(directory)) {
             return Optional.empty();
@@ -122,7 +122,7 @@ public final class SnapshotFiles {
         }
     }
 
-    /** The last entry that a snapshot directory of JRaft holds, by its name. */
+    /** Returns the index of a snapshot's last entry, parsed from the name of its directory. */
     public static long indexOf(Path snapshot) {
         String name = snapshot.getFileName().toString();
         return Long.parseLong(name.substring(name.indexOf('_') + 1));

@@ -20,13 +20,14 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Why it is safe.</b> It has no files and is never sent to another member: for that JRaft opens the storage
  * again, and gets the real snapshot. All entries after the real snapshot are still there, because
  * {@code GuardedLogStorage} never cuts the log beyond it. Two things differ from a real snapshot. The first snapshot
- * after a start cuts the log up to here, less the margin, and not up to the snapshot before. And a snapshot that is
- * requested before anything was applied succeeds without files, because JRaft finds nothing new to save.
+ * after a start cuts the log up to the starting point, less the truncation lag, and not up to the snapshot before. And
+ * a snapshot that is requested before anything was applied succeeds without files, because JRaft finds nothing new to
+ * save.
  */
 public final class StartingPoint extends SnapshotReader {
     /** Finds the metadata that a snapshot of the applied index would have, given the newest snapshot on disk. */
     public interface Finder {
-        /** Empty if the state is no newer than the snapshot. */
+        /** Returns the snapshot metadata; empty if JRaft should start from the newest snapshot on disk instead. */
         Optional<SnapshotMeta> find(@Nullable SnapshotMeta newest);
     }
 

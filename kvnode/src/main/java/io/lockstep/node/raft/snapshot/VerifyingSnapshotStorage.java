@@ -24,7 +24,7 @@ public final class VerifyingSnapshotStorage extends LocalSnapshotStorage {
     private final String temporary;
     private final RaftOptions options;
     private final StartingPoint.Finder start;
-    /** Whether JRaft has started: it opens the first reader for that, and later ones on other threads. */
+    /** Whether JRaft has opened its first reader. The starting thread opens that one, other threads the rest. */
     private final AtomicBoolean started = new AtomicBoolean();
 
     public VerifyingSnapshotStorage(Path directory, RaftOptions options, StartingPoint.Finder start) {
@@ -58,16 +58,16 @@ public final class VerifyingSnapshotStorage extends LocalSnapshotStorage {
         return writer.init(null) ? writer : null;
     }
 
-    /** Receives the files of a copy. */
+    /** A snapshot writer that verifies the checksum of each file copied from a peer. */
     static final class Writer extends LocalSnapshotWriter {
-        /** Only the thread that copies uses it. */
+        /** Describes a damaged file; null if none was found. Used only by the thread that copies the snapshot. */
         private @Nullable String damage;
 
         Writer(String path, LocalSnapshotStorage storage, RaftOptions options) {
             super(path, storage, options);
         }
 
-        /** Adds a file of this member, whose checksum was computed just now. */
+        /** Adds a local file without verifying it, because its checksum was just computed. */
         boolean addSealed(String name, LocalFileMeta meta) {
             return super.addFile(name, meta);
         }
