@@ -6,11 +6,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far JRaft's replication to one peer is, as seen from the messages. The threads that send and those that handle
- * responses write it; the watchdog, the apply thread and {@code MemberKeeper} read it.
+ * The progress of JRaft's replication to one peer, derived from its requests and responses. The threads that send and
+ * those that handle responses write it; the watchdog, the apply thread and {@code MemberKeeper} read it.
  */
 public final class AppendProgress {
-    /** Snapshots in flight. */
+    /** The number of snapshots in flight to the peer. */
     private final AtomicInteger installing = new AtomicInteger();
 
     /** Written by the threads that send and by those that handle responses, read by the watchdog. */
@@ -22,8 +22,8 @@ public final class AppendProgress {
     /** The last entry that the peer has, as it reported to the leader of a term. */
     private record Match(long term, long index) {
         /**
-         * Keeps the newer of the two: responses to large and to small requests are handled by different threads, and
-         * may overtake each other.
+         * Returns the newer of the two matches: responses to large and to small requests are handled by different
+         * threads, and may overtake each other.
          */
         Match and(Match other) {
             boolean newer = other.term > term || (other.term == term && other.index > index);
@@ -31,7 +31,7 @@ public final class AppendProgress {
         }
     }
 
-    /** Counts the time without a message from now on. */
+    /** Restarts the peer's idle time, as if a message had just been sent. */
     public void begin() {
         lastSentNanos = System.nanoTime();
     }
@@ -46,7 +46,7 @@ public final class AppendProgress {
             Match last = new Match(install.getTerm(), install.getMeta().getLastIncludedIndex());
             return (answer, error) -> {
                 lastSentNanos = System.nanoTime();
-                // Before the counter: a peer that has nothing and is sent nothing would be offered another snapshot.
+                // Record the match first: a peer with no entries and no snapshot in flight would be offered another.
                 note(answer, last);
                 installing.decrementAndGet();
                 callback.complete(answer, error);
@@ -63,7 +63,7 @@ public final class AppendProgress {
         return callback;
     }
 
-    /** The request could not be sent, so its callback is never called. */
+    /** Records that an observed request could not be sent, so that its callback will never run. */
     void notSent(Message request) {
         if (request instanceof RpcRequests.InstallSnapshotRequest) {
             installing.decrementAndGet();

@@ -20,7 +20,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Calls between the nodes of two members. A call has definitely failed if nothing was sent, and an unknown outcome if
+ * Sends and serves calls between members. A call has definitely failed if nothing was sent. Its outcome is unknown if
  * the response was lost.
  */
 public final class CallRouter implements PeerMessenger {
@@ -40,7 +40,7 @@ public final class CallRouter implements PeerMessenger {
         this.handlers = handlers;
     }
 
-    /** Makes the same calls on another lane, with the same handlers. */
+    /** Returns a router that sends on another lane and shares this router's handlers. */
     CallRouter on(Lane other) {
         return new CallRouter(transport, other, handlers);
     }
@@ -62,7 +62,7 @@ public final class CallRouter implements PeerMessenger {
         } catch (RemotingException e) {
             result.completeExceptionally(new KvException.Failed(KvError.TIMEOUT_CONNECTION_LOST));
         } catch (RuntimeException | Error e) {
-            // For instance without memory for the message. Callers expect an outcome in the future, not an exception.
+            // For example, there is no memory for the message. Callers expect a failed future, not an exception.
             LOG.error("a call of kind {} could not be sent", kind, e);
             result.completeExceptionally(new KvException.Unknown(KvError.TIMEOUT_CONNECTION_LOST));
         }
@@ -144,7 +144,7 @@ public final class CallRouter implements PeerMessenger {
         try {
             error = KvError.valueOf(reply.getError());
         } catch (IllegalArgumentException e) {
-            // An error that only newer members know. Its kind still tells the outcome.
+            // Only newer members know this error. The reply's outcome field is still valid.
             error = KvError.TIMEOUT;
         }
         return switch (reply.getOutcome()) {

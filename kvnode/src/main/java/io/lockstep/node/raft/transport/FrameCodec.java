@@ -20,7 +20,7 @@ import java.io.UncheckedIOException;
  * Writes and reads the wire format of {@link Frame} without building that message.
  *
  * <p>A message is encoded at once, in the caller's thread. JRaft's requests point into buffers that it reuses when a
- * call has ended, and a call may end by timeout while gRPC still holds the message. So gRPC gets bytes of our own.
+ * call has ended, and a call may end by timeout while gRPC still holds the message. So gRPC gets a copy of the bytes.
  */
 final class FrameCodec {
     static final MethodDescriptor<byte[], Inbound> CONNECT = MethodDescriptor.<byte[], Inbound>newBuilder()

@@ -13,17 +13,17 @@ import org.jspecify.annotations.Nullable;
  * The first frame of every stream: which member talks to which, in which cluster, and in which version of the protocol.
  */
 final class Greeting {
-    /** Is increased when older members could not understand newer ones. */
+    /** The version of the peer protocol. Increase it when older members can't understand newer ones. */
     static final int PROTOCOL_VERSION = 1;
 
-    /** Not a refusal: the other member may try again at once. */
+    /** The reason for turning a stream away temporarily. The other member may retry without backing off. */
     static final String NOT_YET = "it is not known yet whether this member belongs here";
 
     private final RaftConfig config;
     private final Roster roster;
     private final Predicate<PeerMember> guests;
 
-    /** @param guests whether a member that is not in the member list may belong to the cluster nevertheless */
+    /** @param guests tests whether a node that is missing from the member list may still belong to the cluster */
     Greeting(RaftConfig config, Roster roster, Predicate<PeerMember> guests) {
         this.config = config;
         this.roster = roster;
@@ -44,7 +44,7 @@ final class Greeting {
                 .build();
     }
 
-    /** Why this stream is refused, in one line; null if it is accepted. */
+    /** Returns a one-line reason for refusing the stream; null if the stream is accepted. */
     @Nullable
     String refusal(Hello hello) {
         if (hello.getProtocolVersion() != PROTOCOL_VERSION) {
@@ -94,7 +94,7 @@ final class Greeting {
         return lane == Lane.APPEND || lane == Lane.CONTROL;
     }
 
-    /** Only a member that joined later can be unknown here, because all members know the founders. */
+    /** Returns the sender as a guest; null if it can't be one. A founder can't, as all members know the founders. */
     private static @Nullable PeerMember guestIn(Hello hello) {
         if (hello.getFromMember() == 0 || hello.getFromIncarnation() < 1) {
             return null;
@@ -107,7 +107,7 @@ final class Greeting {
         }
     }
 
-    /** Whether it comes from a member that was removed from this cluster. */
+    /** Whether the greeting comes from a member that was removed from this cluster. */
     private boolean isOfGone(Hello hello) {
         return hello.getClusterId() == config.cluster().id() && roster.isGone(hello.getFromMember());
     }

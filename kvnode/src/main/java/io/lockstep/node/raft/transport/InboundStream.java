@@ -12,14 +12,14 @@ import java.util.concurrent.ConcurrentMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A stream that a peer has opened, after its greeting. JRaft stores what belongs to the connection in the attributes.
+ * A stream that a peer has opened, once its greeting is accepted. JRaft keeps per-connection data in the attributes.
  */
 final class InboundStream implements Connection {
     private final ServerCall<Inbound, byte[]> call;
     private final PeerMember from;
     private final PeerLinkGate gate;
 
-    /** Used by JRaft's threads. */
+    /** JRaft's data about this connection, used by its threads. */
     private final ConcurrentMap<String, Object> attributes = new ConcurrentHashMap<>();
     /** Guarded by this: many threads send responses. */
     private boolean closed;
@@ -34,12 +34,12 @@ final class InboundStream implements Connection {
         return from;
     }
 
-    /** Whether a test has cut off the peer. */
+    /** Whether a test has partitioned this member from the peer. */
     boolean isCut() {
         return !gate.isOpen(from.memberId());
     }
 
-    /** Drops the response if the stream has ended, because the peer has noticed that. */
+    /** Sends a response. Drops it if the stream has ended, because the peer then fails the request itself. */
     void answer(long id, Message message) {
         if (isCut()) {
             return;

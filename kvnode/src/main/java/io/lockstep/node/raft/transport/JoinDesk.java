@@ -11,16 +11,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers nodes with an empty data directory that ask who they are. Anyone who reaches the port may ask, so only a
- * member that was added and has not started yet gets an identity; the handler decides that. With TLS, the port has
- * already checked the node's certificate.
+ * Answers join requests, in which a node with an empty data directory asks for its identity. Anyone who reaches the
+ * port may ask, so only a member that was added and has not started yet gets an identity; the handler decides that.
+ * With TLS, the port has already checked the node's certificate.
  */
 final class JoinDesk {
     private static final Logger LOG = LoggerFactory.getLogger(JoinDesk.class);
-    /** More than enough: members join one after the other. */
+    /** The limit on concurrent join requests. It is ample, because members join one at a time. */
     private static final int MAX_OPEN = 8;
 
-    /** Requests in progress. Event loops raise it, and the threads that complete an answer lower it. */
+    /** Counts the requests in progress. Event loops increment it; the threads that complete a reply decrement it. */
     private final AtomicInteger open = new AtomicInteger();
     /** Written once by the thread that starts the node, read by event loops. */
     private volatile @Nullable Function<JoinRequest, CompletableFuture<JoinReply>> handler;
@@ -29,7 +29,7 @@ final class JoinDesk {
         this.handler = handler;
     }
 
-    /** On an event loop. */
+    /** Answers one join request. Called on an event loop. */
     void answer(JoinRequest request, StreamObserver<JoinReply> answer) {
         Function<JoinRequest, CompletableFuture<JoinReply>> current = handler;
         if (current == null || open.incrementAndGet() > MAX_OPEN) {
@@ -64,7 +64,7 @@ final class JoinDesk {
             answer.onNext(reply);
             answer.onCompleted();
         } catch (RuntimeException e) {
-            // The node has lost its connection, and asks again.
+            // The joining node has lost its connection, and will retry.
             LOG.debug("a join could not be answered", e);
         }
     }

@@ -20,11 +20,11 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One stream to one peer. It greets, then sends requests in the order in which {@link #send} is called, and matches the
- * responses with them. After its end, {@link PeerLink} opens another one.
+ * One stream to one peer. It sends the greeting, then requests in the order in which {@link #send} is called, and
+ * matches the responses with them. When the stream ends, {@link PeerLink} opens another one.
  */
 final class LaneStream {
-    /** Is notified on an event loop or on the timer. */
+    /** Receives the events of a stream, on an event loop or on the timer thread. */
     interface Owner {
         void accepted(LaneStream stream);
 
@@ -51,11 +51,11 @@ final class LaneStream {
     /** Requests in flight by id. Callers' threads add them; the event loop and the timer remove them. */
     private final ConcurrentHashMap<Long, Pending> pending = new ConcurrentHashMap<>();
 
-    /** Callers' threads count the requests. */
+    /** The last request id that was assigned. Incremented by callers' threads. */
     private final AtomicLong ids = new AtomicLong();
 
     private final long openedNanos = System.nanoTime();
-    /** Guarded by this, like the refusal: callers' threads, the event loop and the timer use it. */
+    /** Guarded by this, as is {@code refusal}: callers' threads, the event loop and the timer use both. */
     private State state = State.GREETING;
 
     private @Nullable String refusal;
@@ -78,7 +78,7 @@ final class LaneStream {
         }
     }
 
-    /** Sends the request after those before it. If this throws, nothing was sent. */
+    /** Sends a request, in the order of the calls. If this method throws, nothing was sent. */
     void send(Message request, Pending answer) throws RemotingException {
         if (pending.size() >= maxPending) {
             throw new RemotingException("too many requests in flight: " + maxPending);
@@ -96,13 +96,13 @@ final class LaneStream {
             }
             pending.put(id, answer);
             if (!gate.isOpen(peer)) {
-                return; // lost on the way: the caller only notices the timeout
+                return; // a simulated partition drops the request: the caller only sees a timeout
             }
             try {
                 call.sendMessage(frame);
                 return;
             } catch (IllegalStateException e) {
-                // Half-closed or cancelled since the check, so the request was not sent.
+                // The stream was half-closed or cancelled after the check, so the request was not sent.
                 if (pending.remove(id) == null) {
                     return;
                 }
@@ -131,7 +131,7 @@ final class LaneStream {
         return heardNanos;
     }
 
-    /** Timer: ends the requests whose time is over, and returns how many there were. */
+    /** Fails the requests that have timed out, and returns their number. Called by the timer thread. */
     int expire(long nowNanos) {
         int expired = 0;
         for (Map.Entry<Long, Pending> entry : pending.entrySet()) {
@@ -143,7 +143,7 @@ final class LaneStream {
         return expired;
     }
 
-    /** Ends the stream. Requests in flight fail as lost. */
+    /** Ends the stream. Requests in flight fail with "connection lost". */
     void cancel(String why) {
         call.cancel(why, null);
     }

@@ -32,7 +32,7 @@ enum MessageType {
     GET_FILE_REPLY(23, RpcRequests.GetFileResponse.getDefaultInstance()),
     TIMEOUT_NOW(24, RpcRequests.TimeoutNowRequest.getDefaultInstance()),
     TIMEOUT_NOW_REPLY(25, RpcRequests.TimeoutNowResponse.getDefaultInstance()),
-    // 26 and 27 were JRaft's ReadIndex, which is not used.
+    // 26 and 27 are reserved for JRaft's ReadIndex messages, which are not used.
     PING(28, RpcRequests.PingRequest.getDefaultInstance()),
     ERROR_REPLY(29, RpcRequests.ErrorResponse.getDefaultInstance());
 

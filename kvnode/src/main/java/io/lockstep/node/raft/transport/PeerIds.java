@@ -6,8 +6,8 @@ import io.lockstep.node.raft.PeerAddress;
 /**
  * Translates between our addresses and JRaft's names for members: host, port and incarnation, separated by colons.
  *
- * <p>The colons of an IPv6 address become underscores, because JRaft can't fetch a snapshot from an address in brackets.
- * This is unambiguous, since {@link PeerAddress} accepts no host name with an underscore.
+ * <p>The colons of an IPv6 address become underscores, because JRaft can't fetch a snapshot from an address in
+ * brackets. This is unambiguous, since {@link PeerAddress} accepts no host name with an underscore.
  */
 public final class PeerIds {
     private PeerIds() {}

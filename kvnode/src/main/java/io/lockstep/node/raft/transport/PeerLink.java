@@ -19,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The connections to one peer: one for consensus and one for what clients wait for, each with a stream per lane. A
- * timer opens missing streams, drops dead connections, and waits longer after a refusal. Callers never wait for a
+ * The connections to one peer: one for consensus and one for calls that clients wait for, each with a stream per lane.
+ * A timer opens missing streams, drops dead connections, and backs off after a refusal. Callers never wait for a
  * connection.
  */
 final class PeerLink implements LaneStream.Owner {
@@ -32,7 +32,7 @@ final class PeerLink implements LaneStream.Owner {
     private final PeerMember peer;
     private final Greeting greeting;
     private final RaftConfig config;
-    /** One on the event loops of consensus, one on those that serve clients. */
+    /** Two connections: one on the peer port's event loops, and one on the event loops that serve clients. */
     private final List<Connection> connections;
 
     private final Consumer<PeerMember> onReady;
@@ -43,13 +43,13 @@ final class PeerLink implements LaneStream.Owner {
 
     private long nextAttemptNanos = System.nanoTime();
     private long retryMillis = RETRY_MILLIS;
-    /** What was logged last: one line per change, not per attempt. */
+    /** The peer's latest refusal, kept so that it is logged when it changes and not on every attempt. */
     private @Nullable String lastRefusal;
 
     private boolean saidUnreachable;
     private boolean ready;
     private boolean closed;
-    /** Timer only: whether a test had cut off the peer at the last tick. */
+    /** Whether a test had partitioned the peer at the last tick. Timer thread only. */
     private boolean cut;
 
     PeerLink(
@@ -70,7 +70,7 @@ final class PeerLink implements LaneStream.Owner {
         this.onRemoved = onRemoved;
     }
 
-    /** Why the peer refuses this member; null if it doesn't. */
+    /** Returns the peer's reason for refusing this member; null if it has not refused. */
     synchronized @Nullable String refusal() {
         return lastRefusal;
     }
@@ -95,7 +95,7 @@ final class PeerLink implements LaneStream.Owner {
         return peer;
     }
 
-    /** Whether consensus can talk to this peer now, because the peer has accepted both of its lanes. */
+    /** Whether Raft can send to this peer now: the peer has accepted both the append lane and the control lane. */
     synchronized boolean isUsable() {
         return isOpen(Lane.APPEND) && isOpen(Lane.CONTROL);
     }
@@ -117,7 +117,7 @@ final class PeerLink implements LaneStream.Owner {
         stream.send(request, answer);
     }
 
-    /** Timer thread. */
+    /** Expires overdue requests, drops dead connections and opens missing streams. Called by the timer thread. */
     void tick(long nowNanos) {
         followGate();
         List<LaneStream> open;
@@ -133,14 +133,14 @@ final class PeerLink implements LaneStream.Owner {
                     : heardNanos;
         }
         if (expired > 0 && nowNanos - heardNanos > config.deadPeerTimeout().toNanos()) {
-            // TCP would keep such a connection for minutes, and its retransmissions would delay the first message after
-            // a partition has healed.
+            // TCP would keep a silent connection for minutes, and its retransmissions would delay the first message
+            // after a partition has healed.
             drop("no answer for " + config.deadPeerTimeout().toMillis() + " ms");
         }
         for (Connection connection : connections) {
-            // A partition during the handshake: connected, but without HTTP/2 or a greeting, and neither side has
-            // anything to resend. Each connection is checked by itself, so that busy event loops of clients don't cost
-            // consensus its connection.
+            // A partition during the handshake leaves a TCP connection without HTTP/2 or a greeting, and neither side
+            // has anything to resend. Each connection is checked separately, so that busy client event loops can't
+            // cause Raft's connection to be dropped.
             if (isStuck(connection, nowNanos)) {
                 drop(List.of(connection), "no handshake");
             }
@@ -148,7 +148,7 @@ final class PeerLink implements LaneStream.Owner {
         openMissing(nowNanos);
     }
 
-    /** Drops the connections when a cut ends: a stream must not continue after a loss, as TCP's would not. */
+    /** Drops the connections when a simulated partition heals: a real TCP stream never continues after a gap. */
     private void followGate() {
         boolean cutNow = isCut();
         if (cut && !cutNow) {
@@ -199,7 +199,7 @@ final class PeerLink implements LaneStream.Owner {
         } else if (state == ConnectivityState.TRANSIENT_FAILURE && due) {
             nextAttemptNanos = nowNanos + retryMillis * 1_000_000;
             if (!saidUnreachable) {
-                // Fails at once, with the reason.
+                // This stream fails at once, which logs why the peer is unreachable.
                 openStreams(current, connection.lanes.subList(0, 1));
             }
             current.resetConnectBackoff();
@@ -210,7 +210,7 @@ final class PeerLink implements LaneStream.Owner {
         for (Lane lane : lanes) {
             if (!streams.containsKey(lane)) {
                 LaneStream stream = new LaneStream(current, greeting.to(peer, lane), config, this);
-                // It may have failed already, and then nobody would remove it.
+                // A stream that has already failed must not be added, because nothing would remove it.
                 if (!stream.isEnded()) {
                     streams.put(lane, stream);
                 }
@@ -218,7 +218,7 @@ final class PeerLink implements LaneStream.Owner {
         }
     }
 
-    /** Tries again at once, unless this peer has refused this member. */
+    /** Makes the next tick try to connect, unless the peer has refused this member. */
     synchronized void hurry() {
         if (retryMillis < FIRST_REFUSED_RETRY_MILLIS) {
             nextAttemptNanos = System.nanoTime();
@@ -313,12 +313,12 @@ final class PeerLink implements LaneStream.Owner {
                 : cause.getMessage();
     }
 
-    /** Guarded by the link. */
+    /** One gRPC channel to the peer, and the lanes that it carries. Guarded by the link's lock. */
     private final class Connection {
         private final Supplier<ManagedChannel> open;
         private final List<Lane> lanes;
         private @Nullable ManagedChannel channel;
-        /** Since when the channel tries to connect; 0 if it doesn't. */
+        /** When the channel was first seen connecting; 0 if it is not connecting. */
         private long connectingSinceNanos;
 
         Connection(Supplier<ManagedChannel> open, List<Lane> lanes) {

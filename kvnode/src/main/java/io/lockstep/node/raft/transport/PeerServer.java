@@ -40,7 +40,7 @@ final class PeerServer implements AutoCloseable {
     private final Greeting greeting;
     private final Roster roster;
 
-    /** Event loops add and remove streams, the timer looks through them. */
+    /** The accepted streams. Event loops add and remove them; the timer drops those of removed members. */
     private final Set<InboundStream> greeted = ConcurrentHashMap.newKeySet();
 
     private final JoinDesk joins;
@@ -48,7 +48,7 @@ final class PeerServer implements AutoCloseable {
     private final ScheduledExecutorService timer;
     private final Server server;
     private final PeerLinkGate gate;
-    /** One line per refusal, not one per attempt. Event loops write it. */
+    /** The refusals logged so far, so that a retry does not log the same line again. Written by event loops. */
     private final Set<String> loggedRefusals = ConcurrentHashMap.newKeySet();
 
     PeerServer(
@@ -128,8 +128,8 @@ final class PeerServer implements AutoCloseable {
     private final class StreamListener extends ServerCall.Listener<Inbound> {
         private final ServerCall<Inbound, byte[]> call;
         /**
-         * Null until the greeting is accepted. Written by the stream's event loop, read by the timer to check the
-         * deadline.
+         * The accepted stream; null until the greeting is accepted. Written by the stream's event loop, read by the
+         * timer to check the deadline.
          */
         private volatile @Nullable InboundStream stream;
 
@@ -165,7 +165,7 @@ final class PeerServer implements AutoCloseable {
                 return;
             }
             if (!gate.isOpen(hello.getFromMember())) {
-                return; // as if it had never arrived
+                return; // a simulated partition drops the greeting
             }
             String refusal = greeting.refusal(hello);
             if (Greeting.NOT_YET.equals(refusal)) {
@@ -180,7 +180,7 @@ final class PeerServer implements AutoCloseable {
                 InboundStream accepted = new InboundStream(call, from, gate);
                 stream = accepted;
                 greeted.add(accepted);
-                dropStranger(accepted); // dropStrangers has missed it if it was removed just now
+                dropStranger(accepted); // dropStrangers missed this stream if its member was just removed
             } else {
                 logRefusal("refused a stream of member " + Long.toHexString(hello.getFromMember()) + ": " + refusal);
                 call.sendMessage(FrameCodec.encode(0, greeting.refuse(hello, refusal)));
@@ -193,7 +193,7 @@ final class PeerServer implements AutoCloseable {
                 try {
                     call.close(Status.DEADLINE_EXCEEDED.withDescription("no greeting"), new Metadata());
                 } catch (IllegalStateException e) {
-                    // It was refused and closed in the meantime.
+                    // The stream was refused and closed in the meantime.
                     LOG.debug("stream already closed", e);
                 }
             }

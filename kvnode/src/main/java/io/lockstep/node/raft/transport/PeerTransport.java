@@ -45,8 +45,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class PeerTransport implements AutoCloseable {
     /**
-     * How many bytes a stream or connection may have in flight. The rest waits with the sender, where heartbeats
-     * overtake it: on a link of 1 MB/s a heartbeat is then half a second late instead of many. A link with a round trip
+     * How many bytes a stream or connection may have in flight. The rest waits at the sender, where heartbeats overtake
+     * it: on a link of 1 MB/s a heartbeat is then half a second late instead of many seconds. A link with a round trip
      * of 50 ms still carries 10 MB/s.
      */
     static final int WINDOW_BYTES = 512 << 10;
@@ -54,11 +54,11 @@ public final class PeerTransport implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PeerTransport.class);
     private static final long TICK_MILLIS = 20;
     /**
-     * The interval while all peers are connected. Then only overdue requests are left to find, and an idle node should
-     * sleep.
+     * The tick interval while all peers are connected. It is longer, because a tick then only looks for overdue
+     * requests, and an idle node should sleep.
      */
     private static final long CALM_TICK_MILLIS = 60;
-    /** One handles the messages of all peers whenever it wakes up; two only where there are many cores. */
+    /** A single event loop handles all peers' messages in one wake-up, so a second is added only with many cores. */
     private static final int EVENT_LOOPS = Runtime.getRuntime().availableProcessors() < 8 ? 1 : 2;
 
     private static final int WORKERS = 4;
@@ -68,14 +68,14 @@ public final class PeerTransport implements AutoCloseable {
     private final Roster roster;
     private final Greeting greeting;
     private final JoinDesk joins = new JoinDesk();
-    /** Written by the timer and, before it runs, by the starting thread. Read by all that send. */
+    /** Written by the timer and, before it runs, by the starting thread. Read by all sending threads. */
     private final Map<String, PeerLink> linksByAddress = new ConcurrentHashMap<>();
 
     private final Map<Long, PeerLink> linksByMember = new ConcurrentHashMap<>();
-    /** For consensus only, because many clients must not delay a heartbeat. */
+    /** The peer port's own event loops, separate so that client load can't delay a heartbeat. */
     private final EventLoops loops;
 
-    /** Shared with the client port. */
+    /** The event loops that are shared with the client port. */
     private final EventLoops clientLoops;
 
     private final ScheduledExecutorService timer;
@@ -84,11 +84,14 @@ public final class PeerTransport implements AutoCloseable {
     private final PeerServer server;
     private final CallRouter calls;
     private final CallRouter clientCalls;
-    /** Timer only: the members that have links. */
+    /** The member list that the current links were built from. Timer thread only. */
     private @Nullable GroupMembers linked;
 
     private final List<Consumer<PeerMember>> readyListeners = new CopyOnWriteArrayList<>();
-    /** Written by the threads that send for the leader, read by each round of linearizable reads. */
+    /**
+     * The highest commit index sent to any peer. Written by the apply thread and by the threads that send entries, read
+     * by each round of linearizable reads.
+     */
     private final AtomicLong toldCommitted = new AtomicLong();
     /** Written once by the thread that starts JRaft, read by event loops. */
     private volatile @Nullable RaftService raftRequests;
@@ -98,9 +101,10 @@ public final class PeerTransport implements AutoCloseable {
     /**
      * Opens the port and starts to connect to the peers.
      *
-     * @param guests whether a member that is not in the member list may belong to the cluster nevertheless; called by
-     *     event loops
-     * @param clientLoops serve clients and ask other members on their behalf; they close after the transport
+     * @param guests tests whether a node that is missing from the member list may still belong to the cluster; called
+     *     by event loops
+     * @param clientLoops the event loops that serve clients and call other members for them; they close after the
+     *     transport
      */
     public static PeerTransport start(RaftConfig config, Predicate<PeerMember> guests, EventLoops clientLoops)
             throws RaftStartException {
@@ -156,12 +160,12 @@ public final class PeerTransport implements AutoCloseable {
         timer.execute(this::tick);
     }
 
-    /** Who belongs to the cluster from now on. Messages of others are ignored. */
+    /** Replaces the member list. The next tick updates the links and ends the streams of removed members. */
     public void update(GroupMembers members) {
         roster.update(members);
     }
 
-    /** Timer; the first time, the starting thread. */
+    /** Makes the links match the member list. Called once by the starting thread, then by the timer thread. */
     private void relink(GroupMembers members) {
         linked = members;
         for (PeerLink link : List.copyOf(linksByMember.values())) {
@@ -188,7 +192,7 @@ public final class PeerTransport implements AutoCloseable {
         server.dropStrangers();
     }
 
-    /** The listener runs on an event loop, once or more, when another member says that this one was removed. */
+    /** Sets the listener for a peer's report that this member was removed. It runs on an event loop, once or more. */
     public void onRemoved(Runnable listener) {
         removedListener = listener;
     }
@@ -200,49 +204,49 @@ public final class PeerTransport implements AutoCloseable {
         }
     }
 
-    /** The handler answers nodes that ask to join. It must not block. */
+    /** Sets the handler for requests to join the cluster. The handler must not block. */
     public void answerJoins(Function<JoinRequest, CompletableFuture<JoinReply>> handler) {
         joins.answeredBy(handler);
     }
 
-    /** Calls for consensus, and writes that are forwarded to the leader. */
+    /** Returns the router for consensus calls, and for writes that are forwarded to the leader. */
     public CallRouter calls() {
         return calls;
     }
 
     /**
-     * Calls that clients wait for. A call that is made on an event loop of clients gets its response there, without
-     * waking another thread.
+     * Returns the router for calls that clients wait for. A call made on a client event loop gets its response there,
+     * without waking another thread.
      */
     public CallRouter clientCalls() {
         return clientCalls;
     }
 
-    /** An event loop, always the same one. */
+    /** Returns the peer port's first event loop, which is always the same one. */
     public ScheduledExecutorService firstLoop() {
         return loops.first();
     }
 
-    /** The event loop that the calling thread belongs to; null if it is no event loop of this port. */
+    /** Returns the calling thread's event loop; null if the thread is not an event loop of this port. */
     @Nullable
     Executor loopHere() {
         return loops.here();
     }
 
-    /** Called on a worker, whenever a peer becomes reachable. */
+    /** Adds a listener that runs on a worker thread whenever a peer becomes reachable. */
     public void onPeerReady(Consumer<PeerMember> listener) {
         readyListeners.add(listener);
     }
 
-    /** To be called before another member is notified that the log is committed up to here. */
+    /** Records a commit index. Call it before the index is sent to another member. */
     public void tellsCommitted(long index) {
         toldCommitted.accumulateAndGet(index, Math::max);
     }
 
     /**
      * The newest entry that another member can know to be committed, while this member leads. So no member can have
-     * applied or acknowledged a newer one. JRaft can't tell this: it only knows the entries that this member's apply
-     * thread has reached, and others may be ahead of that.
+     * applied or acknowledged a newer one. JRaft can't supply this index: it only knows the entries that this member's
+     * apply thread has reached, and others may be ahead of that.
      */
     public long toldCommitted() {
         return toldCommitted.get();
@@ -268,12 +272,12 @@ public final class PeerTransport implements AutoCloseable {
         return link != null && link.isUsable();
     }
 
-    /** How far replication to this member is; empty for the own member. */
+    /** Returns the progress of replication to the given member; empty for this member, or one without a link. */
     public Optional<AppendProgress> progress(long memberId) {
         return Optional.ofNullable(linksByMember.get(memberId)).map(PeerLink::progress);
     }
 
-    /** @param endpoint as {@link PeerIds#endpoint} has it */
+    /** @param endpoint the peer's address, in the format of {@link PeerIds#endpoint} */
     @Nullable
     PeerLink linkTo(String endpoint) {
         return linksByAddress.get(endpoint);
@@ -306,7 +310,7 @@ public final class PeerTransport implements AutoCloseable {
             try {
                 link.tick(now);
             } catch (RuntimeException e) {
-                // The timer must outlive any single link.
+                // A failure in one link must not keep the timer from serving the others.
                 LOG.error("the link to {} failed", link.peer().address().hostPort(), e);
             }
         }
@@ -334,7 +338,7 @@ public final class PeerTransport implements AutoCloseable {
                 .build();
     }
 
-    /** Stops the threads that send and receive until the latch is down. */
+    /** Pauses the peer port's event loops and timer until the latch is released. */
     public void hold(CountDownLatch until) {
         loops.hold(until);
         EventLoops.hold(timer, until);

@@ -7,11 +7,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A request in flight. The thread that removes it from the map of such requests completes it, so that happens once. */
+/** A request in flight. It is completed only once, by the thread that removes it from the map of pending requests. */
 final class Pending {
     private static final Logger LOG = LoggerFactory.getLogger(Pending.class);
 
-    /** Exactly one of the two is set. */
+    /** Receives the outcome of a request: either a response or an error, never both. */
     @FunctionalInterface
     interface Callback {
         void complete(@Nullable Message answer, @Nullable Throwable error);
@@ -31,7 +31,7 @@ final class Pending {
         return nowNanos - deadlineNanos > 0;
     }
 
-    /** Never throws: an exception of JRaft's closure must not end an event loop or the timer. */
+    /** Runs the callback. Never throws: an exception in JRaft's closure must not end an event loop or the timer. */
     void complete(@Nullable Message answer, @Nullable Throwable error) {
         try {
             executor.execute(() -> run(answer, error));

@@ -2,7 +2,7 @@ package io.lockstep.node.raft.transport;
 
 import com.alipay.sofa.jraft.option.NodeOptions;
 
-/** The options of JRaft's node, with its transport: JRaft's factory of clients is global and gets only the options. */
+/** JRaft's node options plus the transport, because JRaft's global RPC client factory is given only the options. */
 public final class RaftNodeOptions extends NodeOptions {
     private final PeerTransport transport;
 

@@ -31,8 +31,8 @@ import org.slf4j.LoggerFactory;
  *
  * <ul>
  *   <li>Heartbeats and small AppendEntries run on the event loop that received them, because waking another thread
- *       costs more than they do. They may wait there for JRaft's lock, at most as long as JRaft writes a vote. Nothing
- *       else on this port could continue without that lock either.
+ *       costs more than handling them. They may wait there for JRaft's lock, at most as long as JRaft writes a vote.
+ *       Nothing else on this port could continue without that lock either.
  *   <li>Larger AppendEntries, and small ones behind them, run in order on the one thread that JRaft selects for them.
  *   <li>All others run on a pool, because the installation of a snapshot blocks its thread until the copy is complete.
  * </ul>
@@ -59,7 +59,7 @@ public final class RaftRequests extends RaftService {
     /** When a leader last sent something. Written by event loops, read by the watchdog. */
     private volatile long heardNanos = System.nanoTime();
 
-    /** AppendEntries that wait for JRaft's thread or run there. Event loops and that thread count them. */
+    /** Counts the AppendEntries queued or running on JRaft's thread. Updated by event loops and that thread. */
     private final AtomicInteger appendsQueued = new AtomicInteger();
 
     /**
@@ -88,7 +88,7 @@ public final class RaftRequests extends RaftService {
         processors.put(MessageType.PING, new PingRequestProcessor(pool));
     }
 
-    /** When a leader last sent something. */
+    /** When the last AppendEntries or InstallSnapshot request arrived from a leader. */
     public long heardNanos() {
         return heardNanos;
     }
@@ -143,8 +143,8 @@ public final class RaftRequests extends RaftService {
     }
 
     /**
-     * Synchronized because JRaft numbers these requests without a lock, and while a peer reconnects, two event loops
-     * may receive them.
+     * Passes an AppendEntries request to JRaft. It is synchronized because JRaft numbers these requests without a lock,
+     * and while a peer reconnects, two event loops may receive them.
      */
     private synchronized void append(RpcProcessor<?> processor, InboundStream stream, Inbound frame) {
         handle(processor, stream, frame);
@@ -179,8 +179,8 @@ public final class RaftRequests extends RaftService {
     }
 
     /**
-     * Whether the request has entries, but few bytes of them. One without entries is not small: it probes the end of the
-     * log, and its response may cause much work.
+     * Whether the request has entries, with at most {@link #SMALL_BYTES} of data. A request without entries is not
+     * small: it probes the end of the log, and its response may cause much work.
      */
     static boolean isSmall(RpcRequests.AppendEntriesRequest append) {
         return append.getEntriesCount() > 0 && append.getData().size() <= SMALL_BYTES;
@@ -192,7 +192,7 @@ public final class RaftRequests extends RaftService {
                 && append.getEntriesCount() > 0;
     }
 
-    /** JRaft's messages name their sender and receiver, which must be the two ends of the stream. */
+    /** Checks that the sender and receiver named in a JRaft message are the two ends of the stream. */
     private boolean isAuthentic(InboundStream stream, Message message) {
         String from = PeerIds.text(stream.from().address());
         if (message instanceof RpcRequests.AppendEntriesRequest request) {

@@ -21,18 +21,18 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * JRaft's way to its peers. Nothing here waits for a connection. If a peer can't be reached, JRaft gets a
+ * Sends JRaft's requests to peers. Nothing here waits for a connection. If a peer can't be reached, JRaft gets a
  * {@link RemotingException} at once, because it holds the node's lock while it sends.
  *
  * <p>One event loop handles the responses to heartbeats and small requests, because waking another thread costs more
- * than they do. After a large request JRaft may have to read much of the log for a member that is behind, so its own
- * threads handle those responses.
+ * than handling them. After a large request JRaft may have to read much of the log for a member that is behind, so its
+ * own threads handle those responses.
  */
 final class RaftRpcClient implements RpcClient {
     private @Nullable PeerTransport transport;
     /** Written once by the thread that starts JRaft, read by workers of the transport. */
     private volatile @Nullable ReplicatorGroup replicators;
-    /** Written by the thread that stops JRaft, read by all that send. */
+    /** Written by the thread that stops JRaft, read by all sending threads. */
     private volatile boolean stopped;
 
     void bind(PeerTransport transport) {

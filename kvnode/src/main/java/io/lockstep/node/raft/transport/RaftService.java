@@ -2,7 +2,7 @@ package io.lockstep.node.raft.transport;
 
 import io.lockstep.node.raft.transport.FrameCodec.Inbound;
 
-/** Answers the requests to JRaft. Called on event loops, so it must not block and must not throw. */
+/** Answers peers' requests to JRaft. Called on event loops, so it must not block for long and must not throw. */
 public abstract class RaftService implements AutoCloseable {
     RaftService() {}
 

@@ -7,12 +7,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Who may talk to this member: the members in the list that is applied here, and guests.
+ * The nodes that may talk to this member: those in its applied member list, and guests.
  *
- * <p>A guest claims to have joined this cluster and is not in the list. It may be right: after a crash the list is as
- * old as the last flush of the state. What brings it up to date is the log, for which this member may need the guest's
- * entries or vote. So Raft accepts messages from members outside its configuration, and this class does too, but only
- * Raft's messages, and only until the list is newer. With TLS, a guest has shown a certificate of the cluster.
+ * <p>A guest claims to have joined this cluster and is not in the list. The claim may be true: after a crash the list
+ * is as old as the last flush of the state. Only the log can update the list, and to get the log this member may need
+ * the guest's entries or vote. So Raft accepts messages from members outside its configuration, and this class does
+ * too, but only Raft's messages, and only until the list has caught up. With TLS, a guest has shown a certificate of
+ * the cluster.
  */
 final class Roster {
     private static final int MAX_GUESTS = 16;
@@ -43,7 +44,7 @@ final class Roster {
                 .toList();
     }
 
-    /** Returns whether this member is accepted as a guest. */
+    /** Adds a guest. Returns false if there are too many, if it was removed, or if its id or address is in use. */
     synchronized boolean admit(PeerMember guest) {
         if (guests.contains(guest)) {
             return true;
