@@ -13,38 +13,40 @@ import java.util.concurrent.CompletableFuture;
 /**
  * Lets {@code ack=all} writes wait until the other members have applied them too.
  *
- * <p>A member is asked only while a write waits for it, and in one call at a time, for the lowest index that is waited for. It answers as
- * soon as it has applied that index. So a write costs one round trip, and nobody polls.
+ * <p>This node asks a member only while a write is waiting for it, one call at a time, and for the lowest index that
+ * any write needs. The member answers as soon as it has applied that index. So a write costs one round trip, without
+ * polling.
  *
- * <p>The write is committed already, so it never fails here. It is answered with the names of the members that are missing if its deadline
- * passes, if they have been silent for two election timeouts, or at once if too many writes wait.
+ * <p>The write is already committed, so it never fails here. It is answered with the ids of the missing members when
+ * its deadline passes, when they have all been silent for two election timeouts, or at once if too many writes are
+ * waiting.
  *
  * <p>Any thread may call.
  */
 public final class AppliedElsewhere implements AutoCloseable {
-    /** Asks another member. */
+    /** Asks another member for its applied index. */
     @FunctionalInterface
     public interface Question {
-        /** Completes with the member's applied index, once that has reached the given one or the time is over. */
+        /** Completes with the member's applied index once it reaches {@code index}, or after {@code wait}. */
         CompletableFuture<Long> ask(long memberId, long index, Duration wait);
     }
 
-    /** Bounds the work that each answer of a member costs, as it is compared with every write that waits. */
+    /** Bounds the cost of a member's answer, which is compared with every waiting write. */
     static final int MAX_WAITING = 10_000;
 
-    /** Bounds the memory of the answers that wait. */
+    /** Bounds the memory held by the responses of waiting writes. */
     private static final long MAX_BYTES =
             Math.min(64L << 20, Runtime.getRuntime().maxMemory() / 32);
 
     private final Question question;
-    /** How long a member may be silent until nobody waits for it. */
+    /** How long a member may be silent before writes stop waiting for it. */
     private final Duration maxSilence;
-    /** How long a member waits for an index before it answers with what it has. */
+    /** How long a member waits to reach the requested index before it answers with its current one. */
     private final Duration answerWithin;
-    /** How long a write waits at least, even for a member that has been silent: it may just have returned. */
+    /** A write waits at least this long even for a silent member, because the member may just have come back. */
     private final Duration minWait;
 
-    /** All below is guarded by this object: callers, the answers of members and the node's clock use it. */
+    /** This object's lock guards the fields below: callers, peer event loops and the clock thread use them. */
     private final Map<Long, Peer> peers = new HashMap<>();
 
     private final Set<Waiter> waiters = new HashSet<>();
@@ -62,7 +64,7 @@ public final class AppliedElsewhere implements AutoCloseable {
     private static final class Peer {
         private long applied;
         private boolean asking;
-        /** Since when questions have been unanswered; 0: the last one was answered. */
+        /** When the first unanswered question was sent to this member; 0 if it answered the last one. */
         private long silentSinceNanos;
     }
 
@@ -85,9 +87,9 @@ public final class AppliedElsewhere implements AutoCloseable {
     /**
      * Waits until other members have applied an index.
      *
-     * @param index of the log, applied on this node
-     * @param members the ones to wait for
-     * @param bytes of the answer that waits
+     * @param index a log index that this node has applied
+     * @param members the ids of the members to wait for
+     * @param bytes the size of the response that is held during the wait
      * @return completes with the members that have not reported the index, by the deadline at the latest
      */
     public CompletableFuture<List<Long>> await(long index, Collection<Long> members, long bytes, long deadlineNanos) {
@@ -133,7 +135,7 @@ public final class AppliedElsewhere implements AutoCloseable {
             if (peer.silentSinceNanos == 0) {
                 peer.silentSinceNanos = System.nanoTime();
             } else {
-                // If it is back but lags, it has to say so before the write stops waiting for it.
+                // A member that is back but lagging must answer before the write gives up on it.
                 within = minWait.dividedBy(2);
             }
         }
@@ -158,11 +160,11 @@ public final class AppliedElsewhere implements AutoCloseable {
         }
         done.forEach(waiter -> waiter.answer.complete(List.of()));
         if (index != null) {
-            askIfAwaited(member); // after a failure the clock asks again
+            askIfAwaited(member); // after a failure, the next tick asks again
         }
     }
 
-    /** The node's clock, every few milliseconds. */
+    /** Ends overdue waits and repeats failed questions. The clock thread calls this on every tick. */
     public void onTick(long nowNanos) {
         Map<Waiter, List<Long>> over = new HashMap<>();
         Set<Long> awaited = new HashSet<>();
@@ -181,7 +183,7 @@ public final class AppliedElsewhere implements AutoCloseable {
         awaited.forEach(this::askIfAwaited);
     }
 
-    /** Under lock. */
+    /** The caller must hold this object's lock. */
     private void remove(Collection<Waiter> ended) {
         for (Waiter waiter : ended) {
             waiters.remove(waiter);
@@ -189,7 +191,7 @@ public final class AppliedElsewhere implements AutoCloseable {
         }
     }
 
-    /** Writes that wait for other members now. */
+    /** The number of writes that are waiting for other members. */
     public synchronized int waiting() {
         return waiters.size();
     }
@@ -198,7 +200,7 @@ public final class AppliedElsewhere implements AutoCloseable {
         return waitingBytes;
     }
 
-    /** Writes that were answered at once because too many others waited. */
+    /** The number of writes that were answered at once because too many others were waiting. */
     public synchronized long notAwaitedTotal() {
         return notAwaited;
     }

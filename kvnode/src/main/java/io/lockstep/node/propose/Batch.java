@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The commands of one log entry, or of one request to the leader, in the order of the queue: a caller whose first write was accepted may
- * have sent the second one. An empty batch announces a new leader's term.
+ * The commands of one log entry, or of one request to the leader. They stay in queue order, because a caller may send a
+ * second write as soon as its first is accepted. An empty batch announces a new leader's term.
  */
 final class Batch {
     /** First byte of every log entry; {@code CommandBatch} follows. */
@@ -27,8 +27,8 @@ final class Batch {
     private int featureLevel = FeatureLevel.FIRST;
 
     /**
-     * What the {@link SendQueue} needs to know when the batch is committed, or its outcome will not be reported. The queue may hear of that
-     * much later. If the message to it held the batch itself, the results of the commands would stay in memory until then.
+     * The facts that {@link SendQueue} needs when a batch is no longer in flight. The queue may process that event much
+     * later. If the event held the batch itself, the results of its commands would stay in memory until then.
      */
     record InFlight(long term, int bytes, long sentNanos, boolean announcesTerm) {}
 
@@ -60,7 +60,10 @@ final class Batch {
         return write(ByteBuffer.allocate(1 + bytes + level.length).put(ENTRY_FORMAT), level);
     }
 
-    /** A leader of the first release copies the commands into its log and ignores the other fields. So the level is in both. */
+    /**
+     * Puts the feature level both in its own field and after the commands, because a leader that runs the first release
+     * copies the commands into its log and ignores that field.
+     */
     ByteString toForwardRequest(Duration patience) {
         byte[] level = encodedLevel();
         return ForwardRequest.newBuilder()
@@ -73,7 +76,7 @@ final class Batch {
                 .toByteString();
     }
 
-    /** The level goes last, where it counts: forwarded commands may bring the level of their own batch along. */
+    /** Writes the feature level last, so that it overrides any level that came with forwarded commands. */
     private ByteBuffer write(ByteBuffer to, byte[] level) {
         proposals.forEach(proposal -> proposal.writeTo(to));
         return to.put(level).flip();
@@ -88,7 +91,7 @@ final class Batch {
                         .toByteArray();
     }
 
-    /** How long somebody waits for one of these results. */
+    /** The time from sending this batch to the latest deadline of its commands; at least 1 ms. */
     Duration patience() {
         long longestNanos = proposals.stream()
                 .mapToLong(proposal -> proposal.deadlineNanos - sentNanos)
@@ -97,7 +100,7 @@ final class Batch {
         return Duration.ofNanos(Math.max(longestNanos, TimeUnit.MILLISECONDS.toNanos(1)));
     }
 
-    /** The leader has handed the commands to its log. */
+    /** Acknowledges the {@code ack=accepted} commands of this batch, now that the leader has them. */
     void accept() {
         proposals.stream().filter(Proposal::isAnsweredWhenAccepted).forEach(proposal -> proposal.accept(attempt));
     }

@@ -14,8 +14,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What a follower has forwarded to this leader. The answer is the outcome of the log entry. The follower's clients get their
- * results once the follower has applied it.
+ * The commands that a follower has forwarded to this leader in one request. The answer carries only the outcome of the
+ * log entry. The follower's clients get their results once the follower has applied that entry.
  */
 final class ForwardedCommands extends Proposal {
     private static final ByteString ACCEPTED = encode(Outcome.TAKEN);
@@ -45,7 +45,7 @@ final class ForwardedCommands extends Proposal {
                 .toByteString();
     }
 
-    /** The follower has bound them to the term in which this node leads. They are never forwarded again. */
+    /** Refuses the commands unless this node leads in the term they are bound to. They are never forwarded twice. */
     @Override
     boolean begin(Attempt attempt, Leadership leader) {
         boolean leads = leader.self() && leader.term() == request.getTerm();
@@ -55,7 +55,7 @@ final class ForwardedCommands extends Proposal {
         return leads;
     }
 
-    /** The follower was notified of the failure and sends them again itself. */
+    /** Always false: the follower is notified of the failure and resends the commands itself. */
     @Override
     boolean returnToQueue(Attempt attempt) {
         return false;
@@ -66,7 +66,7 @@ final class ForwardedCommands extends Proposal {
         return answer.complete(encode(new KvException.Failed(why)));
     }
 
-    /** What was accepted stays: if a transfer of leadership fails, this node continues to lead in the same term. */
+    /** Accepted commands stay queued: if a leadership transfer fails, this node keeps leading in the same term. */
     @Override
     boolean leavesWithoutLeader() {
         return refuse(KvError.NO_LEADER);

@@ -4,13 +4,13 @@ import io.lockstep.node.apply.ClusterLevel;
 import io.lockstep.node.apply.FeatureLevel;
 import io.lockstep.proto.log.CommandOrBuilder;
 
-/** Which commands every member can execute: no other may go into the log. Any thread; cheap. */
+/** Decides which commands every member can execute; only those may enter the log. Thread-safe and cheap. */
 @FunctionalInterface
 public interface Levels {
-    /** By what is applied here. */
+    /** The cluster's feature level, according to the state that this node has applied. */
     ClusterLevel cluster();
 
-    /** What a command demands of all members. */
+    /** The feature level that every member must support to execute the command. */
     default int neededBy(CommandOrBuilder command) {
         return FeatureLevel.neededBy(command);
     }

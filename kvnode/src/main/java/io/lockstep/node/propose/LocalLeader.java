@@ -7,13 +7,16 @@ import io.lockstep.proto.forward.ForwardRequest;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** This node while it leads: takes commands from followers, and appends batches to its own log. */
+/** The leader's side of the write path: accepts commands from followers and appends batches to the local log. */
 final class LocalLeader {
     private final Replication replication;
     private final Sender sender;
     private final long maxForwardedBytes;
 
-    /** Of followers' commands without an answer. Added by the threads of the peer port, subtracted by whoever answers. */
+    /**
+     * The size of the forwarded commands that are still unanswered. Peer port threads add to it, and the thread that
+     * answers subtracts.
+     */
     private final AtomicLong forwardedBytes = new AtomicLong();
 
     LocalLeader(Replication replication, Sender sender, long maxForwardedBytes) {
@@ -22,7 +25,7 @@ final class LocalLeader {
         this.maxForwardedBytes = maxForwardedBytes;
     }
 
-    /** Any thread. */
+    /** Queues a follower's commands, or refuses them if too many bytes are waiting. Any thread may call. */
     CompletableFuture<ByteString> onForwarded(ForwardRequest request) {
         int bytes = request.getCommands().size();
         if (forwardedBytes.addAndGet(bytes) > maxForwardedBytes) {
@@ -36,7 +39,7 @@ final class LocalLeader {
         return commands.answer;
     }
 
-    /** Called by the sender; the outcome comes on a thread of the log, or at once. */
+    /** Appends the batch, on the sender thread. The outcome is reported at once or later on a Raft thread. */
     void append(Batch batch) {
         Batch.InFlight entry = batch.inFlight();
         replication.propose(batch.toEntry(), batch.attempt.term, new Replication.Outcome() {

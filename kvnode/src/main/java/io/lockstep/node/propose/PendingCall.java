@@ -14,37 +14,38 @@ import org.jspecify.annotations.Nullable;
 /**
  * A command of this node that waits for its result.
  *
- * <p>Leaders are lost while commands are on their way. A command must then neither be forgotten nor be executed twice. So it is handed
- * to a leader in an {@link Attempt}, which is bound to that leader's term and ends in one of three ways:
+ * <p>A leader may be lost while a command is in flight. The command must then be neither forgotten nor executed twice.
+ * So it is handed to a leader in an {@link Attempt}, which is bound to that leader's term and ends in one of three
+ * ways:
  *
  * <ul>
  *   <li>The result arrives: this node has applied the command.
  *   <li>The leader answers that it did not append the command.
- *   <li>This node applies an entry of a later term. The terms of a log never decrease (Raft §5.3), so the command is not in the log
- *       and will never be.
+ *   <li>This node applies an entry of a later term. The terms of a log never decrease (Raft §5.3), so the command is
+ *       not in the log and will never be.
  * </ul>
  *
- * <p>After the second and the third, the command returns to the queue. Several threads may see the end of an attempt. They exchange
- * {@link #state} atomically, and only the one that succeeds acts. So a command is sent again only if it certainly did not happen, and it
- * is reported as failed only if it certainly never will.
+ * <p>In the last two cases, the command returns to the queue. Several threads may see an attempt end. Each tries a
+ * compare-and-set on {@link #state}, and only the winner acts. So a command is resent only if it certainly was not
+ * executed, and is reported as failed only if it certainly never will be.
  */
 final class PendingCall extends Proposal {
     final long counter;
     final Caller caller;
     final CompletableFuture<CommandResult> result = new CompletableFuture<>();
 
-    /** A record of {@code CommandBatch.commands}: tag, length, bytes. */
+    /** The command, encoded as one element of {@code CommandBatch.commands}: tag, length, bytes. */
     private final byte[] encoded;
 
-    /** Exchanged by the sender, the apply thread and the node's clock. */
+    /** Updated by compare-and-set from the sender, the peer event loops, the apply thread and the clock thread. */
     private final AtomicReference<State> state = new AtomicReference<>(Phase.QUEUED);
 
     /**
-     * Who waits.
+     * The caller that waits for the command.
      *
-     * @param executor where the caller is notified, since the threads that know the outcome have no time for that
-     * @param accepted null unless the caller waits only until the leader has the command; completes then. From there on the command is
-     *     never sent again: the caller may have written the same key since, and that must not be overwritten
+     * @param executor notifies the caller, because the threads that learn the outcome must not run callers' code
+     * @param accepted completes once the leader has the command; null unless the write is {@code ack=accepted}. From
+     *     then on the command is never resent, because it could overwrite the caller's later write to the same key
      */
     record Caller(
             Executor executor,
@@ -68,7 +69,7 @@ final class PendingCall extends Proposal {
         return Objects.requireNonNull(state.get());
     }
 
-    /** What this node accepted into its queue while it led is sent in that term or never. */
+    /** A command that was accepted in this leader's queue is sent in the same term or not at all. */
     @Override
     boolean begin(Attempt attempt, Leadership leader) {
         if (result.isDone()) {
@@ -83,7 +84,7 @@ final class PendingCall extends Proposal {
         return state.compareAndSet(Phase.QUEUED, attempt);
     }
 
-    /** Any thread. An accepted command does not return: it is lost, and its call ends. */
+    /** An accepted command is never requeued: it is lost, and its call fails. Any thread may call. */
     @Override
     boolean returnToQueue(Attempt attempt) {
         if (state.compareAndSet(attempt, Phase.QUEUED)) {
@@ -136,19 +137,19 @@ final class PendingCall extends Proposal {
         return state() == Phase.QUEUED;
     }
 
-    /** The caller was notified that the leader has the command. */
+    /** Whether the caller has been notified that the leader has the command. */
     boolean isAccepted() {
         return state() instanceof Accepted;
     }
 
-    /** The attempt whose outcome is open; null if there is none. */
+    /** The attempt whose outcome is not known yet; null if there is none. */
     @Nullable
     Attempt attempt() {
         State now = state();
         return now instanceof Accepted accepted ? accepted.attempt : now instanceof Attempt attempt ? attempt : null;
     }
 
-    /** Gives up an attempt whose result may have passed unseen; false if there is none. */
+    /** Gives up on the current attempt, whose result this node may have missed. Returns false if there is none. */
     boolean abandon() {
         State now = state();
         return (now instanceof Attempt || now instanceof Accepted) && state.compareAndSet(now, Phase.ABANDONED);
@@ -164,26 +165,26 @@ final class PendingCall extends Proposal {
 
     private enum Phase implements State {
         QUEUED,
-        /** Left the queue unsent: it certainly does not happen. */
+        /** The command left the queue unsent, so it will never be executed. */
         REFUSED,
-        /** Given up after it was sent or accepted. */
+        /** This node gave up on the command after it was sent or accepted. */
         ABANDONED
     }
 
     /**
      * The caller was notified that the leader has the command.
      *
-     * @param inQueue this node is that leader and has not sent it yet
+     * @param inQueue whether this node is that leader and still has the command in its queue
      */
     private record Accepted(Attempt attempt, boolean inQueue) implements State {}
 
-    /** A hand-over to the leader of one term. Compared by identity. */
+    /** One attempt to hand commands to the leader of a given term. Attempts are compared by identity. */
     static final class Attempt implements State {
         final long term;
 
         /**
-         * The connection broke before the leader answered: the command may be as good as done, or may never have arrived. Set by the
-         * thread that notices it, read by the node's clock.
+         * Whether the connection broke before the leader answered: the command may be committed, or may never have
+         * arrived. Set by the thread that notices the break, read by the clock thread.
          */
         volatile boolean cutOff;
 

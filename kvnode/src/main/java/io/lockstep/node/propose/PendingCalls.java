@@ -10,32 +10,32 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The calls of this node whose commands have no result yet. A call whose caller has given up stays for a while if its command is in
- * flight: the cluster still has that work to do, so the call still counts towards the limits.
+ * The calls of this node whose commands have no result yet. A call whose caller has given up stays for a while if its
+ * command is in flight: the cluster still has that work to do, so the call still counts towards the limits.
  *
- * <p>Callers add calls, and the apply thread removes those that have a result. The node's clock ends calls whose time is up, and removes
- * them.
+ * <p>Callers add calls, and the apply thread removes those that have a result. The node's clock ends calls whose time
+ * is up, and removes them.
  */
 final class PendingCalls {
-    /** How long after its deadline an accepted write, for which nobody waits, is followed up to count its outcome. */
+    /** How long past its deadline an accepted write is still tracked, so that its outcome can be counted. */
     private static final long ACCEPTED_PATIENCE_NANOS = TimeUnit.MINUTES.toNanos(5);
 
-    /** How long after its deadline a command that nobody waits for counts as work to be done. */
+    /** How long past its deadline a command in flight still counts towards the limits once its call has ended. */
     private static final long LEFT_PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final ProposerLimits.Admission limits;
     private final ConcurrentHashMap<Long, PendingCall> calls = new ConcurrentHashMap<>();
-    /** Added and subtracted with the calls. */
+    /** The total size of the pending commands. Updated by each thread that adds or removes a call. */
     private final AtomicLong bytes = new AtomicLong();
 
     /**
-     * The number of calls whose connection to the leader broke. Nobody can say whether their commands are still work to be done, so they do
-     * not count towards the limit. Otherwise a link that breaks under load would block this node until they end. Written by the node's
-     * clock, read by callers.
+     * The number of calls whose connection to the leader broke. Their commands may never have arrived, so they do not
+     * count towards the {@link PendingLimit}. Otherwise a link that breaks under load would block this node until those
+     * calls end. Written by the clock thread, read by callers.
      */
     private volatile int cutOff;
 
-    /** The node's clock only. */
+    /** Used only by the clock thread. */
     private final LeaderPatience leaderPatience;
 
     PendingCalls(ProposerLimits limits, long nowNanos) {
@@ -56,7 +56,7 @@ final class PendingCalls {
         return open - cutOff >= limit || open >= limits.maxCalls();
     }
 
-    /** False if the commands that wait have too many bytes. */
+    /** Adds the call, or returns false if the pending commands would exceed their byte limit. */
     boolean add(PendingCall call) {
         if (bytes.addAndGet(call.bytes) > limits.maxBytes()) {
             bytes.addAndGet(-call.bytes);
@@ -75,7 +75,7 @@ final class PendingCalls {
         return call;
     }
 
-    /** The node's clock. */
+    /** Ends overdue calls and removes those that need no more tracking. Runs on the clock thread. */
     void onTick(boolean leaderKnown, long nowNanos) {
         leaderPatience.observe(leaderKnown, nowNanos);
         int nowCutOff = 0;

@@ -1,11 +1,11 @@
 package io.lockstep.node.propose;
 
 /**
- * Limits how many calls may wait for their results at a time: to as many as get them within a second.
+ * Limits the number of pending calls to about as many as this node can answer within a second.
  *
- * <p>More calls would not get more done, but only wait longer, in the end beyond their deadlines. Then the node works on commands that
- * nobody waits for any more. So the limit shrinks while the mean wait is above a second, and grows while it is below half a second and
- * calls are refused.
+ * <p>Admitting more would not raise throughput. Calls would only wait longer and eventually miss their deadlines, and
+ * the node would work on commands whose callers have given up. So the limit shrinks while the mean wait is above a
+ * second, and grows while it is below half a second and calls are being refused.
  */
 final class PendingLimit {
     static final int MIN = 64;
@@ -19,13 +19,13 @@ final class PendingLimit {
     /** Written by the node's clock, read by callers. */
     private volatile int limit;
 
-    /** The node's clock only, as all below: the totals when the measurement began. */
+    /** The totals at the start of the current measurement. Only the clock thread uses this and the fields below. */
     private Results before = Results.NONE;
 
     private long refusedBefore;
     private long sinceNanos;
 
-    /** Totals since the start: how many results came, and how long their callers had waited. */
+    /** The number of results since the node started, and the total time that their callers waited. */
     record Results(long count, long waitedNanos) {
         static final Results NONE = new Results(0, 0);
 

@@ -5,14 +5,14 @@ import io.lockstep.node.propose.PendingCall.Attempt;
 import io.lockstep.node.propose.Replication.Leadership;
 import java.nio.ByteBuffer;
 
-/** What waits in the {@link SendQueue}: a command of this node's own, or the commands that a follower has forwarded in one request. */
+/** An item in the {@link SendQueue}: one of this node's commands, or the commands of one forwarded request. */
 abstract sealed class Proposal permits PendingCall, ForwardedCommands {
     final int bytes;
-    /** What its commands demand of every member. */
+    /** The feature level that every member must support to execute these commands. */
     final int featureLevel;
 
     final long arrivedNanos;
-    /** After this nobody waits for the result. */
+    /** The time at which the caller stops waiting for the result. */
     final long deadlineNanos;
 
     Proposal(int bytes, int featureLevel, long arrivedNanos, long deadlineNanos) {
@@ -25,24 +25,27 @@ abstract sealed class Proposal permits PendingCall, ForwardedCommands {
     /** Writes the commands as records of {@code CommandBatch.commands}. */
     abstract void writeTo(ByteBuffer entry);
 
-    /** Leaves the queue for an attempt with this leader; false if it has ended, or ends now because it is not for this leader. */
+    /**
+     * Starts an attempt with this leader. Returns false if the proposal has already ended, or ends now because it is
+     * bound to another term or leader.
+     */
     abstract boolean begin(Attempt attempt, Leadership leader);
 
-    /** Returns to the queue after an attempt that certainly failed; false if it must not be sent again. */
+    /** Prepares the proposal for requeuing after an attempt that certainly failed; false if it must not be resent. */
     abstract boolean returnToQueue(Attempt attempt);
 
-    /** Ends unsent; false if it was accepted and therefore stays in the queue. */
+    /** Fails the proposal without sending it. Returns false if it was already accepted and so can't be refused. */
     abstract boolean refuse(KvError why);
 
-    /** No leader is known: whether it leaves the queue instead of waiting for one. */
+    /** Returns whether to drop the proposal from the queue while no leader is known. May refuse the proposal. */
     abstract boolean leavesWithoutLeader();
 
-    /** Whether its caller waits only until the leader has it. */
+    /** Whether the caller waits only until the leader has the proposal ({@code ack=accepted}). */
     abstract boolean isAnsweredWhenAccepted();
 
-    /** This node leads in the term and has it in its queue: notifies the caller, who waits for no more than that. */
+    /** Acknowledges an {@code ack=accepted} proposal that is still queued here, while this node leads in the term. */
     abstract void acceptInQueue(long term);
 
-    /** The leader has handed it to its log: notifies the caller, who waits for no more than that. */
+    /** Acknowledges an {@code ack=accepted} proposal that the leader has received in this attempt. */
     abstract void accept(Attempt attempt);
 }

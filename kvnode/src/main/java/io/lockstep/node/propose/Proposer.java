@@ -25,10 +25,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Start of the write path: admits a command within bounds, gives it an origin, and leaves it for the {@link Sender}. The call waits, without
- * a thread, until this node has applied the command and can show its effect.
+ * The start of the write path: admits a command if the limits allow, gives it an origin, and passes it to the
+ * {@link Sender}. The call waits, without blocking a thread, until this node has applied the command and its effect is
+ * visible.
  *
- * <p>Any thread may call. Results come on the apply thread, which hands them to the executors of their callers, in one task for each.
+ * <p>Any thread may call. Results arrive on the apply thread, which hands them to the callers' executors, in one task
+ * per executor.
  */
 public final class Proposer implements AutoCloseable {
     private final Origin origin;
@@ -41,34 +43,34 @@ public final class Proposer implements AutoCloseable {
 
     private final PendingLimit limit;
     private final AtomicLong counters = new AtomicLong();
-    /** By {@link Total}. */
+    /** The counters, indexed by the ordinal of {@link Total}. */
     private final LongAdder[] totals = new LongAdder[Total.values().length];
 
     /** Written by the apply thread, read by the node's clock. */
     private volatile PendingLimit.Results results = PendingLimit.Results.NONE;
 
-    /** The apply thread only. */
+    /** Used only by the apply thread. */
     private long appliedTerm;
 
     /** Written by {@link #close}, read by callers. */
     private volatile boolean closed;
 
-    /** What is counted since the start. */
+    /** The kinds of writes that are counted from the start of the node. */
     public enum Total {
         ADMITTED,
-        /** As too many requests. */
+        /** Writes that were refused with {@code TOO_MANY_REQUESTS} instead of being admitted. */
         REFUSED,
-        /** Admitted, and ended without a result. */
+        /** Writes that were admitted but ended without a result. */
         FAILED,
-        /** Acknowledged as accepted, and certainly not executed. */
+        /** Writes that were acknowledged as accepted but certainly not executed. */
         ACCEPTED_LOST,
-        /** Acknowledged as accepted, and rejected by every member. */
+        /** Writes that were acknowledged as accepted but rejected when they were applied. */
         ACCEPTED_REJECTED,
-        /** Acknowledged as accepted, and never heard of again. */
+        /** Writes that were acknowledged as accepted, and whose outcome this node never learned. */
         ACCEPTED_UNKNOWN
     }
 
-    /** @param callerExecutor called on the thread of a call: where to notify its caller */
+    /** @param callerExecutor called on the proposing thread; returns the executor on which to notify that caller */
     public Proposer(
             long memberId,
             long bootId,
@@ -89,7 +91,7 @@ public final class Proposer implements AutoCloseable {
     }
 
     /**
-     * Starts to send commands. Those that arrived earlier have waited in the queue.
+     * Starts sending commands, including those that were queued before this call.
      *
      * @param senderThread a single thread, which sends all commands; no task here blocks it
      */
@@ -98,8 +100,8 @@ public final class Proposer implements AutoCloseable {
     }
 
     /**
-     * Whether all members can execute commands of this level now, so that one may be proposed. Until then, propose the older form of the
-     * command, if there is one.
+     * Whether all members can execute commands of this level now, so that one may be proposed. Until then, propose the
+     * older form of the command, if there is one.
      */
     public boolean allKnow(int featureLevel) {
         return levels.cluster().allows(featureLevel);
@@ -108,17 +110,18 @@ public final class Proposer implements AutoCloseable {
     /**
      * Proposes a command and waits, without a thread, until it is applied on this node.
      *
-     * @param command without its origin
+     * @param command the command, whose origin this method sets
      * @param deadlineNanos on the clock of {@link System#nanoTime}
-     * @return the result, rejections included; fails with {@link KvException.Failed} if the command certainly did not happen, with {@link
-     *     KvException.Unknown} if that can't be known
+     * @return the result, rejections included; fails with {@link KvException.Failed} if the command certainly did not
+     *     happen, with {@link KvException.Unknown} if that can't be known
      */
     public CompletableFuture<CommandResult> propose(Command.Builder command, long deadlineNanos) {
         return submit(command, deadlineNanos, null);
     }
 
     /**
-     * Proposes a command and completes as soon as the leader has it. It may still be lost or rejected; both are only counted.
+     * Proposes a command and completes as soon as the leader has it. The command may still be lost or rejected, which
+     * shows only in the metrics.
      *
      * @return fails as {@link #propose} does, if it fails before the leader has the command
      */
@@ -148,7 +151,7 @@ public final class Proposer implements AutoCloseable {
             return refuse();
         }
         long counter = counters.incrementAndGet();
-        // A batch is the concatenation of such records.
+        // Encode a batch of one command: concatenating these gives a valid larger batch.
         byte[] encoded = CommandBatch.newBuilder()
                 .addCommands(command.setOrigin(origin.toBuilder().setCounter(counter)))
                 .build()
@@ -174,7 +177,7 @@ public final class Proposer implements AutoCloseable {
         return call.result;
     }
 
-    /** While no leader is known, calls wait for one: how long that takes says nothing about what this node can do. */
+    /** Ignores the adaptive limit while no leader is known, because waiting for a leader is no sign of overload. */
     private boolean isFull() {
         return calls.isFull(isLeaderKnown() ? limit.limit() : limits.admission().maxCalls())
                 || replication.applyLag() > limits.admission().maxApplyLagEntries();
@@ -189,7 +192,7 @@ public final class Proposer implements AutoCloseable {
         return CompletableFuture.failedFuture(new KvException.Failed(KvError.TOO_MANY_REQUESTS));
     }
 
-    /** A follower forwards commands to this node, which it takes for the leader. Any thread. */
+    /** Handles commands from a follower that believes this node is the leader. Any thread may call. */
     public CompletableFuture<ByteString> onForwarded(ByteString payload) {
         try {
             ForwardRequest request = ForwardRequest.parseFrom(payload);
@@ -203,10 +206,11 @@ public final class Proposer implements AutoCloseable {
     }
 
     /**
-     * The apply thread, after each batch is visible: answers its results, then sends again what the leader of an older term certainly did
-     * not append. That is only safe in this order, and if no batch is left out.
+     * Delivers the results of a batch, then resends the commands that can no longer be committed in their older term.
+     * Resending is safe only in this order, and only if no batch is skipped. The apply thread calls this once the batch
+     * is visible.
      *
-     * @param term of the batch's last entry
+     * @param term the term of the batch's last entry
      */
     public void onApplied(List<CommandResult> applied, long term) {
         Map<Executor, List<Runnable>> answers = new HashMap<>();
@@ -255,10 +259,13 @@ public final class Proposer implements AutoCloseable {
         }
     }
 
-    /** The apply thread: a snapshot replaced the state, and with it the results of the commands that it already holds. */
+    /**
+     * Ends all calls in flight as unknown, because a snapshot has replaced the state: it may include their commands,
+     * but it carries no results. Runs on the apply thread.
+     */
     public void onStateReplaced() {
         for (PendingCall call : calls.all()) {
-            // At once, so that what the snapshot may hold is not sent again in a later term.
+            // Abandon the call right away, so that a command that the snapshot may include is never resent.
             if (call.abandon()) {
                 call.caller
                         .executor()
@@ -268,28 +275,31 @@ public final class Proposer implements AutoCloseable {
         }
     }
 
-    /** Any thread: a leader was found or lost. */
+    /** Wakes the sender after a leader was found or lost. Any thread may call. */
     public void onLeadershipChanged() {
         sender.wake();
     }
 
-    /** Any thread: readers wait for the newest entry of the log, which is one that this node does not apply. */
+    /**
+     * Appends an empty entry after a Raft configuration change. Configuration entries do not advance the applied index,
+     * so reads would otherwise wait until the next write. Any thread may call.
+     */
     public void onMembersChanged() {
         sender.submit(SendQueue::announceAgain);
     }
 
-    /** The node's clock, every few milliseconds: ends the calls whose time is up. */
+    /** Adjusts the pending limit and ends overdue calls. The clock thread calls this on every tick. */
     public void onTick(long nowNanos) {
         limit.onTick(results, total(Total.REFUSED), nowNanos);
         calls.onTick(isLeaderKnown(), nowNanos);
     }
 
-    /** Calls that wait for their result now. */
+    /** The number of calls whose commands have no result yet. */
     public int pendingCalls() {
         return calls.size();
     }
 
-    /** How many may wait at a time. */
+    /** The current limit on the number of pending calls. */
     public int pendingLimit() {
         return limit.limit();
     }

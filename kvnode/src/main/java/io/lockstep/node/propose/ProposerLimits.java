@@ -5,18 +5,19 @@ import java.time.Duration;
 /**
  * Bounds of the write path.
  *
- * @param electionTimeout of the cluster; {@link io.lockstep.node.error.LeaderPatience} derives from it how long a call waits for a leader
+ * @param electionTimeout determines how long a call waits for a leader: see
+ *     {@link io.lockstep.node.error.LeaderPatience}
  */
 public record ProposerLimits(Admission admission, Sending sending, Duration electionTimeout) {
-    /** Of the heap, for the calls that wait and for what followers forward, each. */
+    /** Pending calls and forwarded commands may each use up to an eighth of the heap. */
     private static final int HEAP_SHARE = 8;
 
     /**
-     * Beyond any of these a call is refused at once as {@code TOO_MANY_REQUESTS}.
+     * The limits beyond which a call is refused at once with {@code TOO_MANY_REQUESTS}.
      *
-     * @param maxCalls calls that wait for a result; fewer while results take long, see {@link PendingLimit}
-     * @param maxBytes sum of their commands
-     * @param maxApplyLagEntries committed entries that this node has not applied yet
+     * @param maxCalls the number of pending calls; {@link PendingLimit} allows fewer while results are slow
+     * @param maxBytes the total size of the pending commands
+     * @param maxApplyLagEntries the number of entries that are durable in this node's log but not applied yet
      */
     public record Admission(int maxCalls, long maxBytes, long maxApplyLagEntries) {
         public Admission {
@@ -25,12 +26,13 @@ public record ProposerLimits(Admission admission, Sending sending, Duration elec
     }
 
     /**
-     * What may wait in front of the log, and in it.
+     * The limits on commands that are queued for the log or in flight.
      *
-     * @param maxForwardedBytes followers' commands that wait here while this node leads
-     * @param maxQueueWait a call that waits for longer while the leader accepts others is refused as {@code TOO_MANY_REQUESTS}
-     * @param maxBatchBytes commands in one log entry, unless a single command is larger
-     * @param maxEntriesInFlight entries handed to the log and not yet committed, at most: see {@link SendWindow}
+     * @param maxForwardedBytes the total size of the forwarded commands that this leader has not answered yet
+     * @param maxQueueWait how long a command may stay queued while a leader is available; after that it is refused with
+     *     {@code TOO_MANY_REQUESTS}
+     * @param maxBatchBytes the size of the commands in one log entry, unless a single command is larger
+     * @param maxEntriesInFlight the number of entries handed to the log and not yet committed: see {@link SendWindow}
      */
     public record Sending(long maxForwardedBytes, Duration maxQueueWait, int maxBatchBytes, int maxEntriesInFlight) {
         public Sending {

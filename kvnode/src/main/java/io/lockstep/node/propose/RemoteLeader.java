@@ -8,7 +8,7 @@ import io.lockstep.proto.forward.ForwardResponse;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** Another member while it leads: gets this node's commands in requests over the peer port. */
+/** The follower's side of the write path: forwards this node's commands to the leader over the peer port. */
 final class RemoteLeader {
     private final Replication replication;
     private final Sender sender;
@@ -18,7 +18,7 @@ final class RemoteLeader {
         this.sender = sender;
     }
 
-    /** Called by the sender. */
+    /** Runs on the sender thread. */
     void forward(long leaderId, Batch batch) {
         Duration patience = batch.patience();
         var unused = replication
@@ -26,7 +26,7 @@ final class RemoteLeader {
                 .whenComplete((answer, failure) -> ended(batch, answer, failure));
     }
 
-    /** A thread of the peer port. */
+    /** Passes the outcome of a forwarded batch to the send queue. Runs on a peer port thread. */
     private void ended(Batch batch, ByteString bytes, @Nullable Throwable failure) {
         long nowNanos = System.nanoTime();
         if (failure != null) {
@@ -61,7 +61,7 @@ final class RemoteLeader {
         try {
             return ForwardResponse.parseFrom(answer);
         } catch (InvalidProtocolBufferException e) {
-            return ForwardResponse.getDefaultInstance(); // unknown
+            return ForwardResponse.getDefaultInstance(); // the default outcome is UNKNOWN
         }
     }
 }

@@ -8,7 +8,7 @@ import java.util.concurrent.CompletableFuture;
 
 /** What the write path needs from the Raft group. */
 public interface Replication {
-    /** The leader that this node knows now. Cheap: asked before every batch. */
+    /** The leader as this node knows it. Must be cheap, because it is called before every batch. */
     Leadership leadership();
 
     /**
@@ -20,18 +20,18 @@ public interface Replication {
     /**
      * Calls the {@link Proposer#onForwarded} of another member.
      *
-     * @return fails with {@link KvException.Failed} if it was not sent, with {@link KvException.Unknown} if the answer
-     *     was lost
+     * @return fails with {@link KvException.Failed} if the request was not sent, with {@link KvException.Unknown} if
+     *     the answer was lost
      */
     CompletableFuture<ByteString> forward(long memberId, ByteString payload, Duration timeout);
 
-    /** Entries in this node's log that are not applied yet. Cheap: asked for every write. */
+    /** The number of unapplied entries in this node's log. Must be cheap, because it is called for every write. */
     long applyLag();
 
     /**
      * Who leads, as far as this node knows.
      *
-     * @param leaderId member id; 0: no leader is known
+     * @param leaderId the leader's member id; 0 if no leader is known
      * @param term the newest term this node knows
      * @param self whether this node is the leader and may propose in that term
      */

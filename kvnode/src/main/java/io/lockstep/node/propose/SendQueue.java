@@ -14,27 +14,32 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The queue in front of the log: decides what is sent next, packed into which entry, and what is refused because it waits for too long.
+ * The queue in front of the log. It decides when commands are sent, packs them into entries, and refuses those that
+ * have waited too long.
  *
- * <p>Under load, an entry for each command would cost each a synchronised write. So commands are packed: whatever has collected while the
- * {@link SendWindow} was closed becomes the next entry. Without load a command is sent at once.
+ * <p>One entry per command would cost one fsync per command. So under load, the commands that accumulate while the
+ * {@link SendWindow} is closed share the next entry. Without load a command is sent at once.
  *
- * <p>Pure: no threads, no clock, no I/O. The {@link Sender} calls it with the time and reports what happened to each batch.
+ * <p>Pure: no threads, no clock, no I/O. The {@link Sender} calls it with the time and reports what happened to each
+ * batch.
  */
 final class SendQueue {
-    /** How long nothing is sent after a refusal. The queue is also looked at again after this time while something waits in it. */
+    /** How long sending pauses after a batch is refused, and how often the sender rechecks a non-empty queue. */
     static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
-    /** No arrival changes anything: see {@link #missingBytes}. */
+    /** The value of {@link #missingBytes} when no number of new commands would allow sending. */
     static final long NEVER = Long.MAX_VALUE;
 
     /**
-     * An {@code ack=accepted} write is acknowledged after at most this time in the leader's queue, even if it is not in the log yet. It is
-     * safer in the log, where it survives a transfer of leadership.
+     * An {@code ack=accepted} write is acknowledged after at most this time in the leader's queue, even if it is not in
+     * the log yet. It is safer in the log, where it survives a transfer of leadership.
      */
     static final long ACCEPTED_AFTER_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
-    /** Only the head of the queue is accepted: beyond this callers wait, which slows them down. */
+    /**
+     * Only commands within this many bytes of the head of the queue are acknowledged while still queued. Callers
+     * further back keep waiting, which provides backpressure.
+     */
     static final long MAX_ACCEPTED_BYTES = 256 << 10;
 
     private final ProposerLimits.Sending limits;
@@ -42,14 +47,14 @@ final class SendQueue {
     private long queuedBytes;
     private long missingBytes;
 
-    /** What is in flight in {@link #term}. Each term has its own window, as entries of an older one may never be answered. */
+    /** The send window of {@link #term}. Each term gets a new one, because older entries may never be answered. */
     private SendWindow window;
 
     private long term;
     private long announcedTerm;
     private long pauseUntilNanos;
 
-    /** Since when the leader takes at least some commands. No command counts as waiting for longer than this. */
+    /** When the leader last became available. Time queued before that does not count towards {@code maxQueueWait}. */
     private long servedSinceNanos;
 
     SendQueue(ProposerLimits.Sending limits, long nowNanos) {
@@ -65,9 +70,9 @@ final class SendQueue {
     }
 
     /**
-     * Returns what to send to this leader now. If that is nothing, {@link #missingBytes} says what to wait for.
+     * Returns the batches to send to this leader now. If there are none, {@link #missingBytes} says what to wait for.
      *
-     * @param level what all members can execute
+     * @param level the feature level that all members support
      */
     List<Batch> next(Leadership leader, ClusterLevel level, long nowNanos) {
         boolean mustAnnounce = leader.self() && leader.term() != announcedTerm;
@@ -110,17 +115,20 @@ final class SendQueue {
         return List.of();
     }
 
-    /** Something can be sent again once so much more has arrived, or once a batch comes back; 0: nothing waits here. */
+    /**
+     * How many more bytes must be queued before a batch can be sent, unless one in flight finishes first; 0 if the
+     * queue is empty.
+     */
     long missingBytes() {
         return missingBytes;
     }
 
-    /** Takes from the queue what fits into one entry. */
+    /** Removes as many commands from the queue as fit into one entry. */
     private List<Batch> collect(Leadership leader, ClusterLevel level, long nowNanos) {
         Attempt attempt = new Attempt(term);
         Batch batch = new Batch(attempt, nowNanos);
-        // Another member that leads answers each request once, for all of its commands. So commands that are
-        // acknowledged as soon as they are accepted get a request of their own.
+        // A remote leader answers each request once, for all of its commands. So commands that are acknowledged as soon
+        // as they are accepted get a request of their own.
         Batch accepted = leader.self() ? batch : new Batch(attempt, nowNanos);
         int maxBytes = Math.min(limits.maxBatchBytes(), window.entryBytes());
         int bytes = 0;
@@ -130,7 +138,7 @@ final class SendQueue {
             queue.remove();
             queuedBytes -= head.bytes;
             if (!level.allows(head.featureLevel)) {
-                // A member returned to older software after this was proposed.
+                // A member was downgraded after this command was proposed.
                 head.refuse(KvError.NOT_ALL_UPDATED);
                 continue;
             }
@@ -146,7 +154,10 @@ final class SendQueue {
                 .toList();
     }
 
-    /** What is in flight may be slow to come back: the few commands behind it must not be refused for that. */
+    /**
+     * Whether the oldest command has waited long enough for others to share its entry. Without this limit, a few
+     * commands behind a slow entry would wait until they are refused.
+     */
     private boolean hasWaitedForCompany(long nowNanos) {
         Proposal oldest = queue.peek();
         return oldest != null
@@ -166,7 +177,7 @@ final class SendQueue {
         }
     }
 
-    /** While nothing can be sent, callers that have waited for too long are notified, oldest first. */
+    /** Refuses the proposals that have waited too long, oldest first. Called while nothing can be sent. */
     private void refuseOverdue(long nowNanos) {
         for (Iterator<Proposal> oldest = queue.iterator(); oldest.hasNext(); ) {
             Proposal proposal = oldest.next();
@@ -181,7 +192,7 @@ final class SendQueue {
         }
     }
 
-    /** Why it has waited for too long; null if it has not. */
+    /** The error with which to refuse a proposal that has waited too long; null if it may keep waiting. */
     private @Nullable KvError overdue(Proposal proposal, long nowNanos) {
         long maxNanos = limits.maxQueueWait().toNanos();
         if (nowNanos - proposal.arrivedNanos > maxNanos && nowNanos - servedSinceNanos > maxNanos) {
@@ -190,7 +201,7 @@ final class SendQueue {
         return nowNanos - proposal.deadlineNanos >= 0 ? KvError.TIMEOUT : null;
     }
 
-    /** A majority has the entry. */
+    /** Records that the entry is committed, which frees its space in the window. */
     void committed(InFlight entry, long nowNanos) {
         if (!entry.announcesTerm() && entry.term() == term) {
             window.round(nowNanos - entry.sentNanos());
@@ -198,10 +209,10 @@ final class SendQueue {
         }
     }
 
-    /** The entry is not waited for any more, and nobody knows yet whether it will be executed. */
+    /** Stops counting the entry as in flight, although it is not known to be committed. */
     void leftOpen(InFlight entry, long nowNanos) {
         if (entry.announcesTerm()) {
-            // A second announcement does no harm, and reads wait for the first.
+            // Reads are waiting for this announcement, and a duplicate does no harm.
             announceAgain();
             pauseUntilNanos = nowNanos + PAUSE_NANOS;
         } else if (entry.term() == term) {
@@ -217,7 +228,7 @@ final class SendQueue {
         }
         pauseUntilNanos = nowNanos + PAUSE_NANOS;
         if (failure.error() != KvError.TOO_MANY_REQUESTS) {
-            // Only a log that is too busy has let commands wait; this one takes none yet.
+            // The leader is unavailable, not overloaded, so the wait so far must not count as overload.
             servedSinceNanos = nowNanos;
         }
         batch.proposals().stream()
@@ -225,7 +236,7 @@ final class SendQueue {
                 .forEach(this::add);
     }
 
-    /** Has every member apply an empty entry of this term once more, also when nobody writes. */
+    /** Makes this leader append another empty entry, so that the applied index advances even without writes. */
     void announceAgain() {
         announcedTerm = 0;
     }

@@ -4,37 +4,42 @@ import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Limits what is in flight: handed to the log and not yet committed.
+ * Limits the entries in flight: those handed to the log and not yet committed.
  *
- * <p><b>Problem.</b> What is in flight can't be taken back. With too much of it, a slow log keeps callers waiting for seconds that could
- * have been refused in the queue, and on a slow link the heartbeats get stuck behind it until another leader is elected. With too little
- * of it, the log is idle between two entries. And each entry costs every member a synchronised write and a round of messages, however
- * small it is.
+ * <p><b>Problem.</b> An entry in flight can't be withdrawn. With too much in flight, a slow log makes callers wait for
+ * seconds when the queue could have refused them, and on a slow link heartbeats are delayed until another leader is
+ * elected. With too little, the log is idle between entries. And each entry, however small, costs every member an fsync
+ * and a round of messages.
  *
- * <p><b>Bytes.</b> As many may be in flight as the log has lately committed within 200 ms. If entries are committed sooner than that, the
- * window grows; if they take longer, it shrinks. So a fast log gets all it can take, and nothing waits in a slow one for long.
+ * <p><b>Bytes.</b> The window holds as many bytes as the log has recently committed per 200 ms. If entries are
+ * committed sooner than that, the window grows; if they take longer, it shrinks. So a fast log is kept busy, and no
+ * entry waits long in a slow one.
  *
- * <p><b>Entries.</b> Two, where a round is short, and the second only if it is at least half as large as the first. Smaller ones wait for
- * the rest of the round and share the next entry. For each 2 ms of the shortest round one more entry is allowed, and of any size: where
- * members are far apart, waiting for the rest of a round takes too long.
+ * <p><b>Entries.</b> A round is the time from sending an entry to its commit. If rounds are short, two entries may be
+ * in flight, and the second must be at least half as large as the first. Otherwise its commands wait for the round to
+ * end and share the next entry. That wait is too long if members are far apart. So if the shortest round takes 6 ms or
+ * more, one entry of any size is allowed for each 2 ms of it.
  *
- * <p><b>Example.</b> A log commits 10 MiB/s, and a round takes 1 ms. Then 2 MiB may be in flight, in entries of up to 512 KiB. While one of
- * 16 KiB is in flight, the next one leaves as soon as 8 KiB wait, or when the first is committed. If a round takes 40 ms, up to 20 entries
- * are in flight, and each command leaves at once.
+ * <p><b>Example.</b> A log commits 10 MiB/s, and a round takes 1 ms. Then 2 MiB may be in flight, in entries of up to
+ * 512 KiB. While an entry of 16 KiB is in flight, the next is sent as soon as 8 KiB are queued, or when the first is
+ * committed. If a round takes 40 ms, up to 20 entries are in flight, and each command is sent at once.
  */
 final class SendWindow {
-    /** Always allowed: at light load, or with a slow disk that takes much at a time, the rate says little. */
+    /** The smallest window. The measured rate says little at light load, or if a slow disk writes in large batches. */
     static final int MIN_BYTES = 256 << 10;
 
     static final int MAX_BYTES = 8 << 20;
 
-    /** Until a rate is known. */
+    /** The size of the window until a commit rate has been measured. */
     static final int FIRST_BYTES = 1 << 20;
 
-    /** What is in flight should be committed within this time: a fifth of the default election timeout. */
+    /** Entries in flight should be committed within this time: a fifth of the default election timeout. */
     static final long ROUND_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
-    /** The shortest time over which the rate is measured. The highest of the last samples counts, so one slow moment changes nothing. */
+    /**
+     * The minimum duration of a sample of the commit rate. The highest recent sample sets the window, so a brief
+     * slowdown does not shrink it.
+     */
     static final long SAMPLE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
     static final int SAMPLES = 4;
@@ -44,7 +49,7 @@ final class SendWindow {
 
     static final long CLOSED = Long.MAX_VALUE;
 
-    /** One more entry may be in flight for each time that this fits into the shortest round. */
+    /** The shortest round, divided by this time, gives the number of entries that may be in flight. */
     static final long NANOS_PER_ENTRY = TimeUnit.MILLISECONDS.toNanos(2);
 
     private final int maxEntries;
@@ -52,10 +57,13 @@ final class SendWindow {
     private long bytes;
     private long maxBytes = FIRST_BYTES;
 
-    /** 0: none is known. The shortest since the term began, as rounds take longer under load for want of CPU. */
+    /**
+     * The shortest send-to-commit time in this term; 0 if none is known yet. The minimum is used because CPU contention
+     * lengthens rounds under load.
+     */
     private long shortestRoundNanos;
 
-    /** The last samples, in a ring: bytes that were committed in {@link #ROUND_NANOS}. */
+    /** A ring of the latest rate samples, in bytes committed per {@link #ROUND_NANOS}. */
     private final long[] rounds = new long[SAMPLES];
 
     private int sample;
@@ -68,8 +76,8 @@ final class SendWindow {
     }
 
     /**
-     * How many bytes must wait so that an entry may leave now: 0 if any will do, {@link #CLOSED} if none may leave. A single entry may be
-     * larger than the window.
+     * How many bytes must be queued for an entry to be sent now: 0 if any size will do, {@link #CLOSED} if the window
+     * is full. A single entry may be larger than the window.
      */
     long opensFrom() {
         long allowed = Math.min(maxEntries, Math.max(MIN_ENTRIES, shortestRoundNanos / NANOS_PER_ENTRY));
@@ -79,7 +87,7 @@ final class SendWindow {
         return allowed > MIN_ENTRIES ? 0 : bytes / 2;
     }
 
-    /** The largest entry: a quarter of the window, as the log would be idle between two that fill it. */
+    /** The maximum entry size: a quarter of the window, because the log would idle between entries that fill it. */
     int entryBytes() {
         return (int) (maxBytes / 4);
     }
@@ -89,12 +97,12 @@ final class SendWindow {
         bytes += entryBytes;
     }
 
-    /** An entry was committed so long after it was sent. */
+    /** Records how long an entry took from being sent to being committed. */
     void round(long nanos) {
         shortestRoundNanos = shortestRoundNanos == 0 ? nanos : Math.min(shortestRoundNanos, nanos);
     }
 
-    /** The entry is no longer in flight. */
+    /** Records that an entry is no longer in flight, and resizes the window when a rate sample is complete. */
     void done(int entryBytes, long nowNanos) {
         entries--;
         bytes -= entryBytes;

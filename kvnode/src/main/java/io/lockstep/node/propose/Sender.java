@@ -13,11 +13,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The thread around {@link SendQueue}. Callers and the log's threads leave proposals and events for it without a lock, and wake it only if
- * it has something to do then: a wake-up costs more than a command.
+ * Runs the {@link SendQueue} on a single thread. Callers and Raft threads pass it proposals and events without locking.
+ * They wake it only if it will have work to do, because a wake-up costs more than a command.
  *
- * <p>It borrows an event loop of the peer port, which writes to the other members anyway. With a thread of its own, each batch would cost
- * another wake-up.
+ * <p>It borrows an event loop of the peer port, which writes to the other members anyway. With a thread of its own,
+ * each batch would cost another wake-up.
  */
 final class Sender {
     private final Replication replication;
@@ -28,21 +28,24 @@ final class Sender {
     /** Used by the sender's thread only, as is {@link #looksAgain}. */
     private final SendQueue queue;
 
-    /** Whether a timer is set. */
+    /** Whether a timer is set to recheck the queue. */
     private boolean looksAgain;
 
-    /** Both filled by any thread, emptied by the sender. */
+    /** Any thread adds to this queue and to {@link #events}; the sender thread drains both. */
     private final Queue<Proposal> arrivals = new ConcurrentLinkedQueue<>();
 
     private final Queue<Consumer<SendQueue>> events = new ConcurrentLinkedQueue<>();
 
-    /** Bytes of the arrivals: added by callers, subtracted by the sender. */
+    /** The total size of {@link #arrivals}. Callers add to it, and the sender thread subtracts. */
     private final AtomicLong arrivedBytes = new AtomicLong();
 
-    /** How many bytes must arrive to wake the sender; 0: anything does, as its queue is empty. Written by the sender, read by any thread. */
+    /**
+     * How many bytes must arrive to wake the sender; 0 if its queue is empty, so that any proposal wakes it. Written by
+     * the sender, read by any thread.
+     */
     private volatile long wakeFromBytes = SendQueue.NEVER;
 
-    /** Reasons to look at the queue since the sender last did: added by any thread, reset by the sender, which works while there are any. */
+    /** The number of pending wake-ups. Any thread increments it; the sender runs until it can reset it to 0. */
     private final AtomicInteger wakes = new AtomicInteger();
 
     /** Written by {@link #start}, read by any thread. */
@@ -56,7 +59,7 @@ final class Sender {
         this.remoteLeader = new RemoteLeader(replication, this);
     }
 
-    /** Before this, proposals only queue. */
+    /** Starts sending on the given thread. Until then, proposals are only queued. */
     void start(ScheduledExecutorService oneThread) {
         thread = oneThread;
         wake();
@@ -69,13 +72,13 @@ final class Sender {
         }
     }
 
-    /** Has the queue hear of this at once. */
+    /** Passes an event to the send queue and wakes the sender. */
     void submit(Consumer<SendQueue> event) {
         events.add(event);
         wake();
     }
 
-    /** Has the queue hear of this before it sends anything: at once only if something waits for space in the window. */
+    /** Passes an event to the send queue before its next batch. Does not wake the sender if that queue is empty. */
     void submitLazily(Consumer<SendQueue> event) {
         events.add(event);
         if (wakeFromBytes > 0) {
@@ -83,14 +86,14 @@ final class Sender {
         }
     }
 
-    /** Has the sender look at its queue. */
+    /** Makes the sender thread check its queue. */
     void wake() {
         ScheduledExecutorService started = thread;
         if (started != null && wakes.getAndIncrement() == 0) {
             try {
                 started.execute(this::work);
             } catch (RejectedExecutionException closing) {
-                // The calls that wait here end with the proposer, the others with their connections.
+                // The node is closing. Local calls end with the proposer, and forwarded ones with their connections.
             }
         }
     }
@@ -101,10 +104,10 @@ final class Sender {
             seen = wakes.get();
             try {
                 while (step()) {
-                    // There may be more.
+                    // Keep going until there is nothing left to send.
                 }
             } catch (RuntimeException | Error e) {
-                // The calls of this batch end by their deadlines; those behind it must not.
+                // The calls of this batch will time out, but those queued behind it must still be sent.
                 wakes.set(0);
                 lookAgainSoon();
                 throw e;
@@ -112,9 +115,9 @@ final class Sender {
         } while (!wakes.compareAndSet(seen, 0));
     }
 
-    /** Returns false if there is nothing to do until somebody wakes the sender. */
+    /** Sends the next batches. Returns false if the sender can sleep until it is woken. */
     private boolean step() {
-        // Awake: arrivals are seen without a call, and events add a reason to work on.
+        // While the sender is awake, new proposals need not wake it, but every event must trigger another pass.
         wakeFromBytes = SendQueue.NEVER;
         readInbox();
         Leadership leader = replication.leadership();
@@ -122,7 +125,7 @@ final class Sender {
         for (Batch batch : batches) {
             if (leader.self()) {
                 localLeader.append(batch);
-                // What the log refused at once must not be accepted, so the queue hears of that first.
+                // Process an immediate refusal by the log first, so that refused commands are not acknowledged.
                 readInbox();
                 batch.accept();
             } else {
@@ -144,7 +147,7 @@ final class Sender {
         arrivedBytes.addAndGet(-bytes);
     }
 
-    /** From here on the sender is woken once this many bytes have arrived. Returns false if they are there already. */
+    /** Arranges a wake-up for when {@code missingBytes} have arrived. Returns false if they already have. */
     private boolean canSleep(long missingBytes) {
         if (missingBytes > 0) {
             lookAgainSoon();
@@ -166,7 +169,7 @@ final class Sender {
                         TimeUnit.NANOSECONDS);
                 looksAgain = true;
             } catch (RejectedExecutionException closing) {
-                // As in wake.
+                // The node is closing, which ends the waiting calls.
             }
         }
     }
