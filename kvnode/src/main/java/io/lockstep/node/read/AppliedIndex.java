@@ -12,7 +12,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 
-/** How members ask each other how far they have applied the log. The answer comes once the index is reached or the wait is over. */
+/**
+ * The peer call by which one member asks for another's applied index. The other member answers once it reaches the
+ * requested index, or when the requested wait is over.
+ */
 public final class AppliedIndex {
     private AppliedIndex() {}
 
@@ -32,7 +35,7 @@ public final class AppliedIndex {
         }
     }
 
-    /** Answers another member. */
+    /** Answers another member's request for this node's applied index. */
     public static CompletableFuture<ByteString> answer(ReadGate reads, ByteString payload) {
         try {
             AppliedRequest request = AppliedRequest.parseFrom(payload);

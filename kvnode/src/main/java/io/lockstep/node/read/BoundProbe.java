@@ -3,8 +3,8 @@ package io.lockstep.node.read;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Keeps the staleness bound fresh where no linearizable read does: by a round every 100 ms while somebody asked for the bound in the
- * last 30 s, else every second.
+ * Keeps the staleness bound fresh when there are no linearizable reads to do so. Starts a read round every 100 ms if a
+ * client has asked for the bound in the last 30 s, and otherwise every second.
  */
 public final class BoundProbe {
     private static final long WANTED_NANOS = TimeUnit.SECONDS.toNanos(30);
@@ -17,7 +17,7 @@ public final class BoundProbe {
     /** Written by any reader, read by the node's clock. */
     private volatile long lastAskedNanos = System.nanoTime() - WANTED_NANOS;
 
-    /** Only the node's clock uses it. */
+    /** Used only by the clock thread. */
     private long lastExaminedNanos = System.nanoTime();
 
     public BoundProbe(ReadGate gate, StalenessBound bound) {
@@ -25,12 +25,12 @@ public final class BoundProbe {
         this.bound = bound;
     }
 
-    /** Somebody wants to know the bound. Any thread. */
+    /** Records that a client has asked for the staleness bound. Any thread may call. */
     public void asked() {
         lastAskedNanos = System.nanoTime();
     }
 
-    /** The node's clock, every few milliseconds. */
+    /** Starts a probe round if one is due. The clock thread calls this on every tick. */
     public void onTick(long nowNanos) {
         if (nowNanos - lastExaminedNanos >= IDLE_NANOS) {
             lastExaminedNanos = nowNanos;

@@ -6,13 +6,13 @@ import java.nio.file.Path;
 
 /** The clocks that a staleness bound needs. */
 interface Clocks {
-    /** Not a time, and not the difference of two times. */
+    /** Marks a missing value. No real time or time difference equals it. */
     long UNKNOWN = Long.MIN_VALUE;
 
-    /** Never goes back; stands still while the machine sleeps. */
+    /** The monotonic clock, which never goes back but stands still while the machine sleeps. */
     long nanoTime();
 
-    /** May be set to anything at any time. */
+    /** The wall clock, which may jump in either direction at any time. */
     long wallMillis();
 
     /** Time since the machine was started, sleep included; {@link #UNKNOWN} where the system does not provide it. */

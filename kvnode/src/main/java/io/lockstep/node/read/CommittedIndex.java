@@ -14,14 +14,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Up to where the log is committed, as a question of every round. The leader has a majority confirm that it still leads. Every other
- * member asks the leader, and so do its reads wait for one message there and one back.
+ * Finds the commit index for a round of reads. On the leader, this means asking a majority to confirm that it still
+ * leads. Any other member asks the leader, which costs its reads a round trip.
  */
 public final class CommittedIndex implements RoundQuestion {
     private final Group group;
     private final Duration patience;
 
-    /** What this needs of Raft. Any thread; does not block. */
+    /** The Raft operations needed to find the commit index. Any thread may call them, and none blocks. */
     public interface Group {
         Leadership leadership();
 
@@ -29,10 +29,10 @@ public final class CommittedIndex implements RoundQuestion {
         CompletableFuture<Long> confirmedIndex();
 
         /**
-         * The leader's commit index, if the member that asks for it is enough to confirm that this one leads.
+         * The leader's commit index, if the asking member's term alone confirms that this member still leads.
          *
-         * @param itsTerm the newest term that it has made durable, looked up after its reads had arrived
-         * @return empty unless this member leads in that term, and the two are a majority
+         * @param itsTerm the asking member's newest durable term, which it looked up after its reads had arrived
+         * @return empty unless this member leads in that term, and the two members form a majority
          */
         OptionalLong confirmedIndex(long memberId, long itsTerm);
 
@@ -42,7 +42,7 @@ public final class CommittedIndex implements RoundQuestion {
         /** Calls the {@link CommittedIndex#answer} of the leader. */
         CompletableFuture<ByteString> askLeader(long leaderId, ByteString request, Duration timeout);
 
-        /** The leader says that in its term the log is committed up to here. */
+        /** Passes on to Raft that the leader of {@code term} has committed the log up to {@code index}. */
         void learnCommitted(long term, long index);
     }
 
@@ -81,8 +81,9 @@ public final class CommittedIndex implements RoundQuestion {
     }
 
     /**
-     * Answers another member, which takes this one for the leader: at once if that member's term is enough to confirm it, otherwise
-     * with the next round of this member's own reads, which ends once this member has applied the index.
+     * Answers another member's request for the commit index. The answer is immediate if that member's term alone
+     * confirms that this node leads. Otherwise the request joins this node's next read round, which ends once this node
+     * has applied the index.
      */
     public CompletableFuture<ByteString> answer(ReadGate reads, long memberId, ByteString payload) {
         Leadership known = group.leadership();
@@ -97,7 +98,7 @@ public final class CommittedIndex implements RoundQuestion {
                     : reads.awaitCluster(System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(request.getWaitMillis()));
             return found.thenApply(index -> ReadIndexResponse.newBuilder()
                     .setIndex(index)
-                    // In another leader's term the entry at this index may be another one.
+                    // Omit the term if leadership has changed: the entry at this index may then be a different one.
                     .setTerm(group.leadership().equals(known) ? known.term() : 0)
                     .build()
                     .toByteString());

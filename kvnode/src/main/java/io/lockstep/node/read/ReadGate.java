@@ -14,37 +14,42 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What reads wait for: the shell around {@link ReadRounds}, with its lock. Any thread may call, and none blocks. The thread of a
- * read that needs a new round asks the round's questions itself. Each answer is given by its caller's executor, in one task
- * for all answers that this executor gives at the time.
+ * Holds reads back until this node's state is new enough for them. This is the shell around {@link ReadRounds}, and
+ * owns its lock. Any thread may call, and no method blocks. If a read starts a round, its own thread asks the round's
+ * questions. Reads complete on their callers' executors, in one task per executor and round.
  */
 public final class ReadGate implements AutoCloseable {
     private final Questions questions;
     private final Supplier<Executor> callerExecutor;
     private final StalenessBound bound;
 
-    /** Guarded by itself: any thread. */
+    /** Any thread may use the rounds while it holds their lock. */
     private final ReadRounds rounds;
 
-    /** The apply thread only, and the start before it runs. */
+    /** Used by the thread that starts the node, and after that only by the apply thread. */
     private SiteRecord site = SiteRecord.getDefaultInstance();
 
-    /** Written by the apply thread, read by all. */
+    /** The position of the published view. Written by the apply thread, read by any thread. */
     private volatile Position here = Position.START;
 
-    /** Written under the lock by any thread, read by the apply thread, which needs no lock while nobody waits for it. */
+    /**
+     * Whether a round is waiting for the state to advance. Written under the lock by any thread. Read by the apply
+     * thread, which skips the lock if this is false.
+     */
     private volatile boolean awaited;
 
     /**
-     * What a round asks.
+     * The questions that a round asks to learn which position its reads must wait for.
      *
-     * @param committed up to where the log of this cluster is committed
-     * @param source the newest revision of the site that this one follows; asked at the same time, and only while this one is a standby
+     * @param committed asks for this cluster's commit index
+     * @param source asks for the newest revision of the site that this one follows; used only at a standby, in parallel
+     *     with {@code committed}
      */
     public record Questions(RoundQuestion committed, RoundQuestion source) {}
 
     /**
-     * @param callerExecutor returns the executor that answers calls of the current thread: equal ones for the same event loop
+     * @param callerExecutor returns the executor on which to complete the current thread's reads; must return equal
+     *     executors for the same event loop
      * @param bound refreshed by every round that succeeds
      */
     public ReadGate(Questions questions, Supplier<Executor> callerExecutor, ReadLimits limits, StalenessBound bound) {
@@ -55,19 +60,21 @@ public final class ReadGate implements AutoCloseable {
     }
 
     /**
-     * Completes once this node has all keys that were acknowledged when the call was made; at a standby, by the site that it follows.
+     * Completes once this node has every write that was acknowledged before the call. At a standby, that includes the
+     * writes acknowledged by the site that it follows.
      *
      * @param deadlineNanos on the clock of {@link System#nanoTime}
-     * @return fails with {@link KvException.Failed}: NO_LEADER, SOURCE_UNREACHABLE, SITE_SUPERSEDED, TIMEOUT, TOO_MANY_REQUESTS or STOPPED
+     * @return fails with {@link KvException.Failed}: NO_LEADER, SOURCE_UNREACHABLE, SITE_SUPERSEDED, TIMEOUT,
+     *     TOO_MANY_REQUESTS or STOPPED
      */
     public CompletableFuture<Long> await(long deadlineNanos) {
         return add(WaitingRead.NEWEST, deadlineNanos, ReadRounds::add);
     }
 
     /**
-     * Completes once this node has applied all that was committed in this cluster when the call was made. For what concerns this cluster
-     * alone, such as its members, users and leases: no other site is asked. The result is the index up to which that is: any other node
-     * that has applied it has all of that, too.
+     * Completes once this node has applied everything that this cluster had committed before the call. It does not
+     * contact another site, so it suits state that is local to the cluster, such as members, users and leases. The
+     * result is the commit index that was awaited: any node that has applied it is just as up to date.
      *
      * @param deadlineNanos on the clock of {@link System#nanoTime}
      * @return fails with {@link KvException.Failed}: NO_LEADER, TIMEOUT, TOO_MANY_REQUESTS or STOPPED
@@ -79,8 +86,8 @@ public final class ReadGate implements AutoCloseable {
     /**
      * Completes once this node's view has the revision.
      *
-     * @return fails with {@link KvException.Rejected} FUTURE_REVISION if the cluster does not have it either, or as {@link #await}
-     *     does
+     * @return fails with {@link KvException.Rejected} FUTURE_REVISION if the cluster does not have it either, or as
+     *     {@link #await} does
      */
     public CompletableFuture<?> awaitRevision(long revision, long deadlineNanos) {
         return here.revision() >= revision
@@ -102,15 +109,16 @@ public final class ReadGate implements AutoCloseable {
         return read.answer;
     }
 
-    /** Has a round run, if none is in flight and a leader is known: it refreshes the staleness bound. */
+    /** Requests a round to refresh the staleness bound, even without reads. Needs a known leader. */
     public void probe() {
         long nowNanos = System.nanoTime();
         ask(step(nowNanos, ReadRounds::probe));
     }
 
     /**
-     * The apply thread, and the start before it runs: how this site stands to others. Called before {@link #onPublished} for the first state
-     * with this record. So a round whose questions were chosen by the old record never ends at that state.
+     * Reports the site record, which says whether this site leads or follows. Must be called before
+     * {@link #onPublished} for the first state with that record, so that a round started under the old record never
+     * completes against that state. Called during startup, and then by the apply thread.
      */
     public void onSite(SiteRecord now) {
         SiteRecord before = site;
@@ -129,7 +137,10 @@ public final class ReadGate implements AutoCloseable {
                 && one.getSource().equals(other.getSource());
     }
 
-    /** The apply thread, and the start before it runs: readers find a state that has come this far. */
+    /**
+     * Reports the position of the view that readers now see, and releases the reads that were waiting for it. Called
+     * during startup, and then by the apply thread.
+     */
     public void onPublished(Position published) {
         here = published;
         if (awaited) {
@@ -137,21 +148,21 @@ public final class ReadGate implements AutoCloseable {
         }
     }
 
-    /** A leader was lost, found or changed. Any thread. */
+    /** Restarts the round in flight after a leader was lost, found or replaced. Any thread may call. */
     public void onLeadershipChanged() {
         long nowNanos = System.nanoTime();
         askElsewhere(step(nowNanos, to -> to.leadershipChanged(nowNanos)));
     }
 
-    /** The node's clock, every few milliseconds. */
+    /** Ends overdue reads and starts a round if one is due. The clock thread calls this on every tick. */
     public void onTick(long nowNanos, boolean hasLeader) {
         ask(step(nowNanos, to -> to.tick(nowNanos, hasLeader)));
     }
 
     /**
-     * Changes the rounds, and gives the answers that follow.
+     * Applies a change to the rounds under the lock, then answers the reads that have ended.
      *
-     * @return a round whose questions the caller has to ask; null: there is none
+     * @return a new round whose questions the caller must ask, or null if none has started
      */
     private @Nullable Round step(long nowNanos, Consumer<ReadRounds> change) {
         List<Round> opened;
@@ -160,7 +171,8 @@ public final class ReadGate implements AutoCloseable {
         synchronized (rounds) {
             change.accept(rounds);
             if (awaited || rounds.awaitsState()) {
-                // Before the position is read: if the apply thread publishes a newer one now, it sees the flag.
+                // Set the flag before reading the position, so that the apply thread sees it if it publishes a newer
+                // position now.
                 awaited = true;
                 rounds.published(here);
                 awaited = rounds.awaitsState();
@@ -201,7 +213,7 @@ public final class ReadGate implements AutoCloseable {
         });
     }
 
-    /** The answers to all questions of the round are known, or that there is none. */
+    /** Records the outcome of a round's questions: either the position that its reads need, or a failure. */
     private void end(Round round, @Nullable Position needed, @Nullable Throwable failure) {
         long nowNanos = System.nanoTime();
         askElsewhere(step(nowNanos, to -> {
@@ -213,7 +225,7 @@ public final class ReadGate implements AutoCloseable {
         }));
     }
 
-    /** For the threads of the log and of the peers, which hand off what takes time. */
+    /** Asks the round's questions in a separate task, so that the calling Raft or peer thread is not delayed. */
     private void askElsewhere(@Nullable Round round) {
         if (round != null) {
             callerExecutor.get().execute(() -> ask(round));
@@ -231,7 +243,7 @@ public final class ReadGate implements AutoCloseable {
             return;
         }
         Map<Executor, List<WaitingRead>> groups = reads.stream().collect(Collectors.groupingBy(read -> read.executor));
-        // Counted down by each executor.
+        // Each executor decrements this once it has answered its reads.
         AtomicInteger open = new AtomicInteger(groups.size());
         groups.forEach((executor, group) -> executor.execute(() -> {
             group.forEach(WaitingRead::giveAnswer);
@@ -241,7 +253,7 @@ public final class ReadGate implements AutoCloseable {
         }));
     }
 
-    /** When the newest round began that can prove how stale this node is. */
+    /** The start time of the latest round that can refresh the staleness bound. */
     long proofBegunNanos() {
         synchronized (rounds) {
             return rounds.proofBegunNanos();

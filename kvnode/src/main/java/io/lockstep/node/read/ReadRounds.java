@@ -16,42 +16,45 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides when a read may look at this node's state, which may lag behind the cluster's.
  *
- * <p>A linearizable read must see every write that was acknowledged before the read arrived. So a <em>round</em> asks up to where the
- * log is committed, after the read has arrived, and the read waits until this node has applied that index (ReadIndex, Raft thesis
- * §6.4). One round is in flight at a time, for all the reads that were there when it began. A read that arrives later joins the next
- * round, because the one in flight may have noted its index before a write that this read must see.
+ * <p>A linearizable read must see every write that was acknowledged before the read arrived. So a <em>round</em> asks
+ * for the commit index after the read has arrived, and the read waits until this node has applied that index
+ * (ReadIndex, Raft thesis §6.4). One round is in flight at a time, and serves all reads that were waiting when it
+ * began. A read that arrives later joins the next round, because the one in flight may have noted its index before a
+ * write that this read must see.
  *
- * <p>An example: the log is committed up to 10 when read A arrives and round 1 begins. A write is committed as 11, and then read B
- * arrives. Round 1 answers 10, and A waits until 10 is applied here. Round 2 begins for B, and answers 11.
+ * <p>An example: the log is committed up to 10 when read A arrives and round 1 begins. A write is committed as 11, and
+ * then read B arrives. Round 1 answers 10, and A waits until 10 is applied here. Round 2 begins for B, and answers 11.
  *
- * <p>What is committed stays committed. So once a round knows its index, its reads wait for that index until their own deadlines,
- * whoever leads by then, and the next round does not wait for them. A round that fails, takes too long or sees another leader is
- * abandoned: its reads join the next round, and its answer is ignored if it still comes. An answer must never serve a later question
- * (etcd #20418).
+ * <p>What is committed stays committed. So once a round knows its index, its reads wait for that index until their own
+ * deadlines, whoever leads by then, and the next round does not wait for them. A round that fails, takes too long or
+ * sees another leader is abandoned: its reads join the next round, and its answer is ignored if it still comes. An
+ * answer must never serve a later question (etcd #20418).
  *
- * <p>At a <em>standby</em>, a write is acknowledged by the source. So the round asks the source, too, for its newest revision, and reads
- * of keys wait until this node has both. Reads of what concerns only this cluster, such as its members, need the index alone. The next
- * round does not wait for the source either: it may be far away, or lost.
+ * <p>A <em>standby</em> gets its writes from the source site, which acknowledges them. So its rounds also ask the
+ * source for its newest revision, and reads of keys wait until this node has both the index and the revision. Reads of
+ * cluster-local state, such as the members, need only the index. The next round does not wait for the source, which may
+ * be far away or down.
  *
- * <p>Whether the source has to be asked follows from the site's record as this node has applied it, and the node may lag. An example: this
- * site leads and yields to another one. The other one leads and acknowledges a write, and then a read arrives here, where the yield is
- * committed but not applied. Its round asks nobody else, although the write is missing here. But the round's index includes the yield, so
- * the node applies the new record before that index is reached. {@link #siteChanged} then has all reads of keys join the next round, which
- * asks the new leader. So each read is answered by a state with the record under which its questions were asked.
+ * <p>The site record decides whether a round asks the source, but this node's copy of it may lag. An example: this site
+ * yields to another one, which then acknowledges a write. A read arrives here while the yield is committed but not
+ * applied. Its round does not ask the other site, although the write is missing here. But the round's index includes
+ * the yield, so the node sees the new record before it releases the read. {@link #siteChanged} then moves all reads of
+ * keys to the next round, which asks the new leading site. So a read is always answered under the same record as its
+ * round began with.
  *
- * <p>A read with a minimal revision also ends as soon as the state has that revision. If the state still lacks it when the read's
- * round ends, no client can have seen such a revision, and the read is refused.
+ * <p>A read with a minimum revision also ends as soon as the state has that revision. If the state still lacks it when
+ * the read's round ends, no client can have seen such a revision, and the read is rejected.
  *
- * <p>Nothing here knows threads or time: one thread at a time calls. {@link ReadGate} is the shell.
+ * <p>This class has no threads and no clock. {@link ReadGate} is its shell, and lets one thread call at a time.
  */
 final class ReadRounds {
     private final ReadLimits limits;
     private final LeaderPatience leaderPatience;
-    /** The same for the source: it counts as lost from the first question without an answer. */
+    /** Decides how long reads wait for the source, which counts as lost from the first unanswered question. */
     private LeaderPatience sourcePatience;
 
     private Role role = Role.LEADS;
-    /** While another site has taken over: what reads of keys get. */
+    /** The error for reads of keys while this site is superseded; otherwise null. */
     private KvException.@Nullable Failed refusal;
 
     /** Reads that the next round serves. */
@@ -60,7 +63,7 @@ final class ReadRounds {
     private @Nullable Round inFlight;
     /** At a standby: rounds that the source has not answered, oldest first, with the times of their questions. */
     private final Map<Round, Long> atSource = new LinkedHashMap<>();
-    /** Rounds that know what they need and wait until this node has it: first for the index, then for the revision. */
+    /** Rounds that wait for their index to be applied. They then wait in {@link #unpublished} for their revision. */
     private final Threshold<Round> unapplied = new Threshold<>();
 
     private final Threshold<Round> unpublished = new Threshold<>();
@@ -69,7 +72,7 @@ final class ReadRounds {
     private boolean probing;
     private boolean stopped;
     private long begunNanos;
-    /** When the newest round began that can prove how stale the keys are. */
+    /** The start time of the latest round that can refresh the staleness bound. */
     private long proofBegunNanos;
 
     private long pausedUntilNanos;
@@ -96,7 +99,7 @@ final class ReadRounds {
         return patience;
     }
 
-    /** A read arrives, and needs a round. */
+    /** Adds a read to the next round. */
     void add(WaitingRead read) {
         if (admit(read)) {
             next.add(read);
@@ -106,7 +109,7 @@ final class ReadRounds {
         }
     }
 
-    /** A read arrives that already knows its index, and needs no round. */
+    /** Adds a read that waits for a known index, and so needs no round. */
     void add(WaitingRead read, long index) {
         if (admit(read)) {
             await(read, new Position(index, 0));
@@ -126,7 +129,7 @@ final class ReadRounds {
 
     private static boolean refuse(WaitingRead read, KvException why) {
         read.end(0, why);
-        read.giveAnswer(); // nothing follows it yet, so this costs no task
+        read.giveAnswer(); // no callback is attached yet, so the executor is not needed
         return false;
     }
 
@@ -134,7 +137,7 @@ final class ReadRounds {
         unapplied.add(needed.appliedIndex(), Round.ofNothing(new ArrayList<>(List.of(read)), needed));
     }
 
-    /** Makes a round due even if nobody reads, to find out how stale this node is. */
+    /** Requests a round to refresh the staleness bound, even without reads. Needs a known leader. */
     void probe() {
         probing = leaderKnown;
     }
@@ -146,7 +149,7 @@ final class ReadRounds {
                 && unapplied.size() < limits.maxUnapplied();
     }
 
-    /** The caller asks the questions of this round now, and not earlier: all its reads must have arrived before. */
+    /** Starts a round. Its questions must be asked after this call, so that all its reads arrived before them. */
     Round begin(long nowNanos, StalenessBound.Mark mark) {
         Round round = role == Role.LEADS ? Round.ofKeys(next, mark) : beginAtStandby(nowNanos, mark);
         if (role != Role.FOLLOWS || round.ofSource != null) {
@@ -173,15 +176,15 @@ final class ReadRounds {
     }
 
     /**
-     * All questions of the round are answered: a state that has come this far will do.
+     * Records the answer to a round's questions: its reads now wait until this node reaches {@code needed}.
      *
-     * @param round as it began, or its part that also asked the source
+     * @param round a round returned by {@link #begin}, or the part of it that also asked the source
      */
     void answered(Round round, Position needed, long nowNanos) {
         if (round == inFlight) {
             inFlight = null;
             if (round.hasReads()) {
-                // A busy node asks less often, for more reads at once.
+                // The pause makes a busy node run fewer rounds, each with more reads.
                 pausedUntilNanos = nowNanos + limits.pause().toNanos();
             }
         } else if (atSource.remove(round) != null) {
@@ -193,7 +196,7 @@ final class ReadRounds {
         unapplied.add(needed.appliedIndex(), round);
     }
 
-    /** The reads of the last round have their answers. */
+    /** Ends the pause between rounds, because a round's reads have all been answered. */
     void answersGiven(long nowNanos) {
         pausedUntilNanos = nowNanos;
     }
@@ -210,8 +213,8 @@ final class ReadRounds {
     }
 
     /**
-     * The record of this site has changed, in a state that readers do not see yet. All reads of keys join the next round, even those whose
-     * position is known: see above.
+     * Handles a new site record, before any read is released against the state that holds it. All reads of keys join
+     * the next round, even those whose position is known, because they may have asked the wrong site.
      */
     void siteChanged(SiteRecord site, long nowNanos) {
         role = site.getRole();
@@ -228,7 +231,7 @@ final class ReadRounds {
         end(next, read -> read.isOfKeys() ? refused : null);
     }
 
-    /** A leader was lost, found or changed: the answer of an older one is not waited for. */
+    /** Abandons the round in flight after a leadership change, instead of waiting for the old leader's answer. */
     void leadershipChanged(long nowNanos) {
         abandon(nowNanos);
     }
@@ -245,12 +248,12 @@ final class ReadRounds {
         }
     }
 
-    /** Whether anybody waits until this node has applied more. */
+    /** Whether any round is waiting for this node to apply more of the log. */
     boolean awaitsState() {
         return unapplied.size() + unpublished.size() > 0;
     }
 
-    /** Readers find a state that has come this far. */
+    /** Completes the rounds whose position the published view has now reached. */
     void published(Position here) {
         for (Round round : unapplied.reached(here.appliedIndex())) {
             unpublished.add(round.needed.revision(), round);
@@ -268,7 +271,7 @@ final class ReadRounds {
         }
     }
 
-    /** Every few milliseconds: ends reads whose time is over, and abandons rounds that take too long. */
+    /** Ends overdue reads and abandons rounds that take too long. Called on every clock tick. */
     void tick(long nowNanos, boolean hasLeader) {
         leaderPatience.observe(hasLeader, nowNanos);
         leaderKnown = hasLeader;
@@ -314,7 +317,7 @@ final class ReadRounds {
         end(missing -> read -> new KvException.Failed(KvError.STOPPED));
     }
 
-    /** Ends the reads for which there is a reason. */
+    /** Fails each waiting read for which {@code reason} returns an error. */
     private void end(Function<Missing, Function<WaitingRead, @Nullable KvException>> reason) {
         Function<WaitingRead, @Nullable KvException> withoutIndex = reason.apply(Missing.INDEX);
         end(next, withoutIndex);
@@ -330,7 +333,7 @@ final class ReadRounds {
         }
     }
 
-    /** Whether the index of this part of a round is still unknown. */
+    /** Whether the round that {@code ofSource} is part of is still waiting for the commit index. */
     private boolean isInFlight(Round ofSource) {
         return inFlight != null && inFlight.ofSource == ofSource;
     }
@@ -352,8 +355,8 @@ final class ReadRounds {
     }
 
     /**
-     * Rounds that ended since the last call, with the reads that they answer. Nothing is added to the list later: the caller
-     * may read it while other threads use the rounds.
+     * Rounds that ended since the last call, with the reads that they answer. Nothing is added to the list later: the
+     * caller may read it while other threads use the rounds.
      */
     List<Round> takeOpened() {
         if (opened.isEmpty()) {
@@ -364,7 +367,7 @@ final class ReadRounds {
         return taken;
     }
 
-    /** Reads that ended without a round since the last call; nothing is added to the list later. */
+    /** Returns the reads that failed while waiting, since the last call. Nothing is added to the list later. */
     List<WaitingRead> takeRefused() {
         if (refused.isEmpty()) {
             return List.of();

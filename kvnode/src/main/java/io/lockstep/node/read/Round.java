@@ -3,16 +3,19 @@ package io.lockstep.node.read;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Reads that wait for the same position, once the answers to their questions have said which. */
+/** A group of reads that wait for the same position, which the answers to the round's questions determine. */
 final class Round {
     final List<WaitingRead> reads;
-    /** When the questions were asked; null: nothing had to be asked. */
+    /** The moment just before the round's questions were asked; null if the round needs no questions. */
     final StalenessBound.@Nullable Mark begun;
 
-    /** Whether a state at the needed position holds all keys that were acknowledged before the round, in this site or in its source. */
+    /**
+     * Whether reaching the needed position proves that this node has every write to keys that this site or its source
+     * acknowledged before the round.
+     */
     final boolean isOfKeys;
 
-    /** The part of this round that also needs the source's answer; null: no such part. */
+    /** The part of this round that also needs the source's answer; null if there is none. */
     final @Nullable Round ofSource;
 
     Position needed = Position.START;
@@ -25,7 +28,7 @@ final class Round {
         this.ofSource = ofSource;
     }
 
-    /** Reads that know by themselves what they need. */
+    /** Creates a round that asks no questions, for reads whose position is already known. */
     static Round ofNothing(List<WaitingRead> reads, Position needed) {
         Round round = new Round(reads, null, false, null);
         round.needed = needed;
@@ -36,7 +39,7 @@ final class Round {
         return new Round(reads, begun, true, null);
     }
 
-    /** At a standby: reads of what concerns only this cluster. */
+    /** Creates a standby's round for reads of cluster-local state, such as the members. */
     static Round ofCluster(List<WaitingRead> reads, StalenessBound.Mark begun, @Nullable Round ofSource) {
         return new Round(reads, begun, false, ofSource);
     }

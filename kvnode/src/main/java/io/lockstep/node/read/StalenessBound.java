@@ -4,14 +4,16 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How old this node's state is at most, proven without synchronised clocks. The node notes its own time, then a round asks for the
- * commit index. Once that index is applied, the state holds everything that was acknowledged at the noted time.
+ * An upper bound on the age of this node's state, proven without synchronised clocks. The node notes its own time, then
+ * a round asks for the commit index. Once that index is applied, the state holds everything that had been acknowledged
+ * by the noted time.
  *
- * <p>A reader takes the proof first, then the view, and then asks the proof for its age. So a pause at any point only raises the bound.
- * After a restart, and after the machine slept, nothing is proven until the next round. Any thread may call.
+ * <p>A reader takes the proof first, then the view, and then asks the proof for its age. So a pause at any point only
+ * raises the bound. After a restart, and after the machine slept, nothing is proven until the next round. Any thread
+ * may call.
  */
 public class StalenessBound {
-    /** Instead of an age: nothing is proven. */
+    /** Returned instead of an age when no bound is proven. */
     public static final long UNPROVEN = -1;
 
     private static final double MAX_DRIFT = 0.5;
@@ -42,7 +44,10 @@ public class StalenessBound {
         private final long epoch = watch.epoch();
         private final long nanos = clocks.nanoTime();
 
-        /** Milliseconds since then, rounded up, with the clock's drift added; {@link #UNPROVEN} if the machine slept. */
+        /**
+         * The age of this mark, rounded up and allowing for clock drift; {@link #UNPROVEN} if the machine has slept or
+         * the leading site has changed since.
+         */
         public long ageMillis() {
             double nanosPassed = (clocks.nanoTime() - nanos) * (1 + maxClockDrift);
             long millis = (long) Math.ceil(nanosPassed / TimeUnit.MILLISECONDS.toNanos(1));
@@ -54,12 +59,12 @@ public class StalenessBound {
         }
     }
 
-    /** Now: to be called before the questions of a round are asked. */
+    /** Notes the current time. Call this before asking a round's questions. */
     public Mark mark() {
         return new Mark();
     }
 
-    /** The published view holds what the round that began after this mark has asked for. */
+    /** Records that the published view includes every write that was acknowledged before the mark. */
     public void prove(Mark begun) {
         if (!begun.isAfter(proven)) {
             return;
@@ -71,12 +76,12 @@ public class StalenessBound {
         }
     }
 
-    /** Another site leads from now on: what was proven before says nothing about its keys. */
+    /** Invalidates all marks when the leading site changes, because they say nothing about that site's writes. */
     void forget() {
         watch.forget();
     }
 
-    /** The newest moment of which the published view holds everything; null: none is proven. */
+    /** The latest moment as of which the published view is proven to be complete; null if there is none. */
     public @Nullable Mark proven() {
         return proven;
     }
@@ -87,7 +92,7 @@ public class StalenessBound {
         return newest == null ? UNPROVEN : newest.ageMillis();
     }
 
-    /** To be called every second or so: checks thoroughly whether the machine slept. */
+    /** Checks the system uptime to see whether the machine has slept. Call this about once a second. */
     public void examine() {
         watch.examine();
     }

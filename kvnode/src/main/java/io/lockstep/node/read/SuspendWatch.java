@@ -1,11 +1,13 @@
 package io.lockstep.node.read;
 
 /**
- * Notices that the machine slept. The monotonic clock stands still during sleep, so times that were noted before are worthless after it.
+ * Notices that the machine slept. The monotonic clock stands still during sleep, so times that were noted before are
+ * worthless after it.
  *
- * <p>After sleep the uptime has moved further than the monotonic clock. To read the uptime costs a file access. So each call first
- * compares the wall clock, which moves during sleep as well, and reads the uptime only if that has jumped. {@link #examine} always
- * reads the uptime. It is called now and then, in case somebody set the wall clock back by exactly the time of sleep.
+ * <p>After sleep the uptime has moved further than the monotonic clock. To read the uptime costs a file access. So each
+ * call first compares the wall clock, which moves during sleep as well, and reads the uptime only if that has jumped.
+ * {@link #examine} always reads the uptime. It is called now and then, in case somebody set the wall clock back by
+ * exactly the time of sleep.
  */
 final class SuspendWatch {
     /** Time synchronisation moves the wall clock by less than this between two examinations. */
@@ -18,13 +20,13 @@ final class SuspendWatch {
 
     private final Clocks clocks;
 
-    /** Times of different epochs can't be compared. Raised under the lock. */
+    /** Times from different epochs can't be compared. Incremented under the lock, read by any thread. */
     private volatile long epoch;
 
-    /** Written under the lock. */
+    /** The wall clock minus the monotonic clock. Written under the lock, read by any thread. */
     private volatile long wallOffsetMillis;
 
-    /** Under the lock. */
+    /** The uptime minus the monotonic clock. Guarded by this. */
     private long uptimeOffsetMillis;
 
     SuspendWatch(Clocks clocks) {
@@ -33,7 +35,7 @@ final class SuspendWatch {
         this.uptimeOffsetMillis = uptimeOffset();
     }
 
-    /** Any thread; cheap. */
+    /** Returns the current epoch, which changes when the machine has slept. Cheap; any thread may call. */
     long epoch() {
         if (Math.abs(wallOffset() - wallOffsetMillis) > WALL_TOLERANCE_MILLIS) {
             examine();
@@ -41,7 +43,7 @@ final class SuspendWatch {
         return epoch;
     }
 
-    /** From now on, times that were noted before are worthless. */
+    /** Starts a new epoch, which invalidates all times noted so far. */
     synchronized void forget() {
         epoch++;
     }
@@ -50,7 +52,7 @@ final class SuspendWatch {
         long wall = wallOffset();
         long uptime = uptimeOffset();
         boolean isUptimeKnown = uptime != Clocks.UNKNOWN && uptimeOffsetMillis != Clocks.UNKNOWN;
-        // Without the uptime, a clock that was set looks the same as sleep.
+        // Without the uptime, an adjustment of the wall clock looks the same as sleep.
         boolean slept = isUptimeKnown
                 ? Math.abs(uptime - uptimeOffsetMillis) > UPTIME_TOLERANCE_MILLIS
                 : Math.abs(wall - wallOffsetMillis) > WALL_TOLERANCE_MILLIS;

@@ -7,7 +7,7 @@ import java.util.PriorityQueue;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/** Who waits until a number that only grows, such as the applied index, reaches theirs. For one thread at a time. */
+/** Holds waiters until a growing number, such as the applied index, reaches their targets. Not thread-safe. */
 final class Threshold<T> {
     private final PriorityQueue<Waiter<T>> waiters = new PriorityQueue<>(Comparator.comparingLong(Waiter::number));
 
@@ -17,7 +17,7 @@ final class Threshold<T> {
         waiters.add(new Waiter<>(number, who));
     }
 
-    /** Removes those whose number is reached, the lowest first. */
+    /** Removes and returns the waiters whose target is at most {@code number}, lowest first. */
     List<T> reached(long number) {
         List<T> reached = new ArrayList<>();
         for (Waiter<T> first = waiters.peek(); first != null && first.number <= number; first = waiters.peek()) {

@@ -7,16 +7,16 @@ import org.jspecify.annotations.Nullable;
 
 /** A read that waits until this node's state is new enough for it. */
 final class WaitingRead {
-    /** Instead of a revision: all keys that were acknowledged before the read arrived. */
+    /** The {@link #minRevision} of a read that needs every write acknowledged before it arrived. */
     static final long NEWEST = 0;
-    /** Instead of a revision: what this cluster has decided about itself. At a standby, that does not depend on the source. */
+    /** The {@link #minRevision} of a read of cluster-local state, for which a standby need not ask its source. */
     static final long OF_CLUSTER = -1;
 
     final long arrivedNanos;
     final long deadlineNanos;
-    /** A state that has this revision will do, whatever else is committed; or one of the constants above. */
+    /** The lowest revision that satisfies this read, or {@link #NEWEST} or {@link #OF_CLUSTER}. */
     final long minRevision;
-    /** Completes the answer. */
+    /** The executor on which {@link #answer} is completed. */
     final Executor executor;
 
     final CompletableFuture<Long> answer = new CompletableFuture<>();

@@ -1,7 +1,7 @@
 /**
- * What a read waits for. {@link io.lockstep.node.read.ReadGate} holds linearizable reads, and reads with a minimal revision, until
- * this node's state is new enough for them; {@link io.lockstep.node.read.StalenessBound} proves how old that state is for all others.
- * Any thread may call.
+ * Decides when a read may proceed. {@link io.lockstep.node.read.ReadGate} holds linearizable reads, and reads with a
+ * minimum revision, until this node's state is new enough for them. For all other reads,
+ * {@link io.lockstep.node.read.StalenessBound} proves a bound on the age of that state. Any thread may call.
  */
 @NullMarked
 package io.lockstep.node.read;
