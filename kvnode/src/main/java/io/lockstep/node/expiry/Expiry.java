@@ -11,13 +11,14 @@ import java.util.function.LongFunction;
 import java.util.function.Supplier;
 
 /**
- * Ends leases whose time is over, on the leader alone.
+ * Expires leases whose TTL has passed. Only the leader does this.
  *
- * <p>A lease that is overdue here may have been renewed through a newer leader, if this one was stuck (etcd #15247, #17465: a leader that
- * woke up ended all leases). So a majority first confirms that this member leads. By then it has applied every renewal that was answered,
- * and looks at the time again. The command names the renewal and the term that it was judged by, and is rejected if either has changed.
+ * <p>If this leader was stalled, a lease that looks overdue may have been renewed through a newer leader (etcd #15247,
+ * #17465: a leader woke up and revoked all leases). So a majority first confirms that this member still leads. By then
+ * it has applied every acknowledged renewal, and it checks the lease again. The command names the grant, the renewal
+ * count and the term, and is rejected if any of them has changed.
  *
- * <p>Driven by the node's clock; answers come on any thread.
+ * <p>The clock thread drives this class; confirmations and results arrive on any thread.
  */
 public final class Expiry {
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -27,14 +28,14 @@ public final class Expiry {
     private final LongFunction<? extends CompletableFuture<?>> confirm;
     private final LeaseLog log;
 
-    /** Guarded by this, both. */
+    /** Guarded by this, as is {@link #expiredTotal}. */
     private final ExpiryPace pace = new ExpiryPace();
 
     private long expiredTotal;
 
     /**
-     * @param confirm by a deadline: completes once this node's state provably holds all that was committed when it was asked; on a
-     *     leader, that it led until then
+     * @param confirm takes a deadline, and completes once this node has applied everything committed before the call.
+     *     On a leader, that also proves that it was still leading at the time of the call
      */
     public Expiry(
             LeaseClock clock,
@@ -47,7 +48,7 @@ public final class Expiry {
         this.log = log;
     }
 
-    /** The node's clock, every few milliseconds. */
+    /** Starts to expire overdue leases. The clock thread calls this on every tick. */
     public void onTick(long nowNanos) {
         Leadership known = leadership.get();
         List<Lease> overdue;
@@ -77,7 +78,7 @@ public final class Expiry {
                 .setRenewals(lease.renewals())
                 .setTerm(term)
                 .build();
-        // If it fails or is rejected, the clock finds the lease again, as long as it exists.
+        // If the command fails or is rejected, a later tick finds the lease again if it is still overdue.
         var unused = log.propose(Command.newBuilder().setExpireLease(command), System.nanoTime() + PATIENCE_NANOS)
                 .whenComplete((result, failure) -> answered(failure == null && result.rejection() == null));
     }
@@ -87,7 +88,7 @@ public final class Expiry {
         expiredTotal += expired ? 1 : 0;
     }
 
-    /** Leases that this node has ended as the leader. */
+    /** The number of leases that this node has expired as the leader. */
     public synchronized long expiredTotal() {
         return expiredTotal;
     }

@@ -4,16 +4,16 @@ import io.lockstep.node.propose.Replication.Leadership;
 import java.util.concurrent.TimeUnit;
 
 /**
- * How many leases the leader ends at a time: at a limited rate and with few commands in flight, so that writes continue when very many
- * end at once. One thread at a time calls, and passes in the time.
+ * Limits the rate at which the leader expires leases, and the number of such commands in flight, so that writes
+ * continue when many leases expire at once. Not thread-safe; the caller passes in the time.
  */
 final class ExpiryPace {
-    /** etcd's rate. */
+    /** Leases expire at the same maximum rate as in etcd. */
     private static final int MAX_PER_SECOND = 1_000;
 
     private static final int MAX_IN_FLIGHT = 100;
 
-    /** A new leader lets clients that could reach nobody renew first. */
+    /** A new leader expires no lease for this long, so that clients can renew after the time without a leader. */
     private static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private long term;
@@ -23,7 +23,7 @@ final class ExpiryPace {
     private boolean confirming;
     private int inFlight;
 
-    /** How many leases may end now: none unless this member leads, and none while its leadership is being confirmed. */
+    /** How many leases may be expired now; 0 unless this member leads, and 0 while that is being confirmed. */
     int allowed(Leadership known, long nowNanos) {
         if (!known.self()) {
             term = 0;
@@ -41,19 +41,19 @@ final class ExpiryPace {
         return nowNanos - graceUntilNanos < 0 || confirming ? 0 : Math.min((int) allowance, MAX_IN_FLIGHT - inFlight);
     }
 
-    /** So many leases are overdue, and the leader is being confirmed for their sake. */
+    /** Records that the leader is confirming its leadership in order to expire {@code overdue} leases. */
     void confirming(int overdue) {
         allowance -= overdue;
         confirming = true;
     }
 
-    /** So many of them end now, each by a command. */
+    /** Records that the leadership check is over, and that {@code ending} expiry commands are now in flight. */
     void confirmed(int ending) {
         confirming = false;
         inFlight += ending;
     }
 
-    /** The outcome of one command is known. */
+    /** Records that an expiry command is no longer in flight. */
     void answered() {
         inFlight--;
     }

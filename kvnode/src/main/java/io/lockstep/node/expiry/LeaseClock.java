@@ -40,12 +40,12 @@ public final class LeaseClock implements LeaseEvents {
         return times.isOver(lease, nanoTime.getAsLong());
     }
 
-    /** What is left of the lease's time, at least 0; empty: there is no such lease. */
+    /** The lease's remaining time, never negative; empty if there is no such lease. */
     public synchronized OptionalLong remainingNanos(long id) {
         return times.remainingNanos(id, nanoTime.getAsLong());
     }
 
-    /** The same leases, the one that ends next first; those that no longer exist come before all others. */
+    /** Sorts lease ids by remaining time, shortest first. Leases that do not exist count as having no time left. */
     public synchronized List<Long> byEnd(List<Long> ids) {
         return times.byEnd(ids, nanoTime.getAsLong());
     }

@@ -4,11 +4,11 @@ import io.lockstep.node.apply.CommandResult;
 import io.lockstep.proto.log.Command;
 import java.util.concurrent.CompletableFuture;
 
-/** How a command gets into the log. */
+/** Proposes lease commands to the replicated log. */
 @FunctionalInterface
 public interface LeaseLog {
     /**
-     * Ends by the deadline: with the result, or with a {@link io.lockstep.node.error.KvException}.
+     * Proposes the command. Completes by the deadline, with the result or a {@link io.lockstep.node.error.KvException}.
      *
      * @param deadlineNanos on the clock of {@link System#nanoTime}
      */

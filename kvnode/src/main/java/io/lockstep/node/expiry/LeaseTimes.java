@@ -13,21 +13,22 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.ToLongFunction;
 
 /**
- * When each lease was granted or last renewed, by this member's own monotonic clock: the time at which the command was applied here.
- * So a new leader ends a lease late, by as much as it lagged, and never early. A lease that comes with a restart or a snapshot gets its
- * full TTL again, unless this member has already seen the very same renewal.
+ * Tracks when this member applied each lease's grant or last renewal, on its own monotonic clock. So a new leader may
+ * expire a lease late, by as much as it lagged, but never early. A lease that is loaded after a restart or from a
+ * snapshot gets its full TTL again, unless this member has already seen the same renewal.
  *
- * <p>One thread at a time calls, and passes in the time. There are as many entries as leases, which the log bounds.
+ * <p>Not thread-safe; the caller passes in the time. There is one entry per lease, so the replicated lease table bounds
+ * the size.
  */
 final class LeaseTimes {
-    /** Later than anybody waits for; keeps differences of times within a long. */
+    /** Caps a TTL at a time that is never reached in practice, so that time differences fit in a long. */
     private static final long FAR_NANOS = TimeUnit.DAYS.toNanos(50 * 365);
 
-    /** How long a lease that was found to be over is left alone, so that its end can be applied. */
+    /** How long to wait before reporting an overdue lease again, so that its expiry can be applied first. */
     private static final long AGAIN_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final Map<Long, Entry> entries = new HashMap<>();
-    /** By the time to look at each: its end, or an earlier time if it was renewed since. */
+    /** The leases, ordered by when to check them next. A renewal does not move a lease, so its check may be early. */
     private final NavigableSet<Entry> queue =
             new TreeSet<>(Comparator.comparing((Entry entry) -> entry.lookAt).thenComparing(entry -> entry.lease.id()));
 
@@ -76,11 +77,11 @@ final class LeaseTimes {
         queue.add(entry);
     }
 
-    /** Granted or renewed. */
+    /** Starts the TTL of a lease that was just granted or renewed. */
     void begins(Lease lease, long nowNanos) {
         Entry known = entries.get(lease.id());
         if (known != null) {
-            // It now ends later, which is noticed when the time to look has come.
+            // The lease keeps its place in the queue; its next check finds the later expiry time.
             known.lease = lease;
             known.begunNanos = nowNanos;
         } else {
@@ -96,7 +97,8 @@ final class LeaseTimes {
     }
 
     /**
-     * Leases whose time is over, the longest overdue first. As long as they exist, they are returned again after a while.
+     * Returns leases whose TTL has passed, in the order in which their checks were due. A lease that is still overdue a
+     * second later is returned again.
      *
      * @param most how many to return at most
      */
@@ -117,19 +119,19 @@ final class LeaseTimes {
         return found;
     }
 
-    /** Whether the lease was not renewed since, and its time is over. */
+    /** Whether this lease still exists, has not been renewed in the meantime, and is past its TTL. */
     boolean isOver(Lease lease, long nowNanos) {
         Entry entry = entries.get(lease.id());
         return entry != null && entry.lease.equals(lease) && entry.end().compareTo(new Moment(nowNanos)) <= 0;
     }
 
-    /** What is left of the lease's time, at least 0; empty: there is no such lease. */
+    /** The lease's remaining time, never negative; empty if there is no such lease. */
     OptionalLong remainingNanos(long id, long nowNanos) {
         Entry entry = entries.get(id);
         return entry == null ? OptionalLong.empty() : OptionalLong.of(entry.remainingNanos(nowNanos));
     }
 
-    /** The same leases, the one that ends next first; those that no longer exist come before all others. */
+    /** Sorts lease ids by remaining time, shortest first. Leases that do not exist count as having no time left. */
     List<Long> byEnd(List<Long> ids, long nowNanos) {
         ToLongFunction<Long> remaining = id -> {
             Entry entry = entries.get(id);

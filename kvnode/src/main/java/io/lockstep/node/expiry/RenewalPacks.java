@@ -11,18 +11,18 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Packs keep-alives into commands. The first is sent at once. Those that arrive while a command is in flight share the next one, which is
- * sent when the outcome of the last is known. It does not wait longer than 50 ms for that, so that one lost message does not hold up
- * everybody's leases.
+ * Packs keep-alives into commands. The first is sent at once. Those that arrive while a command is in flight share the
+ * next command, which is sent when the previous outcome is known or the pack is full. A pack waits at most 50 ms for
+ * that, so that one lost message does not hold up all renewals.
  *
- * <p>Nothing here knows threads or time: one thread at a time calls. {@link Renewals} is the shell.
+ * <p>This class has no threads and no clock. {@link Renewals} is its shell, and lets one thread call at a time.
  */
 final class RenewalPacks {
     private static final long MAX_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final int MAX_PER_COMMAND = 5_000;
     private static final int MAX_WAITING = 100_000;
 
-    /** Well below the shortest TTL times a few attempts. */
+    /** How long a pack may take from its first keep-alive to its result, retries included. */
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final Deque<Pack> packs = new ArrayDeque<>();
@@ -34,7 +34,7 @@ final class RenewalPacks {
         pausedUntilNanos = nowNanos;
     }
 
-    /** Leases and their callers, in the order of the command. */
+    /** The keep-alives of one command: lease ids in command order, each with the future that its callers wait on. */
     record Pack(Map<Long, CompletableFuture<Long>> callers, long sinceNanos) {
         boolean isFull() {
             return callers.size() >= MAX_PER_COMMAND;
@@ -64,7 +64,7 @@ final class RenewalPacks {
         return caller;
     }
 
-    /** What to send now; null: nothing. Its outcome goes to {@link #answered}. */
+    /** Returns the pack to send now, or null if none is due. Report its outcome to {@link #answered}. */
     @Nullable
     Pack next(long nowNanos) {
         Pack first = packs.peekFirst();
@@ -80,10 +80,10 @@ final class RenewalPacks {
     }
 
     /**
-     * The outcome of a pack is known. One that was refused for lack of space certainly did nothing, and is sent again while its time
-     * lasts.
+     * Records the outcome of a pack. A pack that was refused with {@code TOO_MANY_REQUESTS} certainly had no effect,
+     * and is retried until its deadline.
      *
-     * @return whether its callers get the outcome now
+     * @return true if the outcome is final, false if the pack will be retried
      */
     boolean answered(Pack pack, @Nullable Throwable failure, long nowNanos) {
         inFlight--;

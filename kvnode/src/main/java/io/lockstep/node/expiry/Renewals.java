@@ -12,14 +12,14 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keep-alives of this member's clients: the shell around {@link RenewalPacks}, with its lock. Each is answered once its renewal is
- * applied here. After an unknown outcome a client may simply ask again.
+ * Handles the keep-alives of this member's clients. This is the shell around {@link RenewalPacks}, and owns its lock. A
+ * keep-alive is answered once this node has applied its renewal. After an unknown outcome a client may simply retry.
  */
 public final class Renewals {
     private final LeaseLog log;
     private final LongSupplier nanoTime;
 
-    /** Guards itself: any thread renews, and the node's clock drives it. */
+    /** Guarded by itself: renewing threads and the clock thread both use it. */
     private final RenewalPacks packs;
 
     public Renewals(LeaseLog log, LongSupplier nanoTime) {
@@ -43,7 +43,7 @@ public final class Renewals {
         return answer;
     }
 
-    /** Sends what is due: also by the node's clock, every few milliseconds. */
+    /** Sends the next pack if it is due. Called on every clock tick, and after each keep-alive and each outcome. */
     public void onTick(long nowNanos) {
         Pack ready;
         synchronized (packs) {

@@ -1,7 +1,7 @@
 /**
- * The time of leases. {@link io.lockstep.node.expiry.LeaseClock} knows when each was last renewed,
- * {@link io.lockstep.node.expiry.Expiry} ends them on the leader, and {@link io.lockstep.node.expiry.Renewals} packs keep-alives into
- * commands. Any thread may call.
+ * Renews and expires leases. {@link io.lockstep.node.expiry.LeaseClock} knows when each lease was last renewed,
+ * {@link io.lockstep.node.expiry.Expiry} expires leases on the leader, and {@link io.lockstep.node.expiry.Renewals}
+ * packs keep-alives into commands. Any thread may call.
  */
 @NullMarked
 package io.lockstep.node.expiry;
