@@ -9,7 +9,8 @@ import java.security.Security;
  */
 final class AddressCache {
     /**
-     * gRPC reads it as a system property, Java as a security property. If the system property is set, nothing changes.
+     * The cache time of resolved names. gRPC reads it as a system property, Java as a security property. If the user
+     * has set the system property, this class changes nothing.
      */
     private static final String KNOWN = "networkaddress.cache.ttl";
 

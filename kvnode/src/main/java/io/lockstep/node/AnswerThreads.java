@@ -13,34 +13,34 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs what follows a result or an open gate, because the apply thread and the threads of the log must not run callers'
- * code. If a call came from an event loop of clients or peers, its answer goes back there; otherwise it runs on threads
- * of this class.
+ * Chooses the thread that completes a write or a waiting read, because the apply thread and the Raft threads must not
+ * run callers' code. A call that came from a client or peer event loop completes on that loop; any other call completes
+ * on this class's pool.
  */
 final class AnswerThreads implements AutoCloseable {
     private final int size = Math.max(2, Runtime.getRuntime().availableProcessors());
     private final ExecutorService threads = Executors.newFixedThreadPool(size, new DaemonThreads("lockstep-answer-"));
 
     /**
-     * Threads for calls that come from no event loop. They get one task per batch or round, so the limit on open calls bounds
-     * their queue too.
+     * Threads for calls that come from no event loop. They get one task per batch or round, so the limit on open calls
+     * bounds their queue too.
      */
     private final Executor executor = task -> {
         try {
             threads.execute(task);
         } catch (RejectedExecutionException e) {
-            task.run(); // the node closes, so the last calls end on the thread that ends them
+            task.run(); // the node is closing, so complete the remaining calls on the current thread
         }
     };
 
     private final List<Supplier<@Nullable Executor>> ports = new CopyOnWriteArrayList<>();
 
-    /** @param loopHere returns the event loop of a port that the calling thread belongs to, or null */
+    /** @param loopHere returns the calling thread's event loop, or null if the thread is not one of that port's */
     void serve(Supplier<@Nullable Executor> loopHere) {
         ports.add(loopHere);
     }
 
-    /** Where to run what follows a call of the calling thread. Equal for calls from the same event loop. */
+    /** The executor that completes the current thread's calls. Calls from one event loop get equal executors. */
     Executor here() {
         for (Supplier<@Nullable Executor> port : ports) {
             Executor loop = port.get();
@@ -63,7 +63,7 @@ final class AnswerThreads implements AutoCloseable {
         }
     }
 
-    /** Every thread waits for the latch. */
+    /** Blocks every thread of the pool until the latch opens, for tests that pause the node. */
     void hold(CountDownLatch until) {
         for (int i = 0; i < size; i++) {
             EventLoops.hold(threads, until);

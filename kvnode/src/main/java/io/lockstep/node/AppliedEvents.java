@@ -17,12 +17,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Passes on what the apply thread has done. Two kinds of objects are notified: those that depend on the state only,
- * which exist when the state opens, and the calls that wait for results. The latter connect before the group starts the
- * apply thread.
+ * Passes the apply thread's events on to the rest of the node. Leases, tokens and watches depend only on the state, and
+ * exist before it opens. The proposer and the read gate are connected later, but before the Raft group starts the apply
+ * thread.
  */
 final class AppliedEvents implements ApplyListener {
-    /** @param views receives each new view: the members may have changed, or the site that this one follows */
+    /** @param views receives each new view, in which the members or the followed site may have changed */
     record Calls(Proposer proposer, ReadGate reads, Consumer<ReadView> views) {}
 
     private final LeaseEvents leases;
@@ -32,7 +32,7 @@ final class AppliedEvents implements ApplyListener {
     /** Written once, before the apply thread starts. */
     private @Nullable Calls connected;
 
-    /** Apply thread only: of the view published last. */
+    /** The term of the last published view. Used only by the apply thread. */
     private long term;
 
     AppliedEvents(LeaseEvents leases, Tokens tokens, WatchHub watches) {

@@ -115,7 +115,7 @@ public final class BackupCommand {
             return String.join("\n", rule, head, rule, row, rule);
         }
 
-        /** Powers of 1000, one digit after the point below ten. */
+        /** Formats a size in powers of 1000, with one decimal place for values below ten. */
         private static String size(long bytes) {
             String[] units = {"B", "kB", "MB", "GB", "TB", "PB", "EB"};
             double value = bytes;
@@ -201,7 +201,7 @@ public final class BackupCommand {
             return HostPort.parse("follow", endpoint.contains("://") ? endpoint : "http://" + endpoint);
         }
 
-        /** The address of a member that is alone: as set, or the default one. */
+        /** The peer address for a single-member cluster: the advertised one if set, otherwise the default. */
         private HostPort ownAddress() {
             return flags.given(Settings.INITIAL_ADVERTISE_PEER_URLS).orElseGet(Settings.LISTEN_PEER_URLS::standard);
         }

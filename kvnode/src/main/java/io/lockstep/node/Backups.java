@@ -21,9 +21,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The backups that clients are reading. Each is a checkpoint next to the state. It links the state's files, whose space
- * is not freed before the backup ends, so there are only a few at a time. Checkpoints that a crash has left are removed
- * at the next start.
+ * The backups that clients are reading. Each is a checkpoint next to the state, with hard links to the state's files.
+ * Their space can't be freed until the backup ends, so only a few backups may be open at a time. Checkpoints left by a
+ * crash are removed at the next start.
  */
 final class Backups {
     private static final int MAX_OPEN = 2;
@@ -31,9 +31,9 @@ final class Backups {
     private final Path directory;
     private final NodeIdentity identity;
     private final ReplicatedState state;
-    /** Raised and lowered by the threads of clients' streams. */
+    /** The number of open backups. Updated by the threads that serve the clients' streams. */
     private final AtomicInteger open = new AtomicInteger();
-    /** Counted by the threads that make backups, for the names of their directories. */
+    /** Numbers the checkpoint directories. Incremented by the threads that make backups. */
     private final AtomicInteger made = new AtomicInteger();
 
     Backups(NodeStorage storage) throws IOException {

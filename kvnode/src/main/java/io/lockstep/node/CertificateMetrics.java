@@ -37,7 +37,7 @@ final class CertificateMetrics {
         try {
             point.call(CertificateFile.end(files.get().certificate()).getEpochSecond(), port);
         } catch (IOException e) {
-            // With an unusable file the node can't start again, which is worse than a certificate that expires soon.
+            // Report an unreadable certificate as expired, because the node could not restart with it.
             point.call(0, port);
         }
     }

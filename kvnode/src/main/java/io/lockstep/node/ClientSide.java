@@ -10,7 +10,7 @@ import io.lockstep.node.rpc.port.ClientPort;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
 
-/** The last part of a node: the services, the port of clients, and the notice of where that port is. */
+/** The last part of a node to start: opens the client port with its services, and publishes the port's URLs. */
 final class ClientSide {
     final ClientPort port;
 

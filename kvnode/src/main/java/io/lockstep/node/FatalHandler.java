@@ -3,10 +3,10 @@ package io.lockstep.node;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Is notified once when a node can't continue: its disk fails, its data contradicts itself, or it can't execute a log
- * entry. From then on the node neither votes nor acknowledges writes, so it can't harm the cluster. The owner decides
- * whether the process ends. The call may come before {@link KvNode#start} has returned. A node that can't start at all
- * throws an exception instead.
+ * A callback that runs once when a node can't continue: its disk fails, its data is inconsistent, or it can't execute a
+ * log entry. From then on the node neither votes nor acknowledges writes, so it can't harm the cluster. The owner
+ * decides whether the process ends. The call may come before {@link KvNode#start} has returned. A node that can't start
+ * at all throws an exception instead.
  */
 @FunctionalInterface
 public interface FatalHandler {
@@ -14,7 +14,7 @@ public interface FatalHandler {
      * Runs on any thread. Must not block, and must not close the node, because that waits for the thread that calls
      * this.
      *
-     * @param what one line for a person
+     * @param what a one-line description of the failure, for the operator
      * @param cause null if there is no exception
      */
     void onFatal(String what, @Nullable Throwable cause);

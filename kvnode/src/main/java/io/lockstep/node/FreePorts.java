@@ -11,8 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Checks that the node can listen on its addresses before it opens anything else. Later, the error would come in the
- * middle of a start, with the message of some library.
+ * Checks that the node can listen on its addresses before it opens its state. Otherwise the failure would come halfway
+ * through startup, with an obscure message from a library.
  */
 final class FreePorts {
     private static final int LOWEST_FOR_EVERYBODY = 1024;
@@ -20,12 +20,12 @@ final class FreePorts {
     private FreePorts() {}
 
     /**
-     * Checks all addresses.
+     * Checks that the client and peer addresses can all be bound.
      *
      * @throws IOException with a one-line message that names the address, the reason, and what to do
      */
     static void require(NodeConfig config) throws IOException {
-        List<ServerSocket> held = new ArrayList<>(); // all at once, so that two settings can't name one port
+        List<ServerSocket> held = new ArrayList<>(); // keep all bound, to detect two settings that name one port
         try {
             for (HostPort url : config.listenClientUrls()) {
                 held.add(bind("clients", url, Wiring.resolved("listen-client-urls", url)));

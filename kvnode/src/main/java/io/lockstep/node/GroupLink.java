@@ -29,23 +29,23 @@ final class GroupLink implements Replication, CommittedIndex.Group {
 
     private final long memberId;
 
-    /** Written by the apply thread and before it runs, read by every call. */
+    /** Written during startup and then by the apply thread; read by the threads that serve clients. */
     private volatile boolean learner;
 
-    /** Apply thread only: the member list that was passed on last. */
+    /** The member list that was last passed to the Raft group. Used only by the apply thread. */
     private @Nullable List<MemberRecord> listed;
 
-    /** Guarded by this: what the group gets once it has started. */
+    /** The latest members, kept so that the Raft group gets them once it has started. Guarded by this. */
     private @Nullable GroupMembers members;
 
-    /** Written once when the group has started; before that nobody leads. */
+    /** Written once, when the Raft group has started. Until then, this link reports that no leader is known. */
     private volatile @Nullable RaftGroup group;
 
     GroupLink(long memberId) {
         this.memberId = memberId;
     }
 
-    /** Whether this member has no vote, by the member list as applied here. */
+    /** Whether this member is a learner, according to the member list that this node has applied. */
     boolean isLearner() {
         return learner;
     }
@@ -63,7 +63,7 @@ final class GroupLink implements Replication, CommittedIndex.Group {
         }
     }
 
-    /** The apply thread has a new view, in which the members may have changed. */
+    /** Passes the view's member list to the Raft group if it has changed. Runs on the apply thread. */
     void onView(ReadView view) {
         if (view.members() == listed) {
             return;

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.concurrent.CountDownLatch;
 import org.jspecify.annotations.Nullable;
 
-/** The replicated state, as the group sees it. */
+/** Adapts the replicated state to the Raft group's state machine interface. */
 final class GroupState implements StateMachine {
     private final ReplicatedState state;
 

@@ -9,7 +9,7 @@ import io.lockstep.proto.site.SiteRecord;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** What the client port reports about the group and the state. */
+/** Supplies the client port with the status of the Raft group and the replicated state. */
 final class GroupStatus implements NodeStatus {
     private final RaftGroup group;
     private final ReplicatedState state;

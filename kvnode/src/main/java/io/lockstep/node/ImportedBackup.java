@@ -14,14 +14,13 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Makes a backup from the keys of another store, such as an etcd. {@code kv snapshot import} writes it. One thread calls
- * this.
+ * Builds a backup from the keys of another store, such as etcd, for {@code kv snapshot import}. Not thread-safe.
  */
 public final class ImportedBackup implements AutoCloseable {
     /**
      * Where the keys come from.
      *
-     * @param revision at which all of them are read
+     * @param revision the revision at which all keys are read
      */
     public record Origin(long clusterId, long memberId, long revision) {}
 
@@ -37,9 +36,9 @@ public final class ImportedBackup implements AutoCloseable {
     }
 
     /**
-     * Begins with no keys.
+     * Starts an empty backup.
      *
-     * @param parent has space for all keys; {@link #close} deletes what is written there
+     * @param parent a directory with space for all keys; {@link #close} deletes what is written there
      * @throws IOException with a one-line message for a person
      */
     public static ImportedBackup begin(Path parent, Origin origin) throws IOException {
@@ -53,23 +52,23 @@ public final class ImportedBackup implements AutoCloseable {
         }
     }
 
-    /** Each key once, in any order. */
+    /** Adds a page of keys. Keys may come in any order, but each only once. */
     public void put(List<KeyValue> page) {
         page.forEach(state::put);
         keys += page.size();
     }
 
-    /** What happened at the revision itself, in this order. */
+    /** Adds the events of the imported revision, in order, so that a watch can start at that revision. */
     public void changed(List<Event> events) {
         events.forEach(state::changed);
     }
 
-    /** The leases that keys carry; each must be granted. */
+    /** The ids of the leases that the keys are attached to. The caller must {@link #grant} each of them. */
     public Set<Long> leases() {
         return state.leases();
     }
 
-    /** @throws IllegalArgumentException with a one-line message for a person: the lease carries more than one may */
+    /** @throws IllegalArgumentException with a one-line message, if the attached keys exceed a lease's limits */
     public void grant(long lease, long ttlSeconds) {
         state.grant(lease, ttlSeconds);
     }

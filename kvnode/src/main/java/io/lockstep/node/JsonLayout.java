@@ -26,7 +26,7 @@ final class JsonLayout extends LayoutBase<ILoggingEvent> {
         if (thrown != null) {
             line.addProperty("stacktrace", ThrowableProxyUtil.asString(thrown));
         }
-        // JSON allows some characters that control a terminal. Escaped, they have the same meaning in JSON.
+        // JSON leaves some terminal control characters unescaped. Escaping them does not change the JSON value.
         return OneLine.of(line.toString()) + "\n";
     }
 }

@@ -72,7 +72,7 @@ public final class KvNode implements AutoCloseable {
     /**
      * Starts a node and returns once its ports are open. It may not know a leader yet.
      *
-     * @param fatal is notified once if the node later can't continue; on any thread, must not block
+     * @param fatal notified once if the node later can't continue; may run on any thread, and must not block
      * @throws ConfigException if a setting is wrong
      * @throws NodeStartException if the node can't start; the message tells why, and what to do
      */
@@ -98,14 +98,14 @@ public final class KvNode implements AutoCloseable {
     }
 
     /**
-     * The services of the client port without TCP, for callers in this process, with the same checks, deadlines,
-     * metadata and trailers. The node closes the channel when it closes.
+     * A channel to the client port's services for callers in this process. It bypasses TCP, but has the same checks,
+     * deadlines, metadata and trailers. The node closes the channel when it closes.
      */
     public Channel channel() {
         return clients.port.channel();
     }
 
-    /** For tests: pauses, partitions and crashes. */
+    /** Lets tests pause, partition or crash this node. */
     public NodeFaults faults() {
         return faults;
     }
@@ -140,7 +140,7 @@ public final class KvNode implements AutoCloseable {
         }
     }
 
-    /** Ends like a crash: see {@link NodeFaults#crash}. */
+    /** Stops the node as if it had crashed: see {@link NodeFaults#crash}. */
     void crash() {
         faults.end();
         synchronized (this) {
@@ -171,7 +171,7 @@ public final class KvNode implements AutoCloseable {
     /** Stops the node: hands over leadership, ends open calls and flushes the data. Blocks; may be called twice. */
     @Override
     public final void close() {
-        faults.end(); // before the lock: a pause takes both the other way round
+        faults.end(); // outside the node's lock, because a pause locks the faults first and then the node
         closeParts();
     }
 

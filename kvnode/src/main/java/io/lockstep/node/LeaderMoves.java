@@ -8,7 +8,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** The requests to move leadership that wait until the other member leads. */
+/** Handles requests to transfer leadership, and holds each one until its target member leads. */
 final class LeaderMoves {
     private static final int MAX_WAITING = 64;
 
@@ -53,7 +53,7 @@ final class LeaderMoves {
         return move.done();
     }
 
-    /** The node's clock, every few milliseconds. */
+    /** Ends the transfers that have succeeded or timed out. The clock thread calls this on every tick. */
     void onTick(long nowNanos) {
         List<Move> over = new ArrayList<>();
         long leader = group.leadership().leaderId();

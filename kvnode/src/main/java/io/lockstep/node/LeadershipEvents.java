@@ -9,7 +9,7 @@ import java.util.concurrent.atomic.AtomicLong;
 final class LeadershipEvents implements RaftListener {
     private final Proposer proposer;
     private final ReadGate gate;
-    /** The apply thread counts, scrapes of metrics read. */
+    /** The number of leader changes. Incremented by the apply thread, read by metrics scrapes. */
     private final AtomicLong changes = new AtomicLong();
     /** Apply thread only. */
     private long lastLeader;

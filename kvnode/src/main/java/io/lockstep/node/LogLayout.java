@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * escaped.
  */
 final class LogLayout extends PatternLayout {
-    /** @param member the name that each line contains */
+    /** @param member the member name to print on each line */
     LogLayout(String member) {
         String name = OneLine.of(member);
         getInstanceConverterMap().put("member", () -> new ClassicConverter() {

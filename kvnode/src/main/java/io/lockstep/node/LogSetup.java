@@ -28,8 +28,8 @@ import org.slf4j.bridge.SLF4JBridgeHandler;
 /**
  * Decides where events are logged: on the console, or with {@code -Dlockstep.log.file} in files that rotate.
  *
- * <p>This is Java and no configuration file of logback, because reading one takes a tenth of the CPU time of a node's
- * start. If there is such a file, on the class path or named by {@code -Dlogback.configurationFile}, it is used
+ * <p>Logback is configured in code, because parsing a configuration file takes a tenth of the CPU time of a node's
+ * startup. If there is such a file, on the class path or named by {@code -Dlogback.configurationFile}, it is used
  * instead.
  */
 @ConfiguratorRank(ConfiguratorRank.CUSTOM_HIGH_PRIORITY)
@@ -45,7 +45,7 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
     /** Libraries that log too much at level INFO. */
     private static final List<String> CHATTY = List.of("com.alipay.sofa.jraft", "io.netty", "io.grpc");
 
-    /** Warns of an unknown host name with a stack trace. The link to that peer logs the same in one line. */
+    /** This logger prints a stack trace for an unknown host name, which the peer link already reports in one line. */
     private static final String CHANNELS = "io.grpc.internal.ManagedChannelImpl";
 
     @Override
@@ -58,7 +58,7 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
         return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
     }
 
-    /** @param file null for the console */
+    /** @param file the log file, or null to log to the console */
     static void configure(LoggerContext context, @Nullable String file) {
         setLevel(context, System.getProperty(LEVEL_PROPERTY, "info"));
         Logger root = context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
@@ -70,9 +70,9 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
     }
 
     /**
-     * Changes what this process logs from now on.
+     * Changes the log level of this process.
      *
-     * @param name of the level, in lower or upper case
+     * @param name the name of the level, in lower or upper case
      * @throws ConfigException if there is no such level
      */
     static void changeLevel(String name) {
@@ -82,7 +82,7 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
     }
 
     static void setLevel(LoggerContext context, String name) {
-        // etcd has two levels above its errors.
+        // Logback has nothing above ERROR, so etcd's levels "panic" and "fatal" map to it.
         Level level = name.equals("panic") || name.equals("fatal") ? Level.ERROR : Level.toLevel(name, Level.INFO);
         context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME).setLevel(level);
         for (String library : CHATTY) {

@@ -1,6 +1,6 @@
 package io.lockstep.node;
 
-/** The process of a node. Only this class may end it. */
+/** The entry point of a node's process. Only this class may end the process. */
 public final class Main {
     private Main() {}
 

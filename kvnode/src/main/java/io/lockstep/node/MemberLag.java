@@ -22,7 +22,7 @@ final class MemberLag {
     private static final long ASK_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final Duration NO_WAIT = Duration.ofMillis(300);
     private static final long SAMPLE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
-    /** Ten minutes of samples. A lag that is older is reported as that much. */
+    /** Enough samples for at least ten minutes. A longer lag is reported as the age of the oldest sample. */
     private static final int MAX_SAMPLES = 12_000;
 
     private final BooleanSupplier leads;
@@ -35,7 +35,7 @@ final class MemberLag {
      */
     private final Map<Long, Long> reported = new ConcurrentHashMap<>();
 
-    /** Guarded by itself: what this member had applied at which time, oldest first. The clock writes, scrapes read. */
+    /** This member's applied index over time, oldest first. Guarded by itself: the clock writes, scrapes read. */
     private final Deque<Sample> samples = new ArrayDeque<>();
 
     /** Clock thread only. */
@@ -55,7 +55,7 @@ final class MemberLag {
         this.question = question;
     }
 
-    /** The node's clock, every few milliseconds. */
+    /** On the leader, samples the applied index and polls the members. The clock thread calls this on every tick. */
     void onTick(long nowNanos) {
         if (!leads.getAsBoolean()) {
             reported.clear();
@@ -92,7 +92,7 @@ final class MemberLag {
         var unused = question.ask(member, 0, NO_WAIT).thenAccept(index -> reported.merge(member, index, Math::max));
     }
 
-    /** Empty unless this node leads. */
+    /** Each other member's lag in log entries, by member id. Empty unless this node leads. */
     Map<Long, Long> entries() {
         long here = applied.getAsLong();
         Map<Long, Long> lags = new ConcurrentHashMap<>();

@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Publishes in the member list how clients reach this member, and which commands it can execute. Tries until that is in
- * the log.
+ * Publishes this member's client URLs and supported feature level in the member list. Retries until the command has
+ * been applied.
  */
 final class MemberPublisher implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MemberPublisher.class);
@@ -57,7 +57,7 @@ final class MemberPublisher implements AutoCloseable {
                     if (failure == null && result.rejection() != null) {
                         LOG.warn("the cluster does not take this member's addresses: {}", result.rejection());
                     } else if (failure != null && !closed) {
-                        // The command may be applied twice, so it is also repeated after an unknown outcome.
+                        // Applying the command twice is harmless, so retry even after an unknown outcome.
                         clock.thread().schedule(this::publish, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
                     }
                 });

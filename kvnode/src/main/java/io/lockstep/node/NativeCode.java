@@ -18,7 +18,8 @@ final class NativeCode {
     private NativeCode() {}
 
     /**
-     * Loads it, once per JVM: the first node determines the folder.
+     * Makes sure that the native libraries can be loaded. They load once per JVM, so the first node determines the
+     * folder.
      *
      * @param directory the node's data directory
      * @throws IOException with a one-line message that says what to set
@@ -30,7 +31,7 @@ final class NativeCode {
     static void load(Path directory, Path temporary) throws IOException {
         Path own = directory.resolve(FOLDER);
         if (Files.exists(own)) {
-            Backups.delete(own); // a node that ended left it
+            Backups.delete(own); // left over from an earlier run
         }
         if (mayExecute(temporary)) {
             return;

@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The third part of a node: what it does without a client's request, and the clock that drives this and all deadlines.
+ * The third part of a node to start: its background tasks, and the clock that drives them and all deadlines.
  */
 final class NodeBackground {
     final NodeUpkeep upkeep;
@@ -39,7 +39,7 @@ final class NodeBackground {
                 replication.writes::others,
                 replication.link::askApplied);
 
-        clock = parts.opened(new NodeClock()); // last, so that it closes before what it drives
+        clock = parts.opened(new NodeClock()); // opened last, so that it closes before the parts that it drives
         List<NodeClock.Ticked> ticked = new ArrayList<>(replication.ticked());
         ticked.addAll(List.of(
                 lag::onTick, upkeep::onTick, comparison::onTick, moves::onTick, members::onTick, sites::onTick));

@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The thread that passes the time to all parts with deadlines, every 20 ms. */
+/** The clock thread, which ticks every 20 ms for all parts of the node that have deadlines. */
 final class NodeClock implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeClock.class);
     private static final long TICK_MILLIS = 20;
@@ -19,7 +19,7 @@ final class NodeClock implements AutoCloseable {
             Executors.newSingleThreadScheduledExecutor(task -> DaemonThreads.newThread(task, "lockstep-clock"));
 
     interface Ticked {
-        /** @param nowNanos of {@link System#nanoTime} */
+        /** @param nowNanos the current value of {@link System#nanoTime} */
         void onTick(long nowNanos);
     }
 
@@ -39,7 +39,7 @@ final class NodeClock implements AutoCloseable {
         return thread;
     }
 
-    /** Stops the clock until the latch is down. */
+    /** Blocks the clock thread until the latch opens. */
     void hold(CountDownLatch until) {
         EventLoops.hold(thread, until);
     }

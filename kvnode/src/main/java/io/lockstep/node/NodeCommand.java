@@ -81,7 +81,7 @@ public final class NodeCommand implements Callable<Integer> {
         KvNode node;
         try {
             NodeConfig config = flags.toConfig();
-            // Before the first logger, because that sets up the log.
+            // Set these properties before creating the first logger, which configures logging.
             flags.logLevel().ifPresent(level -> System.setProperty(LogSetup.LEVEL_PROPERTY, level));
             flags.logFormat().ifPresent(format -> System.setProperty(LogSetup.FORMAT_PROPERTY, format));
             sayWhereSettingsAreFrom();
@@ -102,8 +102,8 @@ public final class NodeCommand implements Callable<Integer> {
         reportReady();
         FreedMemory.keepReturning();
         awaitQuietly(end);
-        // Only after a fatal error. The node is not closed, because that may hang on the part that is broken. The log
-        // has the data.
+        // This is reached only after a fatal error. The node is not closed, because that may hang on the broken part.
+        // The data is safe in the Raft log.
         return exitCode.get();
     }
 
@@ -116,7 +116,7 @@ public final class NodeCommand implements Callable<Integer> {
 
     /**
      * Notifies systemd that the node has started, for services of Type=notify. Java 17 can't write to systemd's socket,
-     * so its tool does.
+     * so this runs {@code systemd-notify}.
      */
     private static void reportReady() {
         if (System.getenv("NOTIFY_SOCKET") == null) {

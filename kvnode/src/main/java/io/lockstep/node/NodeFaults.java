@@ -6,14 +6,14 @@ import java.util.concurrent.CountDownLatch;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a test may do to a node: pause it, cut it off from other members, or make it crash. Without faults this costs
- * one volatile read per message of a peer. Any thread; may block until the node has noticed.
+ * Lets a test pause a node, cut it off from other members, or crash it. Without faults this costs two volatile reads
+ * per peer message. Any thread may call; a call may block until the fault has taken effect.
  */
 public final class NodeFaults {
     private final KvNode node;
     private final Cut cut;
 
-    /** Guarded by this: set while the node is paused. */
+    /** The latch that paused threads wait for; null unless the node is paused. Guarded by this. */
     private @Nullable CountDownLatch pause;
 
     private boolean over;
@@ -63,7 +63,7 @@ public final class NodeFaults {
         node.crash();
     }
 
-    /** Ends a pause for good, because the node closes. */
+    /** Ends any pause and prevents new ones, because the node is closing. */
     synchronized void end() {
         over = true;
         resume();

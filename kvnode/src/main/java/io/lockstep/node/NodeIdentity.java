@@ -19,11 +19,11 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Who this node is. A founder computes its ids from the settings. A member that joined a running cluster has learned
- * them from the others, and keeps the answer in its data directory.
+ * The cluster id and member id of this node. A founder computes them from its settings. A member that joins a running
+ * cluster learns them from the other members, and stores them in its data directory.
  *
  * @param incarnation 0 for founders
- * @param firstMembers the member list of a new state
+ * @param firstMembers the member list with which an empty state is initialised
  * @param founders the members that bootstrap the cluster; empty if this node does not take part in that
  */
 record NodeIdentity(
@@ -35,7 +35,7 @@ record NodeIdentity(
         founders = List.copyOf(founders);
     }
 
-    /** May block, because it may have to ask the members of a running cluster. */
+    /** Determines this node's identity. May block to ask the members of a running cluster. */
     static NodeIdentity of(NodeConfig config) throws IOException, RaftStartException {
         Optional<JoinReply> joined = Joining.welcome(config.dataDirectory());
         if (joined.isPresent()) {
@@ -85,7 +85,7 @@ record NodeIdentity(
         return new PeerAddress(url.host(), url.port(), incarnation);
     }
 
-    /** The address of a member in the list. It was validated before it got there. */
+    /** The peer address of a member. Its URL was validated before it entered the member list. */
     static PeerAddress address(MemberRecord member) {
         return address(HostPort.parse("peer-urls", member.getPeerUrls(0)), member.getIncarnation());
     }
@@ -98,7 +98,7 @@ record NodeIdentity(
                 gone);
     }
 
-    /** The peer address from this node's settings, if it is the one that the others use. */
+    /** Returns this node's advertised peer address. Throws if the cluster knows this member at a different one. */
     PeerAddress self(NodeConfig config, GroupMembers members) {
         PeerAddress own = address(config.advertisePeerUrl(), incarnation);
         members.find(memberId).filter(known -> !known.address().equals(own)).ifPresent(known -> {

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class NodeJoins {
     /**
-     * The highest level, since levels are unsigned. Members of the first release accept the command only with a level that
-     * is high enough: see {@code apply.MemberCommands}.
+     * The highest feature level, since levels are unsigned. Members that run the first release reject a node's claim to
+     * a membership if its level is too low: see {@code apply.MemberCommands}.
      */
     private static final int ANY_LEVEL = -1;
 
@@ -38,7 +38,7 @@ final class NodeJoins {
 
     CompletableFuture<JoinReply> answer(JoinRequest request) {
         long deadlineNanos = System.nanoTime() + WAIT_NANOS;
-        // This member may lag, but must find each member that was added before the question.
+        // Catch up first: this node may lag, but must know every member that was added before the request.
         return replication
                 .gate
                 .awaitCluster(deadlineNanos)

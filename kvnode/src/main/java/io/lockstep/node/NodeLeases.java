@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
-/** Leases that still live, as the client port sees them. */
+/** Lets the client port renew leases and look up their remaining time. */
 record NodeLeases(LeaseClock clock, Renewals renewals, long minTtlSeconds) implements Leases {
-    /** etcd's rule: one and a half election timeouts, in whole seconds. */
+    /** The minimum TTL, as in etcd: one and a half election timeouts, rounded up to whole seconds. */
     static long minTtlSeconds(Duration electionTimeout) {
         return (electionTimeout.multipliedBy(3).dividedBy(2).toMillis() + 999) / 1000;
     }

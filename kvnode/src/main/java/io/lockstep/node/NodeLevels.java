@@ -8,7 +8,7 @@ import io.lockstep.proto.log.CommandOrBuilder;
 import java.util.function.Supplier;
 
 /**
- * Which commands the members can execute, for the proposer.
+ * Supplies the proposer with the feature levels of the cluster and of each command.
  *
  * <p>For tests of upgrades, the system property {@code lockstep.test.newest-level-key} names a key. Its deletion counts
  * as a command that only members with this software can execute.

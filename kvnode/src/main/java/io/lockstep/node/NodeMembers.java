@@ -28,7 +28,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** The members, for the client port and for {@link MemberKeeper}. */
+/** Provides membership information and operations to the client port and to {@link MemberKeeper}. */
 final class NodeMembers implements Members, MemberKeeper.Cluster {
     private static final String READY = "learner-ready";
     private static final ByteString YES = ByteString.copyFrom(new byte[] {1});
@@ -102,7 +102,7 @@ final class NodeMembers implements Members, MemberKeeper.Cluster {
                 .progress(member)
                 .map(progress -> progress.matchedIndex())
                 .orElse(0L);
-        // etcd only requires nine tenths of the log, which is not enough of a long one.
+        // etcd requires only nine tenths of the log, which leaves too large a gap if the log is long.
         return reaches(member) && matched > 0 && last - matched <= MARGIN_ENTRIES && matched >= last - last / 10;
     }
 
@@ -169,7 +169,7 @@ final class NodeMembers implements Members, MemberKeeper.Cluster {
         return CompletableFuture.completedFuture(ready ? YES : NO);
     }
 
-    /** Also true for a member that is no learner: the command is then rejected where it is applied. */
+    /** Whether the learner has caught up. Also true for a non-learner, whose promotion is rejected when applied. */
     private boolean isReady(long learnerId) {
         return list().stream().noneMatch(member -> member.getMemberId() == learnerId && member.getLearner())
                 || caughtUp(learnerId);
@@ -187,7 +187,7 @@ final class NodeMembers implements Members, MemberKeeper.Cluster {
         return wait.done();
     }
 
-    /** The node's clock, every few milliseconds. */
+    /** Ends the waits whose member has settled or whose time is up. The clock thread calls this on every tick. */
     void onTick(long nowNanos) {
         List<Wait> over = new ArrayList<>();
         synchronized (waiting) {

@@ -6,7 +6,7 @@ import io.lockstep.node.read.StalenessBound;
 import io.lockstep.node.rpc.Staleness;
 import java.util.concurrent.CompletableFuture;
 
-/** What reads wait for, and how stale this node is, as the client port sees them. */
+/** Adapts the read gate and the staleness bound to the client port's interfaces. */
 record NodeReads(ReadGate gate, StalenessBound bound, BoundProbe probe)
         implements io.lockstep.node.rpc.ReadGate, Staleness {
     @Override

@@ -28,7 +28,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The second part of a node: the write path, what reads wait for, the time of leases, and the Raft group below them.
+ * The second part of a node to start: the write path, the read gate, lease expiry, and the Raft group below them.
  */
 final class NodeReplication {
     final EventLoops clientLoops;
@@ -120,14 +120,14 @@ final class NodeReplication {
         }
     }
 
-    /** The apply thread, and before it runs the one that starts the node. */
+    /** Passes on a view's members and site record. Called during startup, and then by the apply thread. */
     private void onView(ReadView view) {
         link.onView(view);
         site.onRecord(view.site());
         gate.onSite(view.site());
     }
 
-    /** What the node's clock drives. */
+    /** The callbacks that the clock thread must run on every tick. */
     List<NodeClock.Ticked> ticked() {
         return List.of(
                 proposer::onTick,
@@ -139,12 +139,12 @@ final class NodeReplication {
                 leases.renewals()::onTick);
     }
 
-    /** Who ends leases and old history. At a standby that is nobody: both end as they do at the source. */
+    /** The leader that may expire leases and compact history. A standby has none: it follows its source in both. */
     private Replication.Leadership leadershipOfAllSites() {
         return site.record().getRole() == SiteRecord.Role.LEADS ? link.leadership() : Replication.Leadership.NONE;
     }
 
-    /** Whether this node leads its cluster now, and that leads all sites. */
+    /** Whether this node leads its cluster, and its cluster is the leading site. */
     boolean leadsAllSites() {
         return leadershipOfAllSites().self();
     }

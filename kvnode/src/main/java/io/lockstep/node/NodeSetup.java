@@ -5,12 +5,12 @@ import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.util.function.Consumer;
 
 /**
- * What each part of a node is built with.
+ * The settings and shared objects from which each part of a node is built.
  *
  * @param fatal notified once if the node can't continue
  * @param logLevel changes the level of the process's log
  * @param cut the members that a test has cut off
- * @param parts each part adds the pieces that it opens
+ * @param parts collects everything that is opened, so that the node can close it
  */
 record NodeSetup(
         NodeConfig config,

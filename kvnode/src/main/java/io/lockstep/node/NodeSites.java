@@ -23,7 +23,7 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/** Who leads: what the client port asks for, and what the node finds out by itself. */
+/** Serves the client port's requests about sites, and drives the background work that involves other sites. */
 final class NodeSites implements Sites {
     private static final String SOURCE_LINK = "source-link";
     private static final Duration ANSWER = Duration.ofSeconds(1);

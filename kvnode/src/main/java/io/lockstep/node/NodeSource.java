@@ -21,7 +21,7 @@ import java.util.concurrent.CompletableFuture;
 
 /** Connects the state and the write path with the follower of another site. */
 record NodeSource(ReplicatedState state, NodeReplication replication) implements Standby {
-    /** Enough to know the writers by. */
+    /** How many recent revisions are sampled to estimate the number of keys that a revision changes. */
     private static final int JUDGED_REVISIONS = 100;
 
     private static final ChangeChunk.Limit JUDGED_CHANGES = new ChangeChunk.Limit(10_000, 4 << 20, 4 << 20);

@@ -15,12 +15,13 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 
 /**
- * The first part of a node: its data directory, its identity, and the replicated state with what depends on that alone.
+ * The first part of a node to start: its data directory, its identity, the replicated state, and the components that
+ * depend only on that state.
  */
 final class NodeStorage {
     final Path directory;
     final NodeIdentity identity;
-    /** Random for each start: tells the commands of this start from those of earlier ones. */
+    /** A random id that distinguishes this run's commands from those proposed before a restart. */
     final long bootId = new SecureRandom().nextLong();
 
     final AnswerThreads answers;

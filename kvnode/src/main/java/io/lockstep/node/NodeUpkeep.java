@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
 /** Connects the node's own upkeep with the state, the log and the disk. */
 final class NodeUpkeep implements Space, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeUpkeep.class);
-    /** More than enough: of each kind of task one waits at most. */
+    /** The capacity of the task queue. It is ample, because at most one task of each kind is queued. */
     private static final int MAX_WAITING = 16;
 
     private final long memberId;
@@ -80,7 +80,7 @@ final class NodeUpkeep implements Space, AutoCloseable {
                 () -> minFreeBytes);
     }
 
-    /** With less free space on the disk, the node refuses writes. */
+    /** The free disk space below which the node refuses writes. */
     long minFreeBytes() {
         return minFreeBytes;
     }
@@ -128,13 +128,13 @@ final class NodeUpkeep implements Space, AutoCloseable {
         return proposer.propose(Command.newBuilder().setByCluster(true).setAlarm(request), deadlineNanos);
     }
 
-    /** Calls during a compaction wait for the same one. */
+    /** Compacts the state's files. A call made while a compaction is running waits for that compaction. */
     synchronized CompletableFuture<Void> compactFiles() {
         if (compacting.isDone()) {
             compacting = CompletableFuture.runAsync(
                             state::compactFiles,
                             task -> newThread(task, "lockstep-defragment").start())
-                    // So that the next write already finds the freed space.
+                    // Measure the disk again, so that the next write sees the freed space.
                     .thenRun(space::look);
         }
         return compacting.copy();

@@ -39,7 +39,7 @@ record NodeWrites(
         }
     }
 
-    /** The other members of the cluster, by the list that is applied here. */
+    /** The ids of the other members, except those that are leaving, according to this node's member list. */
     List<Long> others() {
         try (ReadView view = state.acquireView()) {
             return others(view);

@@ -4,17 +4,17 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Makes text of users and of the network safe to print: in a log or at a terminal, it can neither start a new line nor
+ * Makes text from users or the network safe to print: in a log or on a terminal, it can neither start a new line nor
  * send control codes.
  */
 final class OneLine {
-    /** Control characters except the tab, line separators, and characters that change the direction of text. */
+    /** Matches line separators, characters that change the text direction, and all control characters but tab. */
     private static final Pattern ACTS =
             Pattern.compile("[\\p{Cc}\\u2028\\u2029\\u202a-\\u202e\\u2066-\\u2069&&[^\\t]]");
 
     private OneLine() {}
 
-    /** Escapes these characters as in Java: {@code \n}, {@code \\u001b}. */
+    /** Escapes unsafe characters as in Java: {@code \n}, {@code \\u001b}. */
     static String of(String text) {
         return ACTS.matcher(text).replaceAll(found -> Matcher.quoteReplacement(written(found.group())));
     }

@@ -6,8 +6,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The open parts of a node. They close in the reverse of the order in which they were opened, so no part ever uses one
- * that is closed. The thread that starts the node uses it first, then the thread that closes the node, under its lock.
+ * The open parts of a node. They close in reverse order of opening, so no part ever uses one that is closed. This
+ * object is used first by the thread that starts the node, and later, under the node's lock, by the thread that closes
+ * it.
  */
 final class OpenParts {
     private static final Logger LOG = LoggerFactory.getLogger(KvNode.class);
@@ -19,7 +20,7 @@ final class OpenParts {
         return part;
     }
 
-    /** Closes what was opened after this part. */
+    /** Closes every part that was opened after {@code last}. */
     void closeAfter(AutoCloseable last) {
         while (!parts.isEmpty() && parts.peek() != last) {
             close(parts.pop());

@@ -11,8 +11,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Keeps libraries from filling the log. While a member is down, JRaft logs the same failure several times a second.
- * Such a line appears at once, then after a minute, two minutes, four, and so on, at least once a day. If it was not
- * logged for an hour, this starts again.
+ * Such a line appears at once, then after a minute, two minutes, four, and so on, at least once a day. The back-off
+ * resets once the line has not occurred for an hour.
  *
  * <p>Lockstep's own lines always pass, because each is written once per change.
  */
@@ -20,8 +20,8 @@ final class RepeatedLines extends Filter<ILoggingEvent> {
     private static final String OURS = "io.lockstep.";
 
     /**
-     * Prefixes of useless messages: our own line is better, or they are normal at each first start, or a client has
-     * just left.
+     * Prefixes of messages that are never logged: they duplicate a clearer line of ours, are normal at a first start,
+     * or only mean that a client has disconnected.
      */
     private static final Set<String> NEVER = Set.of(
             "Stream Error",
@@ -55,7 +55,7 @@ final class RepeatedLines extends Filter<ILoggingEvent> {
         if (event.getLoggerName().startsWith(OURS)) {
             return FilterReply.NEUTRAL;
         }
-        // Netty inserts the values before it logs, so only the beginning is compared.
+        // Netty formats its messages before it logs them, so compare only the prefix.
         String message = String.valueOf(event.getMessage());
         if (NEVER.stream().anyMatch(message::startsWith)) {
             return FilterReply.DENY;
@@ -78,7 +78,7 @@ final class RepeatedLines extends Filter<ILoggingEvent> {
         return true;
     }
 
-    /** The message without its values, which differ each time. */
+    /** Identifies a line by its logger, message template and exception, ignoring the arguments, which vary. */
     private static String key(ILoggingEvent event) {
         IThrowableProxy thrown = event.getThrowableProxy();
         return event.getLoggerName()

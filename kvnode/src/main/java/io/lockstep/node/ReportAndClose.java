@@ -10,7 +10,7 @@ import org.slf4j.LoggerFactory;
 final class ReportAndClose implements FatalHandler {
     private static final Logger LOG = LoggerFactory.getLogger(ReportAndClose.class);
 
-    /** Not completed if the start fails. */
+    /** Completes with the node once it has started; never completes if startup fails. */
     private final CompletableFuture<KvNode> started = new CompletableFuture<>();
 
     void started(KvNode node) {
@@ -20,7 +20,7 @@ final class ReportAndClose implements FatalHandler {
     @Override
     public void onFatal(String what, @Nullable Throwable cause) {
         LOG.error("the node can't continue and is closed: {}", what, cause);
-        // On a thread of its own, because the close may wait for the thread that calls this.
+        // Close on a separate thread, because closing may wait for the calling thread.
         var unused = started.thenAccept(node -> {
             DaemonThreads.newThread(node::close, "lockstep-close").start();
         });

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
  * @param name the member's name in the cluster
  * @param directory its data directory; absent or empty
  * @param bumpRevisions as in {@link RestoredState.Changes}
- * @param source client addresses of the cluster that the new one follows. Empty: it leads
+ * @param source the client addresses of the cluster that the new one follows; empty if the new cluster leads
  */
 public record Restore(
         String name,
@@ -56,7 +56,7 @@ public record Restore(
         }
     }
 
-    /** Of a cluster that leads. */
+    /** Describes the restore of a cluster that follows no other site. */
     public Restore(
             String name,
             Path directory,
@@ -69,8 +69,8 @@ public record Restore(
     }
 
     /**
-     * Reads the file twice: first to check all of it, then to unpack it. If this fails, the directory is as it was
-     * before.
+     * Restores the backup. Reads the file twice: first to verify it, then to unpack it. On failure, everything that was
+     * written into the data directory is deleted.
      *
      * @throws IOException with a one-line message for a person
      */
@@ -109,7 +109,7 @@ public record Restore(
         return backup.manifest();
     }
 
-    /** Keeps the directory itself, because it may be a link or a mount point. */
+    /** Deletes the files of a failed restore. Keeps the directory itself, which may be a link or a mount point. */
     private void undo(List<Path> before, Exception why) {
         try (Stream<Path> now = Files.list(directory)) {
             for (Path made : now.filter(file -> !before.contains(file)).toList()) {
@@ -120,7 +120,7 @@ public record Restore(
         }
     }
 
-    /** Returns the files that may be there: a new disk contains lost+found. */
+    /** Checks that the data directory is empty, apart from a new disk's lost+found, and returns its entries. */
     private List<Path> requireEmpty() throws IOException {
         if (!Files.exists(directory)) {
             return List.of();

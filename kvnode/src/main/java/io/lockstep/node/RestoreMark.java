@@ -9,9 +9,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * The file that names the backup from which a member's state was restored. It is part of the cluster's id. So a
- * restored cluster differs from the original one, for sessions too, and a founder that was not restored, or restored
- * from another backup, doesn't belong to it.
+ * The file that names the backup from which a member's state was restored. Its content goes into the cluster id. So
+ * sessions can distinguish a restored cluster from the original. And a founder that was not restored, or was restored
+ * from another backup, can't be part of the new cluster.
  */
 final class RestoreMark {
     private static final String FILE = "RESTORED";

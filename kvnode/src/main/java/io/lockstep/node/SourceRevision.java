@@ -8,7 +8,7 @@ import io.lockstep.node.site.FollowedSite;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/** The newest revision of the site that this one follows, as a question of the rounds of reads. */
+/** Asks the site that this one follows for its newest revision, on behalf of a round of reads. */
 record SourceRevision(FollowedSite site, Duration patience) implements RoundQuestion {
     @Override
     public CompletableFuture<Position> ask() {
@@ -16,8 +16,8 @@ record SourceRevision(FollowedSite site, Duration patience) implements RoundQues
         return site.client()
                 .map(client -> client.newest(patience).thenApply(newest -> {
                     if (followed != 0 && newest.clusterId() != followed) {
-                        throw unreachable(); // Another cluster answers at this address: its revisions mean nothing
-                        // here.
+                        // Another cluster answers at this address: its revisions mean nothing here.
+                        throw unreachable();
                     }
                     return new Position(0, newest.revision());
                 }))

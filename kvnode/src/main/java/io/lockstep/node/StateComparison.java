@@ -24,7 +24,7 @@ final class StateComparison implements CorruptionCheck.Cluster, AutoCloseable {
     private static final String STARTED = "started";
     private static final long WAIT_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final Duration TOLD_WITHIN = Duration.ofSeconds(5);
-    /** Questions of the present leader and of former ones. */
+    /** How many hash requests may be queued, from the current leader and from former ones. */
     private static final int MAX_WAITING = 4;
 
     private final NodeStorage storage;

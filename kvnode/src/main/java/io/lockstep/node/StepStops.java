@@ -20,24 +20,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * For fault tests only: stops this whole process, by a SIGSTOP to itself, between two steps of a read, or of the round that refreshes the
- * staleness bound. The test has to continue it, and checks that every bound is true wherever the pause was.
+ * For fault tests only: sends this process a SIGSTOP between two steps of a read, or of the round that refreshes the
+ * staleness bound. The test must resume the process, and checks that every reported bound holds wherever the pause was.
  *
- * <p>A continued process runs all its threads at once, and the one between the two steps would usually be the first to get ahead. So
- * that thread waits for some more time while the others continue.
+ * <p>All threads resume at once, and the one that was between the two steps would usually proceed first. So that thread
+ * sometimes sleeps a little longer while the others run.
  *
- * <p>This is on if the system property {@code lockstep.test.stop-at} names a file. While that file exists, the steps that it names,
- * separated by commas, take turns. If it is off, reads do not pass through this class. Any thread may call.
+ * <p>Stops are enabled if the system property {@code lockstep.test.stop-at} names a file. While that file exists, the
+ * process stops in turn at each step in its comma-separated list. Without the property, reads do not pass through this
+ * class. Any thread may call.
  */
 final class StepStops {
     static final String PROPERTY = "lockstep.test.stop-at";
 
     private static final Logger LOG = LoggerFactory.getLogger(StepStops.class);
     private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
-    /** A step that no thread passes loses its turn. */
+    /** A step loses its turn if no thread reaches it within this time. */
     private static final long TURN_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** Long enough for clients to ask again after they got their late answers. */
+    /** The stopping thread's minimum extra sleep: enough for clients to get their late answers and ask again. */
     private static final long MIN_BEHIND_MILLIS = 100;
 
     private static final long MAX_BEHIND_MILLIS = 300;
@@ -46,11 +47,11 @@ final class StepStops {
 
     /** Where the process can be stopped. */
     enum Step {
-        /** The time of the round is noted, and no question is asked yet. */
+        /** The round's start time has been noted, but the leader has not been asked yet. */
         MARKED,
         /** The leader was asked for the index, and has not answered yet. */
         ASKED,
-        /** The leader's answer is here, and the round does not know it yet. */
+        /** The leader's answer has arrived, but has not been passed to the round yet. */
         ANSWERED,
         /** The index is applied here, and the bound is not published yet. */
         APPLIED,
@@ -64,7 +65,7 @@ final class StepStops {
 
     private final Path file;
 
-    /** All below is guarded by this: readers and the threads of the log use it. */
+    /** This object's lock guards the fields below: readers and Raft threads use them. */
     private List<Step> steps = List.of();
 
     private int turn;
@@ -96,7 +97,7 @@ final class StepStops {
                 boolean stopped = pass(Step.APPLIED);
                 super.prove(begun);
                 if (stopped) {
-                    // Usually this is the apply thread: others read what it has published before it continues.
+                    // This is usually the apply thread. Delay it so that readers use the new bound before it continues.
                     stayBehind();
                 } else {
                     pass(Step.PUBLISHED);
@@ -134,11 +135,11 @@ final class StepStops {
         if (!isItsTurn(step, System.nanoTime())) {
             return false;
         }
-        // The test counts these lines, and the logger may be set to any level.
+        // Bypass the logger: the test counts these lines, whatever the log level is.
         System.err.println("test stop at " + step.name().toLowerCase(Locale.ROOT));
         stop();
-        // Staying behind before a bound is published would hide mistakes: the state could catch up in the meantime, and
-        // then even a wrong bound would be true.
+        // An extra sleep just before a bound is published would hide bugs: the state could catch up in the meantime,
+        // and then even a wrong bound would hold.
         if (step != Step.APPLIED
                 && step != Step.ANSWERED
                 && ThreadLocalRandom.current().nextBoolean()) {
@@ -166,7 +167,7 @@ final class StepStops {
             return false;
         }
         nextTurn(nowNanos);
-        // No other thread stops until this one has set another time.
+        // Keep other threads from stopping the process until this one has resumed and scheduled the next stop.
         nextStopNanos = nowNanos + TimeUnit.DAYS.toNanos(1);
         return true;
     }

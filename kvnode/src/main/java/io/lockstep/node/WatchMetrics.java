@@ -3,7 +3,6 @@ package io.lockstep.node;
 import io.lockstep.node.rpc.LiveMetrics;
 import io.lockstep.node.watch.WatchHub;
 
-/** Metrics of watchers. */
 final class WatchMetrics {
     private WatchMetrics() {}
 

@@ -63,11 +63,11 @@ final class Wiring {
                 .toList();
     }
 
-    /** @param members from the state on disk */
+    /** @param members the member list from the state on disk */
     static RaftConfig raft(
             NodeConfig config, NodeIdentity identity, GroupMembers members, Path directory, PeerLinkGate gate) {
         PeerMember self = new PeerMember(identity.memberId(), identity.self(config, members));
-        // The state of a member that joined may be older than that.
+        // A member that has just joined may not be in its own state's member list yet.
         List<PeerMember> known = members.find(self.memberId()).isPresent()
                 ? members.members()
                 : Stream.concat(members.members().stream(), Stream.of(self)).toList();
@@ -109,7 +109,7 @@ final class Wiring {
         return address;
     }
 
-    /** A warning if other machines reach the peer port, and it requires no certificate. */
+    /** Returns a warning if the peer port is reachable from other machines and requires no certificate. */
     static Optional<String> openPeerPort(NodeConfig config) {
         HostPort listen = config.listenPeerUrl();
         if (listen.tls() || resolved("listen-peer-urls", listen).getAddress().isLoopbackAddress()) {
@@ -123,8 +123,8 @@ final class Wiring {
     }
 
     /**
-     * A warning if both ports trust the same authority. The peer port refuses a certificate that is limited to clients,
-     * but this node can't know whether all certificates of clients are.
+     * Returns a warning if both ports trust the same CA. The peer port refuses certificates that are restricted to
+     * client use, but this node can't know whether every client certificate has that restriction.
      */
     static Optional<String> sharedAuthority(NodeConfig config) throws IOException {
         Optional<Path> ofClients = config.clientTls().flatMap(TlsFiles::trustedCa);
@@ -141,7 +141,7 @@ final class Wiring {
                                 + " CA of its own");
     }
 
-    /** The URLs for clients: as set, but with the actual port where port 0 was set. */
+    /** The advertised client URLs, with port 0 replaced by the port that was actually bound. */
     static List<String> clientUrls(NodeConfig config, List<InetSocketAddress> found) {
         List<HostPort> urls = new ArrayList<>();
         for (int i = 0; i < config.advertiseClientUrls().size(); i++) {

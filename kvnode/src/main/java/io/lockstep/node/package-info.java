@@ -1,5 +1,5 @@
 /**
- * The server, embeddable: {@code KvNode.start(config)}. The one place that builds and joins everything.
+ * The embeddable server, started with {@code KvNode.start(config)}. This package builds and connects all its parts.
  */
 @NullMarked
 package io.lockstep.node;
