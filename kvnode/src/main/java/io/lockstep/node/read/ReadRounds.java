@@ -285,6 +285,9 @@ final class ReadRounds {
                 .toList();
         late.forEach(round -> failed(round, nowNanos));
         end(missing -> read -> reasonToEnd(read, missing, nowNanos));
+        // A standby may hear its source for days without catching up. Rounds without reads only refresh the staleness
+        // bound, and the oldest ones are reached first.
+        unpublished.removeBeyond(limits.maxUnapplied(), round -> round.reads.isEmpty());
     }
 
     /** What a read waits for. */

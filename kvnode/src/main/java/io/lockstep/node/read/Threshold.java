@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.PriorityQueue;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** Holds waiters until a growing number, such as the applied index, reaches their targets. Not thread-safe. */
 final class Threshold<T> {
@@ -33,6 +34,16 @@ final class Threshold<T> {
 
     void removeIf(Predicate<T> over) {
         waiters.removeIf(waiter -> over.test(waiter.who));
+    }
+
+    /** Like {@link #removeIf}, but spares the {@code kept} waiters with the lowest targets. */
+    void removeBeyond(int kept, Predicate<T> over) {
+        if (waiters.size() > kept) {
+            List<Waiter<T>> lowest =
+                    Stream.generate(waiters::remove).limit(kept).toList();
+            removeIf(over);
+            waiters.addAll(lowest);
+        }
     }
 
     int size() {

@@ -45,6 +45,29 @@ class ReadsAtStandbyTest {
         assertThat(read.answer).isCompleted();
     }
 
+    @Test
+    void standby_hearsItsSourceAndDoesNotCatchUp_keepsABoundedNumberOfRounds() {
+        reads.changeSite(FOLLOWS);
+        for (int revision = 2; revision < 1_500; revision++) {
+            askSource(reads.read(0, 10), revision);
+        }
+        WaitingRead patient = askSource(reads.read(), 1_500);
+
+        reads.publish(4, 2);
+        assertThat(reads.proven).as("the oldest round is kept").hasSize(1);
+        reads.publish(5, 1_500);
+        assertThat(reads.proven.size()).isEqualTo(1_001);
+        assertThat(patient.answer).isCompleted();
+    }
+
+    private WaitingRead askSource(WaitingRead read, long revisionThere) {
+        reads.answer(reads.newest(), 3);
+        reads.answer(newestAtSource(), new Position(3, revisionThere));
+        reads.publish(3, 1);
+        reads.pass(20);
+        return read;
+    }
+
     /** The yield is committed and not applied here, and the new leader has acknowledged a write before the read arrives. */
     @Test
     void site_yieldsBeforeThePositionIsReached_readAsksTheNewLeader() {
