@@ -34,18 +34,9 @@ final class HousekeepingThread implements Executor, AutoCloseable {
         }
     }
 
-    /**
-     * Logs a task's exception, which would otherwise be lost and would cancel a periodic task. The next flush or
-     * compaction makes up for the failed work.
-     */
     private static Runnable guarded(Runnable task) {
-        return () -> {
-            try {
-                task.run();
-            } catch (RuntimeException e) {
-                log.error("a housekeeping task of the state failed, will try again later", e);
-            }
-        };
+        return DaemonThreads.loggingFailure(
+                log, "housekeeping of the state failed; the next flush or compaction makes up for it", task);
     }
 
     @Override

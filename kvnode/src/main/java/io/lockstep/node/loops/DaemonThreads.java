@@ -2,6 +2,7 @@ package io.lockstep.node.loops;
 
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.slf4j.Logger;
 
 /** Makes threads that don't keep the process alive. Those of a pool are numbered. */
 public final class DaemonThreads implements ThreadFactory {
@@ -18,6 +19,17 @@ public final class DaemonThreads implements ThreadFactory {
     @Override
     public Thread newThread(Runnable task) {
         return newThread(task, prefix + count.incrementAndGet());
+    }
+
+    /** Wraps a task so that its exception is logged. A scheduled executor would hide it, and never repeat the task. */
+    public static Runnable loggingFailure(Logger log, String message, Runnable task) {
+        return () -> {
+            try {
+                task.run();
+            } catch (RuntimeException e) {
+                log.error(message, e);
+            }
+        };
     }
 
     public static Thread newThread(Runnable task, String name) {

@@ -34,7 +34,8 @@ final class WatchdogThread implements AutoCloseable {
     }
 
     void start() {
-        var unused = timer.scheduleWithFixedDelay(this::look, 1, 1, TimeUnit.SECONDS);
+        Runnable check = DaemonThreads.loggingFailure(LOG, "a check of replication failed", this::look);
+        var unused = timer.scheduleWithFixedDelay(check, 1, 1, TimeUnit.SECONDS);
     }
 
     private void look() {

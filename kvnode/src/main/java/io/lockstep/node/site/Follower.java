@@ -50,7 +50,8 @@ public final class Follower implements AutoCloseable {
             task -> DaemonThreads.newThread(task, "lockstep-site"),
             new ThreadPoolExecutor.DiscardPolicy());
 
-    private final Executor thread = task -> pool.execute(() -> run(task));
+    private final Executor thread =
+            task -> pool.execute(DaemonThreads.loggingFailure(LOG, "following another site has failed", task));
 
     /** Set by the node's clock, cleared by the thread. */
     private final AtomicBoolean ticking = new AtomicBoolean();
@@ -94,14 +95,6 @@ public final class Follower implements AutoCloseable {
                 ticking.set(false);
                 tick(nowNanos);
             });
-        }
-    }
-
-    private static void run(Runnable task) {
-        try {
-            task.run();
-        } catch (RuntimeException e) {
-            LOG.error("following another site has failed", e);
         }
     }
 

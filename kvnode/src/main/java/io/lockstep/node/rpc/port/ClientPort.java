@@ -5,6 +5,7 @@ import io.grpc.Server;
 import io.grpc.ServerCredentials;
 import io.grpc.netty.GrpcHttp2ConnectionHandler;
 import io.grpc.netty.NettyServerBuilder;
+import io.lockstep.node.loops.DaemonThreads;
 import io.lockstep.node.loops.EventLoops;
 import io.lockstep.node.rpc.Admission;
 import io.lockstep.node.rpc.CallIntake;
@@ -87,7 +88,11 @@ public final class ClientPort implements AutoCloseable {
         http = new HttpSide(node, table, intake, config.http(), readPool);
         inProcess = new InProcessPort(services.definitions(), loops.any());
         ticks = loops.any()
-                .scheduleWithFixedDelay(this::onTick, STREAM_TICK_MILLIS, STREAM_TICK_MILLIS, TimeUnit.MILLISECONDS);
+                .scheduleWithFixedDelay(
+                        DaemonThreads.loggingFailure(LOG, "a tick of the client port failed", this::onTick),
+                        STREAM_TICK_MILLIS,
+                        STREAM_TICK_MILLIS,
+                        TimeUnit.MILLISECONDS);
     }
 
     /**
