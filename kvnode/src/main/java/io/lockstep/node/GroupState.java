@@ -62,11 +62,6 @@ final class GroupState implements StateMachine {
     }
 
     @Override
-    public long appliedTerm() {
-        return state.appliedTerm();
-    }
-
-    @Override
     public void flush() throws IOException {
         state.flush();
     }

@@ -26,9 +26,6 @@ public interface StateMachine {
     /** The index of the last applied entry. Any thread. */
     long appliedIndex();
 
-    /** The term of the last applied entry. Any thread. */
-    long appliedTerm();
-
     /** Makes the applied state durable, so that the next checkpoint is quick. Called by a background thread; blocks. */
     void flush() throws IOException;
 }

@@ -88,11 +88,6 @@ final class FileState implements StateMachine {
         return appliedIndex;
     }
 
-    @Override
-    public long appliedTerm() {
-        return appliedTerm;
-    }
-
     /** One at a time: a test may ask for it while the group does, before a snapshot. */
     @Override
     public synchronized void flush() {

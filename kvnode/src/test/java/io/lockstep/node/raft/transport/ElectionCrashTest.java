@@ -212,11 +212,6 @@ class ElectionCrashTest {
         }
 
         @Override
-        public long appliedTerm() {
-            return 0;
-        }
-
-        @Override
         public void flush() {}
     }
 }
