@@ -128,6 +128,14 @@ final class LauncherTest {
     }
 
     @Test
+    void faultTests_withoutOptions_areNotLimitedToTheHeapOfANode() throws Exception {
+        write(home.resolve("lib/tools.jar"), "");
+        assertThat(run(Map.of(), "jepsen", "test"))
+                .contains("-XX:MaxRAMPercentage=50", "-XX:+UseParallelGC")
+                .doesNotContain("-Xmx448m");
+    }
+
+    @Test
     void tools_notInstalled_isSaid() throws Exception {
         assertThat(run(Map.of(), "bench")).containsExactly("kv: \"kv bench\" is not installed here");
     }
