@@ -281,8 +281,8 @@
             <!-- The ones with clusters come first: their packages are early in the alphabet. -->
             <runOrder>alphabetical</runOrder>
             <!-- Test JVMs live too short for the second compiler or a concurrent collector to pay, or for collections that only
-                 make space for classes. -->
-            <argLine>-Xmx1g -XX:MetaspaceSize=256m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Djava.io.tmpdir=${project.build.directory}/tmp ${lockstep.jvm.flags}</argLine>
+                 make space for classes. Huge pages save page faults; only Linux knows the option. -->
+            <argLine>-Xmx1g -XX:MetaspaceSize=256m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -XX:ReservedCodeCacheSize=240m -Djava.io.tmpdir=${project.build.directory}/tmp ${lockstep.jvm.flags}</argLine>
             <systemPropertyVariables>
               <!-- Two JVMs can't write one file. -->
               <jqwik.database>target/jqwik-database-${surefire.forkNumber}</jqwik.database>

@@ -81,6 +81,8 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
+          <!-- One JVM runs two clusters at a time. With more, nodes spend their time on elections, and all tests take longer. -->
+          <forkCount>2</forkCount>
           <!-- What was tested with which faults, and what was skipped and why, must be seen in the build. -->
           <redirectTestOutputToFile>false</redirectTestOutputToFile>
           <!-- The lab and the runs with real faults take longest: first come packages that are late in the alphabet. -->

@@ -47,6 +47,9 @@ public record LockstepServer(List<String> program, List<String> extraFlags, Stri
                 "-XX:MetaspaceSize=128m", // with less, the first full collection comes during the start
                 "-XX:+UseSerialGC",
                 "-XX:TieredStopAtLevel=1",
+                "-XX:+UseTransparentHugePages",
+                "-XX:+UnlockDiagnosticVMOptions",
+                "-XX:-BytecodeVerificationRemote", // costs time at each of the many starts
                 "-Dio.netty.jfr.enabled=false",
                 "-Dcom.google.protobuf.use_unsafe_pre22_gencode=true"));
         program.addAll(archiveFlags);
