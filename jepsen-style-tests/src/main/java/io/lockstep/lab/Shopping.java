@@ -8,8 +8,8 @@ import java.time.Duration;
 final class Shopping {
     private static final int ITEMS = 3;
     private static final int BUYERS = 12;
-    /** Until then all is sold out, unless the machine is very slow. */
-    static final Duration AT_MOST = Duration.ofSeconds(12);
+    /** A shop closes when it is sold out, which takes seconds. This limit is for an overloaded machine. */
+    private static final Duration AT_MOST = Duration.ofSeconds(60);
 
     private Shopping() {}
 

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 
 /** Carries out a plan. One thread; the cluster's faults belong to it until it is done. */
 public final class Nemesis {
@@ -15,15 +16,26 @@ public final class Nemesis {
     /** Between a recovery and the next fault, even if that is late: a fault can only lose what was written. */
     private static final long QUIET_MILLIS = 1_500;
 
+    /** How much longer a fault may last, so that a client's write gets through. */
+    private static final Duration CLIENT_WRITE = Duration.ofSeconds(15);
+
+    private static final long POLL_MILLIS = 100;
+
     private final Cluster cluster;
     private final Plan plan;
     private final Consumer<FaultRecord> done;
+    private final LongPredicate clientWroteSince;
+    private boolean hasAwaitedClient;
 
-    /** @param done called with each fault once it is over, by this thread */
-    public Nemesis(Cluster cluster, Plan plan, Consumer<FaultRecord> done) {
+    /**
+     * @param done called with each fault once it is over, by this thread
+     * @param clientWroteSince whether a client has made a whole write since this {@link System#nanoTime}
+     */
+    public Nemesis(Cluster cluster, Plan plan, Consumer<FaultRecord> done, LongPredicate clientWroteSince) {
         this.cluster = cluster;
         this.plan = plan;
         this.done = done;
+        this.clientWroteSince = clientWroteSince;
     }
 
     /** Blocks until the plan is through, or the cluster did not recover: more faults would show nothing. */
@@ -69,6 +81,9 @@ public final class Nemesis {
         }
         problems += attempt(() -> fault.last(step.lastingMillis()));
         boolean works = !step.kind().leavesQuorum() || cluster.health().awaitAnyWrite(RECOVERY);
+        if (works && step.kind().leavesQuorum() && !hasAwaitedClient) {
+            awaitClientWrite(began);
+        }
         long ended = System.nanoTime();
         problems += attempt(fault::end); // also if it did not begin as it should: half of it may be there
         boolean effective = problems.isEmpty();
@@ -79,6 +94,15 @@ public final class Nemesis {
             detail = "a majority was there and took no write, " + detail;
         }
         return new FaultRecord(step.kind(), nodes, began, ended, recoveryMillis, effective, detail);
+    }
+
+    /** A run proves nothing unless a client writes during one fault. On a busy machine the election alone can take its planned time. */
+    private void awaitClientWrite(long beganNanos) {
+        hasAwaitedClient = true;
+        long end = System.nanoTime() + CLIENT_WRITE.toNanos();
+        while (!clientWroteSince.test(beganNanos) && System.nanoTime() - end < 0) {
+            Pause.millis(POLL_MILLIS);
+        }
     }
 
     private static String attempt(Fault.Deed deed) {

@@ -37,7 +37,9 @@ final class Statistics {
         }
         List<FaultRecord> survivable =
                 faults.stream().filter(fault -> fault.kind().leavesQuorum()).toList();
-        if (!survivable.isEmpty() && survivable.stream().noneMatch(fault -> writesDuring(history, fault))) {
+        if (!survivable.isEmpty()
+                && survivable.stream()
+                        .noneMatch(fault -> writesBetween(history, fault.beganNanos(), fault.endedNanos()))) {
             problems.add("no write succeeded during any fault that leaves a quorum");
         }
         return new CheckResult(
@@ -47,10 +49,10 @@ final class Statistics {
                 problems);
     }
 
-    private static boolean writesDuring(List<Operation> history, FaultRecord fault) {
+    static boolean writesBetween(List<Operation> history, long fromNanos, long toNanos) {
         return history.stream()
                 .anyMatch(operation -> operation.changedStore()
-                        && operation.invokedNanos() > fault.beganNanos()
-                        && operation.returnedNanos() < fault.endedNanos());
+                        && operation.invokedNanos() > fromNanos
+                        && operation.returnedNanos() < toNanos);
     }
 }

@@ -252,7 +252,11 @@ public final class TestRun {
         long endNanos = originNanos + options.time().toNanos();
         AtomicBoolean faultsLeft = new AtomicBoolean(true); // nemesis thread to client threads
         BooleanSupplier goOn = () -> faultsLeft.get() || System.nanoTime() - endNanos < 0;
-        Nemesis nemesis = new Nemesis(cluster, plan, this::faultDone);
+        Nemesis nemesis = new Nemesis(
+                cluster,
+                plan,
+                this::faultDone,
+                since -> Statistics.writesBetween(recorder.history(), since, System.nanoTime()));
         Runnable faulting = () -> {
             try {
                 nemesis.run(originNanos);
