@@ -22,6 +22,7 @@ import picocli.CommandLine.Spec;
             UpkeepCommand.class,
             FailoverCommand.class,
             RestartsCommand.class,
+            StandbyCommand.class,
             ProfileCommand.class,
             MicroCommand.class,
             NullServerCommand.class
@@ -35,7 +36,7 @@ public final class BenchCommand implements Runnable {
     public void run() {
         throw new ParameterException(
                 command.commandLine(),
-                "which? load, compare, overload, watch, leases, growth, upkeep, failover, restarts, profile, micro or null-server");
+                "which? load, compare, overload, watch, leases, growth, upkeep, failover, restarts, standby, profile, micro or null-server");
     }
 
     /** For running the benchmarks without the rest of the command line. */

@@ -70,6 +70,17 @@ class ClusterCommandTest {
     }
 
     @Test
+    void standby_underBothLoads_catchesUpAndIsMeasured() {
+        int exit = execute("standby --rate 50 --clients 4 --pairs 1 --seconds 1 --first-warmup 1");
+
+        assertThat(exit).as(out + err.toString()).isZero();
+        assertThat(out.toString())
+                .contains("4 clients", "50 calls a second", "failed puts: 0")
+                .containsPattern("standby's CPU, µs a put +[1-9]")
+                .containsPattern("p99 of lag, ms +[1-9]");
+    }
+
+    @Test
     void profile_ofPuts_findsTheLogAndDrawsIt() throws IOException {
         Path page = folder.resolve("puts.html");
         int exit = execute("profile --clients 4 --seconds 2 --warmup 1 --keys 100 --html " + page);
@@ -86,6 +97,7 @@ class ClusterCommandTest {
         assertThat(execute("growth --keys 10")).isEqualTo(CommandLine.ExitCode.USAGE);
         assertThat(err.toString()).startsWith("--keys is 10; allowed are 5000 to 10000000");
         assertThat(execute("failover --rounds 0")).isEqualTo(CommandLine.ExitCode.USAGE);
+        assertThat(execute("standby --rate 0")).isEqualTo(CommandLine.ExitCode.USAGE);
         assertThat(execute("upkeep --clients 0")).isEqualTo(CommandLine.ExitCode.USAGE);
         assertThat(execute("profile --system null")).isEqualTo(CommandLine.ExitCode.USAGE);
         assertThat(folder).isEmptyDirectory();

@@ -1,0 +1,143 @@
+package io.lockstep.bench;
+
+import io.lockstep.bench.StandbyTurns.Turn;
+import io.lockstep.bench.compare.LocalCluster;
+import io.lockstep.bench.compare.Spread;
+import io.lockstep.bench.load.LoadSpec;
+import io.lockstep.bench.load.Mix;
+import io.lockstep.text.TextTable;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.ToDoubleFunction;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** Compares a cluster that has a standby with one that has none, at a steady rate of puts and at the highest one. */
+@Command(
+        name = "standby",
+        description = {
+            "See what a standby costs its source, and how far it lags.",
+            "",
+            "Two clusters of --system take turns; a Lockstep follows one of them. All nine members share this machine."
+        },
+        mixinStandardHelpOptions = true,
+        sortOptions = false)
+final class StandbyCommand extends ClusterCommand {
+    @Option(
+            names = "--rate",
+            defaultValue = "1000",
+            paramLabel = "N",
+            description = "puts a second of the steady load (default: ${DEFAULT-VALUE})")
+    int rate;
+
+    @Option(
+            names = "--clients",
+            defaultValue = "64",
+            paramLabel = "N",
+            description = "puts in flight at the highest rate (default: ${DEFAULT-VALUE})")
+    int clients;
+
+    @Option(
+            names = "--pairs",
+            defaultValue = "5",
+            paramLabel = "N",
+            description = "turns of each cluster with each load (default: ${DEFAULT-VALUE})")
+    int pairs;
+
+    @Option(
+            names = "--seconds",
+            defaultValue = "5",
+            paramLabel = "S",
+            description = "of a turn (default: ${DEFAULT-VALUE})")
+    int seconds;
+
+    @Option(
+            names = "--first-warmup",
+            defaultValue = "90",
+            paramLabel = "S",
+            description = "seconds of puts on each cluster before the first turn (default: ${DEFAULT-VALUE})")
+    int firstWarmup;
+
+    @Mixin
+    LoadOptions options = new LoadOptions();
+
+    private record Pair(Turn alone, Turn followed) {}
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        within("--rate", rate, 1, LoadSpec.MAX_RATE_PER_SECOND);
+        within("--pairs", pairs, 1, 100);
+        within("--first-warmup", firstWarmup, 1, LoadSpec.MAX_SECONDS);
+        LoadSpec steady = load(Mix.PUT, 1, rate, 0, seconds, options);
+        LoadSpec highest = load(Mix.PUT, clients, 0, 0, seconds, options);
+        return measure(single -> {
+            try (LocalCluster source = LocalCluster.start(servers.system(command), servers.folder());
+                    LocalCluster standby = LocalCluster.start(servers.named("lockstep", command), servers.folder());
+                    StandbyTurns alone = new StandbyTurns(single, single, clients);
+                    StandbyTurns followed = new StandbyTurns(source, standby, clients)) {
+                followed.follow();
+                say("warming up for %d s each", firstWarmup);
+                alone.run(highest.lasting(firstWarmup));
+                followed.run(highest.lasting(firstWarmup));
+                long failed = compare(alone, followed, highest) + compare(alone, followed, steady);
+                say("%nfailed puts: %,d", failed);
+                return failed == 0;
+            }
+        });
+    }
+
+    /** Prints the table of one load, and returns how many puts failed. */
+    private long compare(StandbyTurns alone, StandbyTurns followed, LoadSpec load)
+            throws IOException, InterruptedException {
+        List<Pair> all = new ArrayList<>();
+        for (int i = 0; i < pairs; i++) {
+            all.add(new Pair(alone.run(load), followed.run(load)));
+        }
+        TextTable table = new TextTable(
+                LoadSpec.pace(load.clients(), load.ratePerSecond()),
+                "alone",
+                "with a standby",
+                "ratio",
+                "lowest to highest");
+        rowOfBoth(table, "puts a second", all, turn -> turn.puts().perSecond());
+        rowOfBoth(
+                table,
+                "p99 of puts, ms",
+                all,
+                turn -> turn.puts().latencyMicros().p99() / 1_000);
+        rowOfBoth(table, "source's CPU, µs a put", all, Turn::sourceCpuMicros);
+        rowOfStandby(table, "standby's CPU, µs a put", all, Turn::standbyCpuMicros);
+        rowOfStandby(table, "p50 of lag, ms", all, turn -> turn.lag().millisAt(50));
+        rowOfStandby(table, "p99 of lag, ms", all, turn -> turn.lag().millisAt(99));
+        say("");
+        say(table);
+        return all.stream()
+                .mapToLong(pair ->
+                        pair.alone().puts().failed() + pair.followed().puts().failed())
+                .sum();
+    }
+
+    private static void rowOfBoth(TextTable table, String what, List<Pair> all, ToDoubleFunction<Turn> value) {
+        Spread ratio = spread(all, pair -> value.applyAsDouble(pair.followed()) / value.applyAsDouble(pair.alone()));
+        table.row(
+                what,
+                median(all, pair -> value.applyAsDouble(pair.alone())),
+                median(all, pair -> value.applyAsDouble(pair.followed())),
+                figure("%.2f", ratio.median()),
+                figure("%.2f", ratio.least()) + " to " + figure("%.2f", ratio.greatest()));
+    }
+
+    private static void rowOfStandby(TextTable table, String what, List<Pair> all, ToDoubleFunction<Turn> value) {
+        table.row(what, "", median(all, pair -> value.applyAsDouble(pair.followed())), "", "");
+    }
+
+    private static String median(List<Pair> all, ToDoubleFunction<Pair> value) {
+        return figure("%,.1f", spread(all, value).median());
+    }
+
+    private static Spread spread(List<Pair> all, ToDoubleFunction<Pair> value) {
+        return Spread.of(all.stream().map(value::applyAsDouble).toList());
+    }
+}
