@@ -227,7 +227,10 @@ final class Commands {
     }
 
     private static CommandLine line(Row row, String shownName, Console console) {
-        CommandLine line = new CommandLine(create(row, console));
+        Object command = create(row, console);
+        CommandLine line = command instanceof ClientCommand
+                ? NetworkClasses.initialiseDuring(() -> new CommandLine(command))
+                : new CommandLine(command);
         ErrorLine errors = new ErrorLine(console);
         Switch.into(line)
                 .setCommandName(shownName)
