@@ -1,6 +1,9 @@
 package io.lockstep.node.site;
 
-/** One try to take over changes of the source. It ends by itself; another one may follow. On the thread {@code lockstep-site}. */
+/**
+ * One attempt to replicate the source's changes. It may end on its own, and another one may follow. The thread
+ * {@code lockstep-site} drives it.
+ */
 interface Attempt {
     void onTick(long nowNanos);
 

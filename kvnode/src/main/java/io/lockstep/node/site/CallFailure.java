@@ -7,7 +7,10 @@ import io.lockstep.node.tls.HandshakeFailure;
 import io.netty.handler.ssl.NotSslRecordException;
 import java.nio.channels.ClosedChannelException;
 
-/** Why a call to another site failed, for the person who can mend it: often a setting of this node is wrong, and then it is named. */
+/**
+ * Explains to an operator why a call to another site failed. If a setting of this node is the likely cause, the text
+ * names it.
+ */
 final class CallFailure {
     private static final String CLOSED =
             "it closes the connection; its URL has to begin with https:// if it has TLS, and else with http://";
@@ -17,7 +20,7 @@ final class CallFailure {
 
     private CallFailure() {}
 
-    /** Speaks of the other site as "it". */
+    /** Describes the failure in a phrase that refers to the other site as "it". */
     static String reason(Throwable failure) {
         Status status = Status.fromThrowable(KvException.causeOf(failure));
         String text = status.getDescription() == null ? status.getCode().name() : status.getDescription();
@@ -46,7 +49,7 @@ final class CallFailure {
         if (failure instanceof ClosedChannelException) {
             return CLOSED;
         }
-        // netty's own transport begins with the name of the system call.
+        // netty's native transport prefixes its messages with the name of the system call.
         String reason = HandshakeFailure.reason(failure).replaceFirst("^.* failed with error\\(-?\\d+\\): ", "");
         return reason.contains("fatal alert") && reason.contains("certificate")
                 ? "it does not accept the certificate of --site-cert, which is expired, of another authority, or not set: "
@@ -54,7 +57,7 @@ final class CallFailure {
                 : reason;
     }
 
-    /** The same for whoever asks why the source is not followed. */
+    /** Describes a failed call as the reason why this site can't follow its source. */
     static String ofSource(Throwable failure) {
         return switch (SourceClient.codeOf(failure)) {
                     case INVALID_ARGUMENT, PERMISSION_DENIED, UNAUTHENTICATED -> "the source refuses this site: ";
@@ -64,7 +67,7 @@ final class CallFailure {
                 + reason(failure);
     }
 
-    /** Why the source has ended a watch by itself. */
+    /** Describes why the source cancelled a watch. */
     static String ofWatch(String reason) {
         return reason.contains(KvError.PERMISSION_DENIED.text())
                 ? "the source refuses this site: the user of --site-user or --site-cert may not read all keys there"

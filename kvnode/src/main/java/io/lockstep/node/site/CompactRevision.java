@@ -9,8 +9,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Learns up to which revision the source has compacted its history. A watch from before that revision is refused with it. Any other watch
- * would have an etcd read all history since then, so a read of one key first finds out whether the watch will be refused.
+ * Finds the source's compact revision. The source reports it when it refuses a watch that starts before that revision.
+ * If an etcd accepted the watch instead, it would read all later history, so a read of one key first checks that the
+ * watch will be refused.
  */
 final class CompactRevision implements SourceWatch.Listener {
     private final CompletableFuture<Long> revision = new CompletableFuture<>();
@@ -18,8 +19,8 @@ final class CompactRevision implements SourceWatch.Listener {
     private CompactRevision() {}
 
     /**
-     * @param known the answer so far
-     * @return the same if nothing more is compacted, or if the source does not answer
+     * @param known the highest compact revision known so far
+     * @return the source's compact revision; {@code known} if that is higher, or if the source does not answer
      */
     static CompletableFuture<Long> of(SourceClient source, long known) {
         long oldest = Math.max(1, known);

@@ -18,17 +18,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes this site a copy of the source at one revision, when it can't follow change by change: the source has compacted history that this
- * site lacks, for instance.
+ * Makes this site a copy of the source at one revision. This is needed when it can't follow change by change, for
+ * example because the source has compacted history that this site lacks.
  *
- * <p>Both sites list their keys without values, in the same order. A key with the same revision on both is the same; the others are fetched,
- * and what the source lacks is deleted. If a person decided that this site is to become a copy, whatever it holds, then equal revisions
- * mean nothing, and all keys are fetched.
+ * <p>Both sites list their keys without values, in the same order. A key with the same modRevision on both is skipped.
+ * Other keys are fetched, or deleted if the source lacks them. If an operator ordered a copy regardless of this site's
+ * content, equal revisions prove nothing, and all keys are fetched.
  *
- * <p>If the source compacts the copied revision meanwhile, the copy continues at a newer one, and only fetches what differs from what is
- * here already.
+ * <p>If the source compacts the copied revision meanwhile, the comparison restarts at a newer revision.
  *
- * <p>Runs on a thread of its own and blocks. It ends when it is interrupted.
+ * <p>The copy runs on its own thread and blocks. An interrupt stops it.
  */
 final class Copy {
     private static final Logger LOG = LoggerFactory.getLogger(Copy.class);
@@ -52,7 +51,7 @@ final class Copy {
         this.fetchesAll = link.record().getCopyFirst() && ownKeys > 0;
     }
 
-    /** @throws RuntimeException that {@link Link#describe} knows */
+    /** @throws RuntimeException if the copy fails; {@link Link#describe} turns it into a message */
     void run() throws InterruptedException {
         while (true) {
             Newest newest = Waiting.on(link.source().newest(Waiting.TIMEOUT));
@@ -74,7 +73,10 @@ final class Copy {
         }
     }
 
-    /** From the copied revision on; null before {@link #run} has succeeded. Whoever takes it closes it. */
+    /**
+     * Returns the watch for changes after the copied revision, or null until {@link #run} has succeeded. The caller
+     * closes it.
+     */
     @Nullable
     EarlyWatch watch() {
         return watch;
@@ -165,7 +167,10 @@ final class Copy {
         }
     }
 
-    /** Without own keys, those that are deleted come from an earlier try to copy. */
+    /**
+     * Whether the copy deletes more than half of this site's keys. An empty site is exempt, because any keys deleted
+     * there are left over from an earlier attempt to copy.
+     */
     static boolean isTooMuch(long deletedKeys, long ownKeys) {
         return ownKeys > 0 && 2 * deletedKeys > ownKeys;
     }

@@ -3,12 +3,15 @@ package io.lockstep.node.site;
 import io.lockstep.node.loops.DaemonThreads;
 import org.jspecify.annotations.Nullable;
 
-/** A {@link Copy} on its thread. */
+/** Runs a {@link Copy} on the thread {@code lockstep-site-copy}. */
 final class Copying implements Attempt {
     private final Copy copy;
     private final Thread thread = DaemonThreads.newThread(this::run, "lockstep-site-copy");
 
-    /** Written by the copying thread before it ends, read after that. An error that nobody expects leaves it as it is. */
+    /**
+     * Written by the copying thread before it ends, then read by {@code lockstep-site}. The initial text remains if the
+     * thread dies of an {@link Error}.
+     */
     private volatile @Nullable String failure = "the copy has failed: see this member's log";
 
     Copying(Link link) {
@@ -35,7 +38,7 @@ final class Copying implements Attempt {
         thread.interrupt();
     }
 
-    /** Waits until it reads nothing more here. */
+    /** Waits until the copying thread has ended, and so has stopped reading this node's state. */
     void join() {
         try {
             thread.join();
@@ -49,13 +52,16 @@ final class Copying implements Attempt {
         return !thread.isAlive();
     }
 
-    /** What changes at the source from the copied revision on; null before the copy is complete. Whoever takes it closes it. */
+    /**
+     * Returns the watch for changes after the copied revision, or null until the copy is complete. The caller closes
+     * it.
+     */
     @Nullable
     EarlyWatch watch() {
         return failure == null ? copy.watch() : null;
     }
 
-    /** Null: the copy is complete. */
+    /** Returns why the copy failed, or null if it succeeded. Valid only after the thread has ended. */
     @Nullable
     String failure() {
         return failure;

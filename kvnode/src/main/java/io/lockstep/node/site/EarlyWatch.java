@@ -7,13 +7,16 @@ import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Watches the source while its keys are copied, and keeps what it sends until the copy is complete. A watch that began only then would have an
- * etcd read its history, and its writers wait.
+ * Watches the source while its keys are copied, and buffers the answers until the copy is complete. A watch started
+ * after the copy would make an etcd read its history, which stalls its writers.
  *
- * <p>Locked between the event loop that brings the answers and the threads that copy and follow.
+ * <p>The lock is shared by the event loop that delivers answers and the threads that copy and follow.
  */
 final class EarlyWatch implements SourceWatch.Listener, AutoCloseable {
-    /** A few minutes of a busy store. Beyond that, the keys that have changed are copied again. */
+    /**
+     * The buffer holds a few minutes of a busy store's changes. If it overflows, the watch is closed, and this site
+     * catches up by a new watch or another copy.
+     */
     static final long MAX_BYTES = 32 << 20;
 
     private final long firstRevision;
@@ -26,12 +29,12 @@ final class EarlyWatch implements SourceWatch.Listener, AutoCloseable {
     /** Whether the listener waits for an answer. */
     private boolean wanted = true;
 
-    /** Whether the source may send one. */
+    /** Whether an answer has been requested from the source and has not arrived yet. */
     private boolean requested = true;
 
     private boolean over;
 
-    /** @param firstRevision the one after the copied one */
+    /** @param firstRevision the first revision to watch, which is the copied revision plus 1 */
     EarlyWatch(long firstRevision) {
         this.firstRevision = firstRevision;
     }
@@ -76,9 +79,10 @@ final class EarlyWatch implements SourceWatch.Listener, AutoCloseable {
     }
 
     /**
-     * The first answer comes by itself, each further one after {@link #next}.
+     * Hands the watch over to the follower. The first answer is delivered automatically, each further one after
+     * {@link #next}.
      *
-     * @return null: the watch has ended, or does not begin there
+     * @return null if the watch has ended, or does not start at the given revision
      */
     synchronized @Nullable SourceWatch continueFor(SourceWatch.Listener follower, long revision) {
         if (over || revision != firstRevision || watch == null) {

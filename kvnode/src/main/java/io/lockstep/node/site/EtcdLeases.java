@@ -15,7 +15,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
-/** The leases of a plain etcd that have no keys: the others are known here. Each one's TTL takes a question of its own. */
+/**
+ * Fetches a plain etcd's leases that have no keys; this site already knows those with keys. Each lease's TTL needs a
+ * separate call.
+ */
 final class EtcdLeases {
     private static final Duration ANSWER = Duration.ofSeconds(3);
     private static final int QUESTIONS_AT_ONCE = 200;
@@ -59,7 +62,7 @@ final class EtcdLeases {
                 .thenCompose(all -> {
                     questions.stream()
                             .map(CompletableFuture::join)
-                            .filter(lease -> lease.getTtl() > 0) // Others have ended meanwhile.
+                            .filter(lease -> lease.getTtl() > 0) // A TTL of 0 means that the lease has ended.
                             .forEach(found::add);
                     return ask(etcd, ids.subList(count, ids.size()), found);
                 });

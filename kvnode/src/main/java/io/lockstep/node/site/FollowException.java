@@ -1,6 +1,6 @@
 package io.lockstep.node.site;
 
-/** The source can't be followed, or copied; the message tells a person why, and what to do. */
+/** Thrown if the source can't be followed or copied. The message tells the operator why. */
 final class FollowException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

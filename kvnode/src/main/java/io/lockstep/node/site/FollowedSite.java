@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The site that this one follows, or that has taken over from it, as the replicated record names it; and the client for it. Without such a
- * site there is no client.
+ * Tracks the source that the replicated record names, and holds a client for it. The source is the site that this one
+ * follows, or that has superseded it. Without a source there is no client.
  */
 public final class FollowedSite implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(FollowedSite.class);
@@ -32,7 +32,10 @@ public final class FollowedSite implements AutoCloseable {
         this.loops = loops;
     }
 
-    /** The apply thread has a new view, in which the record may have changed; also once before it runs. */
+    /**
+     * Updates the record, and replaces the client if the source has changed. Called once at startup, then by the apply
+     * thread for each new view.
+     */
     public void onRecord(SiteRecord now) {
         if (now == record) {
             return;
@@ -57,29 +60,34 @@ public final class FollowedSite implements AutoCloseable {
         }
     }
 
-    /** Not on the apply thread, since calls end by it, and what follows them is their callers' code. */
+    /**
+     * Closes the client on an event loop. Closing fails open calls, whose callbacks must not run on the apply thread.
+     */
     private void closeLater(@Nullable SourceClient old) {
         if (old != null) {
             loops.any().execute(old::close);
         }
     }
 
-    /** For questions to any other site; the caller closes it. See {@link SourceClient}. */
+    /** Creates a client for any other site. The caller closes it. */
     public SourceClient clientOf(List<String> endpoints) {
         return new SourceClient(endpoints, access, loops, receivedBytes);
     }
 
-    /** How this site stands to others, as of the newest view. */
+    /** Returns this site's record as of the newest view. */
     public SiteRecord record() {
         return record;
     }
 
-    /** Empty: the record names no other site. Ask again for each call, as the record may change. */
+    /**
+     * Returns the client for the source, or empty if the record names no usable source. Don't keep the client: it is
+     * replaced when the source changes.
+     */
     public Optional<SourceClient> client() {
         return Optional.ofNullable(client);
     }
 
-    /** From other sites, since this node started. */
+    /** Returns the bytes received from other sites since this node started. */
     public long receivedBytes() {
         return receivedBytes.sum();
     }

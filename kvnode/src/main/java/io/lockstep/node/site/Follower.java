@@ -18,11 +18,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes over the changes of the source while this node leads the cluster of a standby: change by change ({@link Following}), or as a copy of
- * all keys ({@link Copying}) where that is not possible. After any failure it starts again from the newest revision here, so nothing has to
- * be remembered.
+ * Replicates the source's changes while this node is the leader of a standby. It follows change by change
+ * ({@link Following}), or copies the keys ({@link Copying}) if that is not possible. After any failure it restarts from
+ * this site's newest revision, so no position has to be stored.
  *
- * <p>One thread, {@code lockstep-site}, does all of it. It exists only if the record names another site.
+ * <p>The thread {@code lockstep-site} drives this class, and runs only while the record names a source. A copy has its
+ * own thread.
  */
 public final class Follower implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Follower.class);
@@ -30,17 +31,23 @@ public final class Follower implements AutoCloseable {
     private static final long MIN_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long MAX_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final long IDLE_SECONDS = 10;
-    /** The second one has less to fetch, so less changes meanwhile. Further ones would not gain much. */
+    /**
+     * Limits the copies made to spare an etcd a long watch. The second copy has less to fetch, so fewer changes pile up
+     * while it runs. A third would gain little.
+     */
     private static final int MAX_COPIES_IN_ROW = 2;
 
     private static final long COMPACTION_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-    /** Each member asks the source every second, to prove how stale it is. */
+    /**
+     * The source counts as disconnected after this long without an answer. Each member calls it every second to bound
+     * its own staleness.
+     */
     private static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final FollowedSite site;
     private final Standby here;
-    /** Its queue is bounded by what may be in flight: one tick, one answer of the watch, and the outcomes of commands. */
+    /** The pool's queue is bounded by what may be in flight: one tick, one watch answer, and command outcomes. */
     private final ThreadPoolExecutor pool = new ThreadPoolExecutor(
             1,
             1,
@@ -53,31 +60,31 @@ public final class Follower implements AutoCloseable {
     private final Executor thread =
             task -> pool.execute(DaemonThreads.loggingFailure(LOG, "following another site has failed", task));
 
-    /** Set by the node's clock, cleared by the thread. */
+    /** Whether a tick is queued. Set by the clock thread, cleared by {@code lockstep-site}. */
     private final AtomicBoolean ticking = new AtomicBoolean();
 
-    /** The node's clock only. */
+    /** Only the clock thread uses this field. */
     private long tickedNanos = System.nanoTime();
 
     private @Nullable Link link;
-    /** Written by the thread, read by any other. */
+    /** Written by {@code lockstep-site}, read by any thread. */
     private volatile @Nullable Attempt attempt;
 
-    /** Began with the last copy, and is not followed yet. */
+    /** The watch that the last copy started, until a {@link Following} takes it over. */
     private @Nullable EarlyWatch early;
 
     private boolean copyNext;
-    /** Since this site followed change by change. */
+    /** The number of copies completed since this site last made progress change by change. */
     private int copiesInRow;
 
     private long pauseNanos = MIN_PAUSE_NANOS;
     private long pausedUntilNanos = System.nanoTime();
     private long compactedNanos = System.nanoTime() - COMPACTION_NANOS;
 
-    /** Written by the thread, read by any other: why the link stands still. Empty: it does not. */
+    /** Why replication is stalled; empty if it is not. Written by {@code lockstep-site}, read by any thread. */
     private volatile String problem = "";
 
-    /** The thread counts, others read. */
+    /** The number of completed copies. Written by {@code lockstep-site}, read by any thread. */
     private final AtomicLong copies = new AtomicLong();
 
     public Follower(FollowedSite site, Standby here) {
@@ -86,7 +93,7 @@ public final class Follower implements AutoCloseable {
         pool.allowCoreThreadTimeOut(true);
     }
 
-    /** The node's clock, every few milliseconds. */
+    /** Called by the clock thread on each tick. */
     public void onTick(long nowNanos) {
         boolean needed = attempt != null || site.client().isPresent();
         if (needed && nowNanos - tickedNanos >= TICK_NANOS && ticking.compareAndSet(false, true)) {
@@ -187,7 +194,7 @@ public final class Follower implements AutoCloseable {
             LOG.info("revision {} is too large for one command: the source's keys are copied", large.revision());
             copyNext = true;
         } else if (why instanceof End.OutOfOrder gap) {
-            // History that is compacted while it is read has gaps, too.
+            // A gap can also mean that the source compacted its history while the watch was reading it.
             var unused = CompactRevision.of(known.source(), gap.expected() - 1)
                     .thenAcceptAsync(
                             compacted -> {
@@ -214,7 +221,7 @@ public final class Follower implements AutoCloseable {
         pausedUntilNanos = nowNanos + pauseNanos;
     }
 
-    /** Says once why nothing is taken over. */
+    /** Records why replication is stalled, and logs the reason if it has changed. */
     private void stand(String why) {
         if (!why.equals(problem)) {
             LOG.warn("the other site can't be followed: {}", why);
@@ -222,7 +229,7 @@ public final class Follower implements AutoCloseable {
         problem = why;
     }
 
-    /** So that both sites have the same history. */
+    /** Compacts up to the source's compact revision, so that both sites keep the same history. */
     private void compactLike(Link known) {
         long before = here.compactRevision();
         var unused = CompactRevision.of(known.source(), before).thenAccept(revision -> {
@@ -233,7 +240,7 @@ public final class Follower implements AutoCloseable {
         });
     }
 
-    /** What this member knows of the site that it follows. Any thread. */
+    /** Returns this member's view of the link to the source. Any thread may call it. */
     public SourceLink status() {
         SourceLink.Builder status = SourceLink.newBuilder()
                 .setFollows(attempt != null)

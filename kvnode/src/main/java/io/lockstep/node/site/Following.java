@@ -18,11 +18,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Watches the source from the newest revision here on, and proposes what {@link RevisionFeed} makes of the answers. */
+/**
+ * Watches the source for changes after this site's newest revision, and proposes the commands that {@link RevisionFeed}
+ * builds from them.
+ */
 final class Following implements Attempt, SourceWatch.Listener {
     private static final RevisionFeed.Limits LIMITS = new RevisionFeed.Limits(500, 16 << 20, 8 << 20);
 
-    /** A member of the source that has newer revisions and sends nothing for so long is left for another one. */
+    /**
+     * If the source has newer revisions but the watched member sends nothing for this long, this site switches to
+     * another member.
+     */
     private static final long STUCK_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final Link link;
@@ -30,7 +36,7 @@ final class Following implements Attempt, SourceWatch.Listener {
     private final RevisionFeed feed;
     private final long firstRevision;
 
-    /** From the copy before, or null. */
+    /** The watch that the preceding copy started, or null. */
     private final @Nullable EarlyWatch early;
 
     private final boolean mayCopy;
@@ -45,16 +51,19 @@ final class Following implements Attempt, SourceWatch.Listener {
     private long movedNanos = System.nanoTime();
     private long movedBytes;
 
-    /** The commands so far, in their order: one waits until the leases of those before it are known. */
+    /**
+     * Completes once all commands so far are proposed. It keeps them in order while each waits for the TTLs of its
+     * leases.
+     */
     private CompletableFuture<?> order = CompletableFuture.completedFuture(null);
 
     private @Nullable String failure;
     private boolean stopped;
 
     /**
-     * @param thread the one that calls all methods
-     * @param early the watch that ran during a copy, which this one continues and closes
-     * @param mayCopy whether a long history of an etcd ends this with {@link RevisionFeed.End.TooMany}
+     * @param thread the thread that owns this object's state
+     * @param early the watch that ran during a copy; this attempt continues and closes it
+     * @param mayCopy whether to end with {@link RevisionFeed.End.TooMany} if too much of an etcd's history is missing
      */
     Following(Link link, Executor thread, @Nullable EarlyWatch early, boolean mayCopy) {
         this.link = link;
@@ -70,7 +79,7 @@ final class Following implements Attempt, SourceWatch.Listener {
         if (stopped) {
             return;
         }
-        // A site that has yielded to this one still has changes for it.
+        // A source that has yielded refuses this call, but may still have changes that this site needs.
         if (failed != null && !SourceClient.isSiteRefusal(failed)) {
             interrupt(Link.describe(failed));
             return;
@@ -106,7 +115,10 @@ final class Following implements Attempt, SourceWatch.Listener {
         feed.endFor(new RevisionFeed.End.Interrupted(reason));
     }
 
-    /** Otherwise this site would wait until the source reaches its revision, and then continue with the changes of another history. */
+    /**
+     * Rejects a source that is behind this site. Otherwise this site would wait for the source to reach its revision,
+     * and then apply changes from a different history.
+     */
     private void requireNewer(Newest newest) {
         if (newest.revision() < firstRevision) {
             throw new FollowException("the source is at revision " + newest.revision() + ", and this site already at "
@@ -175,7 +187,7 @@ final class Following implements Attempt, SourceWatch.Listener {
 
     private void onOutcome(@Nullable Throwable failed) {
         if (failed != null && Link.isTooBusy(failed)) {
-            feed.onRefusal(); // proposed again with the next tick
+            feed.onRefusal(); // the command is proposed again on a later tick
             return;
         }
         feed.onOutcome(failed == null);
@@ -185,7 +197,10 @@ final class Following implements Attempt, SourceWatch.Listener {
         proceed();
     }
 
-    /** Whether an earlier command was lost, or another member has proposed the same. */
+    /**
+     * Whether the command failed only because an earlier one was lost, or because another member proposed the same
+     * revision.
+     */
     private static boolean isConsequence(Throwable failed) {
         return KvException.causeOf(failed) instanceof KvException known && known.error() == KvError.NOT_NEXT_REVISION;
     }
@@ -205,7 +220,7 @@ final class Following implements Attempt, SourceWatch.Listener {
             movedNanos = nowNanos;
         } else if (nowNanos - movedNanos > STUCK_NANOS) {
             if (heard != null && isTooLong(heard.newest(), 0)) {
-                // It may still be reading its history, and would begin again for another watch.
+                // The etcd may still be reading its history, and a new watch would make it start over.
                 feed.endFor(new RevisionFeed.End.TooMany(heard.newest().revision() - feed.last()));
             }
             interrupt("a member of the source sends nothing, although there are newer revisions");
@@ -222,7 +237,7 @@ final class Following implements Attempt, SourceWatch.Listener {
         SourceWatch watched = watch;
         if (watched != null) {
             if (feed.end().filter(RevisionFeed.End.OutOfOrder.class::isInstance).isPresent()) {
-                watched.leave(); // another member may have what this one has left out
+                watched.leave(); // another member may have the revisions that this one skipped
             } else {
                 watched.close();
             }
@@ -234,7 +249,7 @@ final class Following implements Attempt, SourceWatch.Listener {
         return stopped || feed.isOver();
     }
 
-    /** Whether the source is being watched, and this site has moved or has everything. */
+    /** Whether the source is being watched, and this site has made progress or is up to date. */
     boolean isConnected() {
         SourceClient.Heard heard = link.source().heard();
         return watch != null
@@ -243,17 +258,20 @@ final class Following implements Attempt, SourceWatch.Listener {
                 && (hasMoved() || (heard != null && heard.newest().revision() <= firstRevision));
     }
 
-    /** Whether anything was taken over. */
+    /** Whether this site's revision has advanced since the attempt began. */
     boolean hasMoved() {
         return link.here().revision() > firstRevision;
     }
 
-    /** Why the source can't be followed from here on; empty: it can, after the {@link #failure}. */
+    /** Returns why the watch can't continue. Empty if it can, or if a command failed: see {@link #failure}. */
     Optional<RevisionFeed.End> end() {
         return feed.end();
     }
 
-    /** Why a command was not applied; null: only since this member did not know the newest revision here. */
+    /**
+     * Returns why a command failed. Null if none did, apart from those refused for overload or for not being the next
+     * revision.
+     */
     @Nullable
     String failure() {
         return failure;

@@ -9,9 +9,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ends the writes of the site that the newest promotion has replaced. That site may never have heard of this one, and so not ask here
- * when it runs again ({@link SupersededCheck}). So each member of this site looks for it once a second, and introduces this site. From then on
- * the other one asks, and finds the higher epoch.
+ * Stops writes at the lost site that the newest promotion replaced. That site may never have heard of this one, and
+ * then would not check here when it returns ({@link SupersededCheck}). So while this site leads, each member polls the
+ * lost site once a second and registers there. The lost site then checks here and finds the higher epoch.
  */
 public final class FormerSource implements AutoCloseable {
     private static final long EVERY_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -20,13 +20,13 @@ public final class FormerSource implements AutoCloseable {
     private final FollowedSite others;
     private final Introduction introduction;
 
-    /** The clock's thread only. */
+    /** Only the clock thread uses this field. */
     private long askedNanos = System.nanoTime();
 
-    /** The clock's thread only: whom the client is for. */
+    /** The site that the client connects to. Only the clock thread uses this field. */
     private Site asked = Site.getDefaultInstance();
 
-    /** Written by the clock's thread, which also closes it; read by the one that closes the node. */
+    /** The clock thread creates and closes the client. The thread that stops the node closes the last one. */
     private volatile @Nullable SourceClient client;
 
     private CompletableFuture<?> asking = CompletableFuture.completedFuture(null);
@@ -39,7 +39,7 @@ public final class FormerSource implements AutoCloseable {
         this.introduction = new Introduction(self, "both take writes, which nobody merges");
     }
 
-    /** The node's clock, every few milliseconds. */
+    /** Called by the clock thread on each tick. */
     public void onTick(long nowNanos) {
         if (nowNanos - askedNanos < EVERY_NANOS || !asking.isDone()) {
             return;
@@ -60,7 +60,7 @@ public final class FormerSource implements AutoCloseable {
         asking = OtherSite.ask(former, ANSWER)
                 .thenCompose(other -> tell(former, site, other))
                 .exceptionally(failure -> {
-                    problem = ""; // it is lost, as far as is known
+                    problem = ""; // the site does not answer, so it is presumably still down
                     return null;
                 });
     }
@@ -85,7 +85,10 @@ public final class FormerSource implements AutoCloseable {
         });
     }
 
-    /** One line for people, if that site takes writes as well. Empty: it does not, as far as is known. */
+    /**
+     * Returns a one-line warning if the lost site accepts writes again and refuses to register this site; otherwise an
+     * empty string.
+     */
     public String problem() {
         return problem;
     }

@@ -15,7 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has another site know this one and its addresses: when that one returns after a failure, it asks here whether this site has taken over.
+ * Registers this site and its addresses at another site. When the other site returns after a failure, it checks here
+ * whether this site has taken over.
  */
 final class Introduction {
     private static final Logger LOG = LoggerFactory.getLogger(Introduction.class);
@@ -26,18 +27,24 @@ final class Introduction {
     private final ThisSite self;
     private final String consequence;
 
-    /** Written by event loops, one after the other; read by any thread: what the source refused last, so that it is reported once. */
+    /**
+     * The source's last refusal, kept so that it is logged only once. Written by one event loop at a time, read by any
+     * thread.
+     */
     private volatile Refusal refused = NONE;
 
     private record Refusal(Site site, String why, long nanos) {}
 
-    /** @param consequence of a refusal, for a person */
+    /** @param consequence tells the operator, in the log, what can happen if registration is refused */
     Introduction(ThisSite self, String consequence) {
         this.self = self;
         this.consequence = consequence;
     }
 
-    /** Does nothing if the source knows all this. Never fails. */
+    /**
+     * Registers this site, unless the source has its current addresses or refused them within the last minute. The
+     * future never fails.
+     */
     CompletableFuture<?> introduce(SourceClient source, SiteRecord there) {
         Site site = site();
         boolean known = there.getStandbysList().contains(site);
@@ -51,7 +58,7 @@ final class Introduction {
                 RegisterSiteRequest.newBuilder().setStandby(site).build();
         return source.call(SitesGrpc.getRegisterMethod(), request, ANSWER).exceptionally(failure -> {
             switch (SourceClient.codeOf(failure)) {
-                case UNAVAILABLE, DEADLINE_EXCEEDED, CANCELLED -> {} // asked again soon
+                case UNAVAILABLE, DEADLINE_EXCEEDED, CANCELLED -> {} // the next poll tries again
                 default -> onRefusal(site, OtherSite.reason(failure));
             }
             return null;
@@ -72,7 +79,7 @@ final class Introduction {
         refused = new Refusal(site, why, System.nanoTime());
     }
 
-    /** Why the source does not know this site; empty: it does, or was not asked yet. */
+    /** Returns why the source refused to register this site, or an empty string if it has not refused. */
     String refusal() {
         return refused.why();
     }

@@ -27,20 +27,20 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * Fetches keys of the source at one revision and places them here piece by piece, while the next ones are on their way. Neighbours are read
- * as one range, so a copy of everything takes few requests, and so does one of a few keys here and there. One thread; it blocks while enough
- * is in flight.
+ * Fetches keys of the source at one revision and stores them here piece by piece, while further requests are in flight.
+ * Adjacent keys are read as one range, and a request holds many ranges, so both full and sparse copies need few
+ * requests. Only the copying thread calls this class; it blocks while too many requests are in flight.
  */
 final class KeyTransfer {
     private static final int MAX_IN_FLIGHT = 4;
     private static final int PIECE_BYTES = 1 << 20;
-    /** etcd allows 128 unless set otherwise. */
+    /** By default, etcd allows 128 operations in a transaction. */
     private static final int MAX_RANGES = 100;
 
     private static final int MAX_KEYS = 2_000;
     private static final int FIRST_KEYS = 100;
 
-    /** If this site is too busy to take a piece. */
+    /** The maximum number of times that a piece is proposed while this site is too busy to accept it. */
     private static final int MAX_TRIES = 600;
 
     private static final Executor AFTER_A_PAUSE = CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS);
@@ -48,24 +48,30 @@ final class KeyTransfer {
     private final Link link;
     private final Deque<CompletableFuture<?>> inFlight = new ArrayDeque<>();
 
-    /** Of the next request. */
+    /** The ranges collected for the next request. */
     private final List<RangeRequest.Builder> ranges = new ArrayList<>();
 
     private int wanted;
-    /** Whether the key before is the last one of the last range. */
+    /** Whether the source's previous key ends the last range, so that the next key can extend that range. */
     private boolean adjacent;
 
     private PlacedKeys.Builder absent = PlacedKeys.newBuilder();
     private int absentBytes;
 
     private long revision;
-    /** Guarded by this, since event loops propose what they have received: how many pieces came before the next one. */
+    /**
+     * The number of pieces before the next one. Guarded by this: both event loops and the copying thread propose
+     * pieces.
+     */
     private long pieces;
 
-    /** The newest piece. Guarded by this. */
+    /** Completes when the newest piece is applied. Guarded by this. */
     private CompletableFuture<?> last = CompletableFuture.completedFuture(null);
 
-    /** So many keys should have about {@link #PIECE_BYTES}. Written by event loops, read by the copying thread. */
+    /**
+     * The number of keys per request, adjusted so that an answer has about {@link #PIECE_BYTES}. Event loops and the
+     * copying thread write it; the copying thread reads it.
+     */
     private volatile int keysAtOnce = FIRST_KEYS;
 
     KeyTransfer(Link link) {
@@ -81,7 +87,7 @@ final class KeyTransfer {
         }
     }
 
-    /** Keys come in their order. */
+    /** Adds a key to the next request. Keys must be added in ascending order. */
     void fetch(ByteString key) throws InterruptedException {
         if (!adjacent || ranges.isEmpty()) {
             if (ranges.size() == MAX_RANGES) {
@@ -97,7 +103,7 @@ final class KeyTransfer {
         }
     }
 
-    /** The next key of the source is not wanted. */
+    /** Skips the source's next key, which ends the current range. */
     void skip() {
         adjacent = false;
     }
@@ -119,14 +125,14 @@ final class KeyTransfer {
         }
     }
 
-    /** Whether fewer keys can be asked for at once. */
+    /** Reduces the number of keys per request. Returns false if it was already 1. */
     boolean shrink() {
         boolean possible = keysAtOnce > 1;
         keysAtOnce = Math.max(1, keysAtOnce / 8);
         return possible;
     }
 
-    /** Forgets what was not sent, and waits for the rest, whatever becomes of it. */
+    /** Discards unsent work and waits for the pieces in flight, ignoring their failures. */
     void abandon() {
         ranges.clear();
         wanted = 0;
@@ -207,7 +213,7 @@ final class KeyTransfer {
         return propose(Place.newBuilder().setKeys(piece));
     }
 
-    /** After the piece before, so that one that is refused can be proposed again. */
+    /** Proposes the piece once the previous one is applied, so that a refused piece can be retried in order. */
     private synchronized CompletableFuture<?> propose(Place.Builder piece) {
         Command.Builder command = link.command(piece.setCopiedRevision(revision).setPreviousPieces(pieces++));
         last = last.thenCompose(before -> propose(command, MAX_TRIES));
@@ -222,7 +228,7 @@ final class KeyTransfer {
                         : CompletableFuture.failedFuture(KvException.causeOf(failure)));
     }
 
-    /** The last piece: readers see all of them from now on. */
+    /** Proposes the last piece, which makes the whole copy visible to readers, and waits until it is applied. */
     void complete(List<Event> changes) throws InterruptedException {
         Waiting.on(propose(
                 Place.newBuilder().setComplete(PlacedChanges.newBuilder().addAllEvents(changes))));

@@ -13,18 +13,21 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** Learns from the source how long leases live. Locked between the threads that ask and the event loops that bring the answers. */
+/**
+ * Fetches the granted TTLs of leases from the source, and caches them. The lock is shared by callers and the event
+ * loops that deliver answers.
+ */
 final class LeaseTtls {
     private static final int MAX_CALLS = 100;
     private static final int MAX_KNOWN = 10_000;
-    /** A lease may end at the source, and another one begin with its id. */
+    /** Cached TTLs expire, because the source may reuse the id of a lease that has ended. */
     private static final long KNOWN_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final SourceClient source;
 
     private record Known(CompletableFuture<Long> ttl, long nanos) {}
 
-    /** Those that were asked for last. */
+    /** The cached TTLs by lease id. When the cache is full, the oldest entry is evicted. */
     private final Map<Long, Known> known = new LinkedHashMap<>() {
         private static final long serialVersionUID = 1L;
 
@@ -41,7 +44,7 @@ final class LeaseTtls {
         this.source = source;
     }
 
-    /** @param ids each once */
+    /** @param ids lease ids, without duplicates */
     CompletableFuture<List<SourceLease>> of(Collection<Long> ids) {
         List<CompletableFuture<SourceLease>> found = new ArrayList<>();
         for (long id : ids) {
@@ -86,11 +89,11 @@ final class LeaseTtls {
                 LeaseTimeToLiveRequest.newBuilder().setID(id).build();
         source.call(LeaseGrpc.getLeaseTimeToLiveMethod(), request, Link.ANSWER_TIMEOUT)
                 .whenComplete((answer, failure) -> {
-                    // One that has ended meanwhile has none; the deletion of its keys follows.
+                    // A lease that has ended has no TTL, so it gets 1 s. A later revision deletes its keys.
                     if (failure == null) {
                         asked.complete(Math.max(1, answer.getGrantedTTL()));
                     } else if (SourceClient.isSiteRefusal(failure)) {
-                        asked.complete(1L); // what a site that has yielded says of such a lease
+                        asked.complete(1L); // a site that has yielded refuses the call if the lease has ended
                     } else {
                         asked.completeExceptionally(failure);
                     }

@@ -12,9 +12,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Both ends of one try to follow, and the decision that it rests on.
+ * The context of one attempt to follow: this site, its source, and the record that links them.
  *
- * @param record by which this site follows: another epoch or another source ends the try
+ * @param record this site's record when the attempt began; a change of role, epoch or source ends the attempt
  */
 record Link(Standby here, SourceClient source, SiteRecord record, LeaseTtls leases) {
     static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(5);
@@ -27,7 +27,7 @@ record Link(Standby here, SourceClient source, SiteRecord record, LeaseTtls leas
                 && (record.getCopyFirst() || !now.getCopyFirst());
     }
 
-    /** Fails unless the command was applied, with {@link KvException}. */
+    /** Proposes a command. The future fails with {@link KvException} unless the command is known to be applied. */
     CompletableFuture<CommandResult> propose(Command.Builder command) {
         return here.propose(command.setByCluster(true), System.nanoTime() + PROPOSAL_NANOS)
                 .thenApply(result -> {
@@ -36,7 +36,7 @@ record Link(Standby here, SourceClient source, SiteRecord record, LeaseTtls leas
                 });
     }
 
-    /** Whether this site was too busy to take a command: it certainly did not happen, and may be proposed again. */
+    /** Whether this site was too busy to accept a command. If so, the command had no effect and may be retried. */
     static boolean isTooBusy(Throwable failure) {
         return KvException.causeOf(failure) instanceof KvException.Failed refused
                 && refused.error() == KvError.TOO_MANY_REQUESTS;
@@ -46,13 +46,13 @@ record Link(Standby here, SourceClient source, SiteRecord record, LeaseTtls leas
         return Command.newBuilder().setPlace(piece.setEpoch(record.getEpoch()));
     }
 
-    /** Blocks. Returns the record after it. */
+    /** Proposes a piece of a copy, blocks until it is applied, and returns the resulting record. */
     SiteRecord place(Place.Builder piece) throws InterruptedException {
         return (SiteRecord)
                 Objects.requireNonNull(Waiting.on(propose(command(piece))).response());
     }
 
-    /** Refuses another store than the one that this site has followed. */
+    /** Throws if the cluster that answered is not the source that the record names. */
     void requireSame(long clusterId) {
         long known = record.getSource().getClusterId();
         if (known != 0 && known != clusterId) {
@@ -61,7 +61,7 @@ record Link(Standby here, SourceClient source, SiteRecord record, LeaseTtls leas
         }
     }
 
-    /** One line for a person. */
+    /** Describes the failure in one line for an operator. */
     static String describe(Throwable failure) {
         Throwable cause = KvException.causeOf(failure);
         if (cause instanceof KvException || cause instanceof FollowException) {

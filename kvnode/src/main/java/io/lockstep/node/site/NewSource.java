@@ -12,7 +12,10 @@ import io.lockstep.proto.site.SiteRecord.Role;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/** A person's decision that this site follows another one: checked before it is proposed, since this site then takes no writes. */
+/**
+ * Checks an operator's request to follow another site before the change is proposed. Once it is applied, this site
+ * accepts no writes.
+ */
 public final class NewSource {
     private static final Duration PATIENCE = Duration.ofSeconds(3);
     private static final ByteString ALL_KEYS = ByteString.copyFrom(new byte[1]);
@@ -73,8 +76,8 @@ public final class NewSource {
         }
         SiteRecord site = here.site();
         boolean known = site.getRole() == Role.FOLLOWS && site.getSource().getClusterId() == source.clusterId();
-        // With force also a site that follows already is copied again: its link may stand still for a reason that only
-        // a copy ends.
+        // With force, even a site that already follows this source is copied again: replication may be stalled for a
+        // reason that only a copy fixes.
         boolean again = known && request.getForce() && source.revision() > here.revision();
         if (known && !again && site.getSource().getEndpointsList().equals(request.getEndpointsList())) {
             return ThisSite.NO_CHANGE;

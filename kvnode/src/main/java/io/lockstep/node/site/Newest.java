@@ -1,9 +1,9 @@
 package io.lockstep.node.site;
 
 /**
- * The newest revision of another site: it holds all that was acknowledged there before the question.
+ * The newest revision of another site. It includes every write acknowledged there before the request.
  *
- * @param epoch in which that site leads; 0: a plain etcd, or a site that never knew another one
- * @param etcd whether the source has no service for sites: a plain etcd, or the first release of Lockstep
+ * @param epoch the epoch in which that site leads; 0 for a plain etcd, or before any switch or promotion
+ * @param etcd whether the source lacks the {@code Sites} service, as etcd and the first release of Lockstep do
  */
 public record Newest(long revision, long clusterId, long epoch, boolean etcd) {}

@@ -11,11 +11,12 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Has a standby follow the site that leads, once its source has yielded to that one.
+ * Moves a standby to the new leading site after its source has yielded to that site.
  *
- * <p>The source is a standby itself now, and so has the same history as the site that leads. It could only have another one from before it
- * was made a copy, and such a copy compacts all that was before. So if the newest revision of this site can still be read at the source,
- * this site continues at the next one, wherever it gets it from. Otherwise a person has to decide.
+ * <p>The old source is now a standby too, so it shares the leading site's history. Its history could differ only before
+ * a copy, and a copy compacts all earlier revisions. So if the old source can still serve this site's newest revision,
+ * all three sites share that history, and this site can continue with the next revision. Otherwise an operator has to
+ * decide.
  */
 final class NextSource {
     private static final Duration ANSWER = Duration.ofSeconds(3);
@@ -29,8 +30,9 @@ final class NextSource {
     }
 
     /**
-     * @param source of this site, which follows another one as {@code there} says
-     * @return the change to propose; fails if this site can't simply continue at the other one
+     * @param source the client for this site's current source
+     * @param there the current source's record, which names the next source
+     * @return the change to propose; fails if this site can't safely continue from the next source
      */
     CompletableFuture<SetSite> after(SourceClient source, SiteRecord there) {
         SiteRecord here = self.record();
@@ -58,7 +60,7 @@ final class NextSource {
                 && site.getCopiedRevision() == 0;
     }
 
-    /** It may be out of reach from here, although the source reaches it. */
+    /** Checks that the next source leads and is reachable from here, not just from the current source. */
     private CompletableFuture<?> requireLeading(Site next) {
         SourceClient client = others.clientOf(next.getEndpointsList());
         return OtherSite.ask(client, ANSWER)

@@ -12,11 +12,11 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Another site as one of its members sees it, which may lag behind.
+ * The state of another site, as reported by one of its members. That member may lag behind.
  *
- * @param revision the newest one there
- * @param record how it stands to others; of a plain etcd the one of a site that leads and knows no other
- * @param etcd whether it is a plain etcd
+ * @param revision the member's newest revision
+ * @param record the site's record; a plain etcd gets the default record, so it leads and knows no other site
+ * @param etcd whether the site is a plain etcd
  */
 record OtherSite(long clusterId, long revision, SiteRecord record, boolean etcd) {
     /** @return fails with {@link io.grpc.StatusRuntimeException} */
@@ -40,13 +40,13 @@ record OtherSite(long clusterId, long revision, SiteRecord record, boolean etcd)
         return record.getRole() == Role.LEADS;
     }
 
-    /** Whether it follows the site with this id. Until it has asked that one, it only knows its endpoints. */
+    /** Whether the other site follows the cluster with this id. A source id of 0 (unknown) matches any cluster. */
     boolean follows(long otherClusterId) {
         long source = record.getSource().getClusterId();
         return record.getRole() == Role.FOLLOWS && (source == otherClusterId || source == 0);
     }
 
-    /** Whether it has stopped writing so that this site takes over, since this one has known the epoch. */
+    /** Whether the other site has yielded to the cluster with this id, in an epoch after {@code knownEpoch}. */
     boolean hasYieldedTo(long otherClusterId, long knownEpoch) {
         return record.getRole() == Role.FOLLOWS
                 && record.getSource().getClusterId() == otherClusterId
@@ -54,20 +54,20 @@ record OtherSite(long clusterId, long revision, SiteRecord record, boolean etcd)
     }
 
     /**
-     * Whether it proves that the site with this id and epoch has been replaced. A standby's higher epoch alone proves nothing: it may have
-     * been made the standby of an unrelated store.
+     * Whether the other site's record proves that the cluster with this id and epoch has been replaced. A standby's
+     * higher epoch alone proves nothing: it may have been made the standby of an unrelated store.
      */
     boolean supersedes(long otherClusterId, long otherEpoch) {
         return record.getEpoch() > otherEpoch
                 && (leads() || record.getFormerSource().getClusterId() == otherClusterId);
     }
 
-    /** For a person: whom it follows, or who has taken over from it. */
+    /** Returns a phrase for messages that says which site the other site follows or was superseded by. */
     String whoLeadsIt() {
         return (record.getRole() == Role.FOLLOWS ? "it follows " : "it was superseded by ") + name(record.getSource());
     }
 
-    /** For a person. */
+    /** Names a site by its endpoints, for use in messages. */
     static String name(Site site) {
         return name(site.getEndpointsList());
     }
@@ -76,12 +76,12 @@ record OtherSite(long clusterId, long revision, SiteRecord record, boolean etcd)
         return String.join(",", endpoints);
     }
 
-    /** For a person: why a call to another site failed. */
+    /** Explains to an operator why a call to another site failed. */
     static String reason(Throwable failure) {
         return CallFailure.reason(failure);
     }
 
-    /** A request that can't be granted as the sites stand. */
+    /** Returns the error for a request that the current state of the sites does not allow. */
     static KvException.Rejected refusal(String why) {
         return new KvException.Rejected(KvError.SITE_REFUSED, why);
     }

@@ -6,7 +6,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
-/** Walks through the keys of this site, without their values. One thread. */
+/** Iterates over this site's keys, without their values. Only the copying thread uses it. */
 final class OwnKeys {
     private static final int PAGE = 5_000;
 
@@ -19,7 +19,7 @@ final class OwnKeys {
         this.here = here;
     }
 
-    /** The next key, which stays the next one; null: there is none. */
+    /** Returns the next key without consuming it, or null if there is none. */
     @Nullable
     KeyValue peek() {
         if (page.isEmpty() && more) {
@@ -36,7 +36,7 @@ final class OwnKeys {
         page.remove();
     }
 
-    /** The first key that can follow another one. */
+    /** Returns the smallest key that is greater than the given one. */
     static ByteString after(ByteString key) {
         return key.concat(SourceClient.FIRST_KEY);
     }

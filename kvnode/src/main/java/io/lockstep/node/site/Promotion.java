@@ -14,14 +14,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * A person's decision that this site leads although its source is lost: with what is here. The source may have used the next revisions for
- * changes that never came here, so they are skipped. No revision then means one thing here and another one there.
+ * Prepares a promotion: an operator makes this site lead with the data that it has, because its source is lost. The
+ * source may have used the next revisions for changes that never arrived, so this site skips them. That way no revision
+ * names different changes at the two sites.
  */
 public final class Promotion {
-    /** More than a source writes between its last contact and its end. */
+    /** The gap must exceed the number of revisions that a source can write after its last contact with this site. */
     private static final long SKIPPED_REVISIONS = 1_000_000_000;
 
-    /** The log continues in between. */
+    /** A copy is undone in steps of this many changes, so that other commands can run in between. */
     private static final int UNDONE_AT_ONCE = 10_000;
 
     private static final Duration ANSWER = Duration.ofSeconds(2);
@@ -37,8 +38,9 @@ public final class Promotion {
     }
 
     /**
-     * @param force promote although the source still answers, or a copy of it is incomplete
-     * @return the change to propose; fails with a {@link io.lockstep.node.error.KvException}: nothing has changed
+     * @param force whether to promote even if the source still answers, or a copy of it is incomplete
+     * @return the change to propose; if it fails with a {@link io.lockstep.node.error.KvException}, the role is
+     *     unchanged, but an incomplete copy may be partly undone
      */
     public CompletableFuture<SetSite> prepare(boolean force, long deadlineNanos) {
         SiteRecord site = self.record();
@@ -56,7 +58,7 @@ public final class Promotion {
                 .thenCompose(change -> withoutCopy(site, deadlineNanos).thenApply(undone -> change));
     }
 
-    /** Takes back what is there of an incomplete copy. */
+    /** Rolls back an incomplete copy, if there is one. */
     private CompletableFuture<?> withoutCopy(SiteRecord site, long deadlineNanos) {
         if (site.getCopiedRevision() == 0) {
             return CompletableFuture.completedFuture(null);
@@ -90,7 +92,7 @@ public final class Promotion {
                                 lead(site, source.record().getEpoch()));
                     }
                     if (source.hasYieldedTo(self.clusterId(), site.getEpoch())) {
-                        return takeOver.prepare(deadlineNanos); // then nothing is lost
+                        return takeOver.prepare(deadlineNanos); // completing the planned switch loses nothing
                     }
                     return source.leads()
                             ? unlessItLeads(client, site, source)
@@ -100,7 +102,10 @@ public final class Promotion {
                 .thenCompose(Function.identity());
     }
 
-    /** A member that is left of a lost site also says that its site leads, but can't prove it. */
+    /**
+     * Promotes this site unless the source can still serve a linearizable read. Its status is not enough: a surviving
+     * member of a lost site also reports that its site leads.
+     */
     private static CompletableFuture<SetSite> unlessItLeads(SourceClient client, SiteRecord site, OtherSite source) {
         return client.newest(ANSWER).handle((newest, failure) -> {
             if (newest == null && isLost(failure)) {
@@ -121,7 +126,7 @@ public final class Promotion {
                 + " or use force";
     }
 
-    /** @param sourceEpoch 0: not known */
+    /** @param sourceEpoch the source's epoch, or 0 if unknown */
     private static SetSite lead(SiteRecord site, long sourceEpoch) {
         return ThisSite.changeOf(site)
                 .setLead(Lead.newBuilder()

@@ -4,7 +4,7 @@ import io.grpc.ClientStreamTracer;
 import io.grpc.Metadata;
 import java.util.concurrent.atomic.LongAdder;
 
-/** Counts what arrives by calls, as it is on the wire. */
+/** Counts the bytes that calls receive, as measured on the wire. */
 final class ReceivedBytes extends ClientStreamTracer.Factory {
     private final LongAdder count;
 

@@ -8,9 +8,12 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** Learns what happened at one revision of the source. */
+/** Fetches the events of one revision of the source. */
 final class RevisionChanges implements SourceWatch.Listener {
-    /** A store whose revisions were skipped, by a restore for instance, may have no change at one: then it is asked how far it is. */
+    /**
+     * How long to wait before requesting a progress notification. A revision may have no events if the source skipped
+     * it, for example in a restore.
+     */
     private static final long PATIENCE_SECONDS = 5;
 
     private static final int MAX_BYTES = 8 << 20;
@@ -35,7 +38,7 @@ final class RevisionChanges implements SourceWatch.Listener {
     @Override
     public void onAnswer(SourceWatch watch, WatchResponse answer) {
         if (!answer.getCreated() && !answer.getCanceled() && answer.getEventsCount() == 0 && !answer.getFragment()) {
-            changes.complete(List.of()); // everything up to now was sent
+            changes.complete(List.of()); // a progress notification: the revision has no events
         }
         feed.onAnswer(answer);
         for (Follow first : feed.takeCommands()) {

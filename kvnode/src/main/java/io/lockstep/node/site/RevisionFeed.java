@@ -11,36 +11,39 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns the answers of one watch of all keys into commands: each revision of the source becomes one {@link Follow}, whole and in order.
+ * Turns the answers of a watch on all keys into commands: each revision of the source becomes one {@link Follow}, whole
+ * and in order.
  *
- * <p><b>Problem.</b> A watch answers with events. One answer may hold many revisions, and one revision may come in many answers, if it is
- * large. etcd has had bugs by which a watch left out revisions, and nobody noticed.
+ * <p><b>Problem.</b> A watch answers with events. One answer may hold many revisions, and a large revision may span
+ * many answers. etcd has had bugs in which a watch silently skipped revisions.
  *
- * <p><b>Rule.</b> A revision is complete when an event of a later one arrives, or when an answer ends that is no fragment. Each must be the
- * one after the last. Whatever else arrives ends the feed: see {@link End}. What came before that is still proposed.
+ * <p><b>Rule.</b> A revision is complete when an event of a later one arrives, or at the end of an answer that is not a
+ * fragment. Revisions must be consecutive. Anything else ends the feed (see {@link End}), but the revisions completed
+ * before that are still proposed.
  *
- * <p>Several commands may be in flight, since each names the revision before it, and is rejected unless that is the newest one here. So if
- * one is lost, all later ones are rejected, and nothing is skipped. The feed then proposes nothing more; once all outcomes are known, a new
- * feed starts from the newest revision here. If this site was only too busy, the feed continues itself.
+ * <p>Several commands may be in flight, since each names the previous revision and is rejected unless that is this
+ * site's newest. So if one is lost, all later ones are rejected, and nothing is skipped. The feed then stops proposing;
+ * once all outcomes are known, a new feed starts from this site's newest revision. If this site was merely too busy,
+ * the same feed retries.
  *
  * <p>Pure: no threads, no clock, no I/O.
  */
 final class RevisionFeed {
     /**
-     * @param maxCommands proposed, and not applied yet
-     * @param maxBytes of events that are held, beyond which no more answers are wanted
-     * @param maxCommandBytes a revision with more events does not fit into one command
+     * @param maxCommands the maximum number of commands in flight
+     * @param maxBytes the size of buffered events at which the feed stops requesting answers
+     * @param maxCommandBytes the maximum size of one revision's events, which must fit into one command
      */
     record Limits(int maxCommands, long maxBytes, int maxCommandBytes) {}
 
-    /** Why nothing can be followed beyond the revisions that came before. */
+    /** The reason why the feed can't continue past its last complete revision. */
     sealed interface End {
-        /** The source has forgotten revisions that this site lacks. */
+        /** The source has compacted revisions that this site lacks. */
         record TooFarBehind(long compactRevision) implements End {}
 
         record TooLarge(long revision) implements End {}
 
-        /** To send so many would hurt an etcd: see {@link MissingHistory}. */
+        /** Sending this many revisions would stall an etcd's writers: see {@link MissingHistory}. */
         record TooMany(long revisions) implements End {}
 
         /** The source has left out revisions, or has sent one twice. */
@@ -58,26 +61,28 @@ final class RevisionFeed {
     /** Complete revisions that are not proposed yet. */
     private final Deque<Revision> waiting = new ArrayDeque<>();
 
-    /** Those that are proposed, and not known to be applied. */
+    /** Revisions that are proposed, but not known to be applied. */
     private final Deque<Revision> inFlight = new ArrayDeque<>();
 
-    /** How many of them are known not to be applied: the last ones, as each needs the one before. */
+    /**
+     * The number of revisions in flight whose commands failed. They are the last ones, as each needs the one before.
+     */
     private int lost;
 
-    /** So many may be in flight now. */
+    /** The current limit on commands in flight. A retry halves it, and each applied command raises it by 1. */
     private int window;
 
-    /** Of both. */
+    /** The total size of the revisions that are waiting or in flight. */
     private long heldBytes;
 
     private boolean failed;
-    /** Whether it failed since this site was too busy, so that all can be proposed again. */
+    /** Whether the first failure was due to overload at this site, so that all failed commands can be retried. */
     private boolean refused;
 
     /** The newest complete revision. */
     private long last;
 
-    /** Of the revision after it, as far as they have arrived. */
+    /** The events received so far for the revision that is still incomplete. */
     private List<Event> partial = new ArrayList<>();
 
     private long partialBytes;
@@ -155,7 +160,7 @@ final class RevisionFeed {
         return end == null && !failed && heldBytes < limits.maxBytes();
     }
 
-    /** The commands to propose now, in this order; without leases. */
+    /** Returns the commands to propose now, in order. The caller adds their leases. */
     List<Follow> takeCommands() {
         List<Follow> commands = new ArrayList<>();
         while (!failed && !waiting.isEmpty() && inFlight.size() < window) {
@@ -170,14 +175,14 @@ final class RevisionFeed {
         return commands;
     }
 
-    /** Nothing more comes, for a reason that no answer tells. */
+    /** Ends the feed for a reason that does not come from a watch answer. The first reason wins. */
     void endFor(End reason) {
         if (end == null) {
             end = reason;
         }
     }
 
-    /** The outcome of one more command is known; those of applied ones come in their order. */
+    /** Records the outcome of one command. Applied commands must be reported in order. */
     void onOutcome(boolean applied) {
         if (applied) {
             heldBytes -= inFlight.remove().bytes();
@@ -188,13 +193,13 @@ final class RevisionFeed {
         }
     }
 
-    /** This site was too busy to take one more command. */
+    /** Records that this site was too busy to accept a command. */
     void onRefusal() {
         refused |= !failed;
         onOutcome(false);
     }
 
-    /** After a pause: has refused commands proposed again, fewer at a time, once no other outcome is missing. */
+    /** Requeues refused commands and halves the window, once all outcomes are known. Call it after a pause. */
     void proposeAgain() {
         if (refused && lost == inFlight.size()) {
             while (!inFlight.isEmpty()) {
@@ -212,7 +217,7 @@ final class RevisionFeed {
         return lost == inFlight.size() && !refused && (failed || (end != null && waiting.isEmpty()));
     }
 
-    /** Why the source can't be followed beyond {@link #last}; empty: only a command failed. */
+    /** Returns why the feed can't continue past {@link #last}. Empty if it has not ended, or if a command failed. */
     Optional<End> end() {
         return failed ? Optional.empty() : Optional.ofNullable(end);
     }

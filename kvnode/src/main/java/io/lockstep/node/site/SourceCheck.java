@@ -15,8 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * On the leader of a standby, asks the source once a second how it stands: completes a switch whose second half nobody has asked for,
- * introduces this site, and has it follow another one if the source has yielded to that one.
+ * Polls the source's status once a second, on the leader of a standby. If the source leads, this site registers there.
+ * If it has yielded to this site, the check completes the switch. If it has yielded to a third site, this site follows
+ * that one.
  */
 public final class SourceCheck {
     private static final Logger LOG = LoggerFactory.getLogger(SourceCheck.class);
@@ -31,13 +32,16 @@ public final class SourceCheck {
     private final TakeOver takeOver;
     private final Introduction introduction;
     private final NextSource nextSource;
-    /** Written by event loops, read by any thread: what a person has to do, as the source follows another site. Empty: nothing. */
+    /**
+     * What the operator must do because the source has stopped leading; empty if nothing. Written by event loops, read
+     * by any thread.
+     */
     private volatile String problem = "";
 
-    /** Set by the clock's thread, cleared by the one that has the answer. */
+    /** Whether a poll is in progress. Set by the clock thread, cleared by the thread that completes the poll. */
     private final AtomicBoolean asking = new AtomicBoolean();
 
-    /** The clock's thread only. */
+    /** Only the clock thread uses this field. */
     private long askedNanos = System.nanoTime();
 
     public SourceCheck(BooleanSupplier isLeader, ThisSite self, FollowedSite others, TakeOver takeOver) {
@@ -50,7 +54,7 @@ public final class SourceCheck {
                 self, "if this one is promoted while the other one is down, that one takes writes when it returns");
     }
 
-    /** The node's clock, every few milliseconds. */
+    /** Called by the clock thread on each tick. */
     public void onTick(long nowNanos) {
         if (nowNanos - askedNanos < EVERY_NANOS || !asks() || !asking.compareAndSet(false, true)) {
             return;
@@ -73,12 +77,14 @@ public final class SourceCheck {
         return others.record().getRole() == Role.FOLLOWS && isLeader.getAsBoolean();
     }
 
-    /** One line for people: why this site should follow another one. Empty: it should not. */
+    /** Returns a line that tells the operator which site to follow instead, or an empty string if all is well. */
     public String problem() {
         return asks() ? problem : "";
     }
 
-    /** Why the source does not let this site register; empty: it does, or this member has not asked. */
+    /**
+     * Returns why the source refused to register this site. Empty if it has not, or if this member does not poll it.
+     */
     public String refusal() {
         return asks() ? introduction.refusal() : "";
     }

@@ -34,10 +34,11 @@ import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Calls to another site, by etcd's API and by {@code Sites}. Any thread may call, and no call blocks. Answers come on the event loops of
- * clients, so what follows them must not block either.
+ * Calls another site through etcd's API and the {@code Sites} service. Any thread may call, and no call blocks. Answers
+ * arrive on the client event loops, so callbacks must not block either.
  *
- * <p>All calls go to one member of that site. Once it does not answer, or knows no leader, this and all later calls go to the next one.
+ * <p>All calls go to one member of that site. If it does not answer, or knows no leader, the failed call and all later
+ * ones go to the next member.
  */
 public final class SourceClient implements AutoCloseable {
     private static final int MAX_OPEN_CALLS = 1_000;
@@ -45,10 +46,10 @@ public final class SourceClient implements AutoCloseable {
             Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
     private static final Metadata.Key<String> TOKEN = Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
 
-    /** The smallest key that a range can begin with; as the end of a range: none. */
+    /** The smallest possible key. As a range end, it means that the range has no upper bound. */
     static final ByteString FIRST_KEY = ByteString.copyFrom(new byte[1]);
 
-    /** Another member may answer where one answers so. */
+    /** The status codes after which it is worth trying another member. */
     private static final Set<Status.Code> NO_ANSWER =
             EnumSet.of(Status.Code.UNAVAILABLE, Status.Code.DEADLINE_EXCEEDED, Status.Code.INTERNAL);
 
@@ -57,19 +58,20 @@ public final class SourceClient implements AutoCloseable {
     private final CallOptions options;
     private final AtomicInteger openCalls = new AtomicInteger();
 
-    /** Callers and event loops: index of the endpoint that calls go to. */
+    /** The index of the endpoint that calls go to. Shared by callers and event loops. */
     private final AtomicInteger current = new AtomicInteger();
 
     /** Written by event loops, read by any thread. */
     private volatile @Nullable Heard heard;
 
-    /** @param nanos on the clock of {@link System#nanoTime}: when the answer came */
+    /** @param nanos when the answer arrived, by {@link System#nanoTime} */
     public record Heard(Newest newest, long nanos) {}
 
     /**
-     * @param endpoints of the other site: {@code http://host:port}, {@code https://host:port} or {@code host:port}
-     * @param received counts the bytes that come from there
-     * @throws IllegalArgumentException naming the endpoint that is wrong
+     * @param endpoints the other site's addresses: {@code http://host:port}, {@code https://host:port} or
+     *     {@code host:port}
+     * @param received counts the bytes received from the other site
+     * @throws IllegalArgumentException if there is no endpoint, or one is invalid; the message names it
      */
     public SourceClient(List<String> endpoints, SiteAccess access, EventLoops loops, LongAdder received) {
         if (endpoints.isEmpty()) {
@@ -82,7 +84,7 @@ public final class SourceClient implements AutoCloseable {
         this.options = CallOptions.DEFAULT.withStreamTracerFactory(new ReceivedBytes(received));
     }
 
-    /** @throws IllegalArgumentException with one line that names the text and what is allowed */
+    /** @throws IllegalArgumentException if the endpoint is invalid; the message quotes it and lists the valid forms */
     public static HostPort address(String endpoint) {
         try {
             return HostPort.parse("endpoints", endpoint.contains("://") ? endpoint : "http://" + endpoint);
@@ -93,9 +95,9 @@ public final class SourceClient implements AutoCloseable {
     }
 
     /**
-     * How the other site stands to its others.
+     * Fetches the other site's status, including its role and epoch.
      *
-     * @return fails with {@code UNIMPLEMENTED} if it is a plain etcd
+     * @return fails with {@code UNIMPLEMENTED} if the site is a plain etcd
      */
     public CompletableFuture<SiteStatusResponse> status(Duration timeout) {
         SourceEndpoint asked = endpoint();
@@ -107,12 +109,12 @@ public final class SourceClient implements AutoCloseable {
                 });
     }
 
-    /** Whether the member that calls go to has said that it is none of a site, but a plain etcd. */
+    /** Whether the current member is known to lack the {@code Sites} service, and so counts as a plain etcd. */
     boolean isEtcd() {
         return endpoint().withoutSites;
     }
 
-    /** The newest revision, which holds all that was acknowledged there before this call. */
+    /** Fetches the other site's newest revision, which includes every write acknowledged there before this call. */
     public CompletableFuture<Newest> newest(Duration timeout) {
         return ask(timeout).thenApply(newest -> {
             heard = new Heard(newest, System.nanoTime());
@@ -148,12 +150,12 @@ public final class SourceClient implements AutoCloseable {
                         answer.getHeader().getRevision(), answer.getHeader().getClusterId(), 0, true));
     }
 
-    /** Of a future that failed. */
+    /** Returns the gRPC status code of a failed future's exception. */
     static Status.Code codeOf(Throwable failure) {
         return Status.fromThrowable(KvException.causeOf(failure)).getCode();
     }
 
-    /** Whether the other site does not lead: all of its members would say the same. */
+    /** Whether the call failed because the other site does not lead. All of its members would answer the same. */
     static boolean isSiteRefusal(Throwable failure) {
         String text = String.valueOf(
                 Status.fromThrowable(KvException.causeOf(failure)).getDescription());
@@ -161,9 +163,9 @@ public final class SourceClient implements AutoCloseable {
     }
 
     /**
-     * Any call with one answer. It may reach the other site more than once.
+     * Makes a unary call. Because of retries, the request may reach the other site more than once.
      *
-     * @return fails with {@link StatusRuntimeException}: the last member's answer
+     * @return fails with the {@link StatusRuntimeException} of the last member that was tried
      */
     public <Q, A> CompletableFuture<A> call(MethodDescriptor<Q, A> method, Q request, Duration timeout) {
         if (openCalls.incrementAndGet() > MAX_OPEN_CALLS) {
@@ -231,7 +233,8 @@ public final class SourceClient implements AutoCloseable {
     }
 
     /**
-     * Watches at the member that calls go to. If that one is lost, the watch ends and does not continue elsewhere, but a new one does.
+     * Starts a watch at the current member. If that member is lost, the watch ends, and the next watch goes to another
+     * member.
      *
      * @param listener must not block
      */
@@ -241,7 +244,7 @@ public final class SourceClient implements AutoCloseable {
             @Override
             public void onAnswer(SourceWatch watch, WatchResponse answer) {
                 if (answer.getCanceled() && answer.getCompactRevision() == 0) {
-                    logIn.forgetAny(); // a token that has ended is refused here, and not as a call is
+                    logIn.forgetAny(); // the token may have expired, which a watch reports as a cancellation
                 }
                 listener.onAnswer(watch, answer);
             }
@@ -275,7 +278,7 @@ public final class SourceClient implements AutoCloseable {
         return endpoint().toString();
     }
 
-    /** What {@link #newest} has answered last; null: nothing yet. */
+    /** Returns the last result of {@link #newest}, or null if there is none yet. */
     public @Nullable Heard heard() {
         return heard;
     }

@@ -13,14 +13,20 @@ import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** One member of the source, with its channel. Locked between the threads that make calls and the one that closes the client. */
+/**
+ * One member of the source, with its channel. The lock is shared by the threads that make calls and the one that closes
+ * the client.
+ */
 final class SourceEndpoint {
     private static final int CONNECT_TIMEOUT_MILLIS = 3_000;
-    /** etcd takes more frequent pings for an attack. */
+    /** etcd treats overly frequent pings as abuse. */
     private static final long PING_SECONDS = 10;
-    /** grpc's own patience grows to two minutes. */
+    /** The minimum time between forced reconnects. gRPC's own backoff grows to two minutes. */
     private static final long RECONNECT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
-    /** A source may allow larger requests than this site; a watch answer is cut by the server. */
+    /**
+     * The limit is generous because a source may allow larger requests than this site, and the source decides where to
+     * split watch answers.
+     */
     private static final int MAX_ANSWER_BYTES = 256 << 20;
 
     private final HostPort address;
@@ -31,7 +37,10 @@ final class SourceEndpoint {
     private long reconnectedNanos;
     private boolean closed;
 
-    /** Written by event loops, read by callers: whether this member has no service for sites. Asked again once it was unavailable. */
+    /**
+     * Whether this member lacks the {@code Sites} service. The flag is cleared when the member fails to answer. Written
+     * by event loops, read by callers.
+     */
     volatile boolean withoutSites;
 
     SourceEndpoint(HostPort address, SiteAccess access, EventLoops loops) {
@@ -41,7 +50,7 @@ final class SourceEndpoint {
     }
 
     /**
-     * Also hurries a channel that waits before it connects again.
+     * Returns the channel, opening it if necessary. If it is waiting to reconnect, its backoff is cut short.
      *
      * @throws io.grpc.StatusRuntimeException if the client is closed, or the files for TLS can't be used
      */
@@ -82,7 +91,10 @@ final class SourceEndpoint {
         }
     }
 
-    /** With TLS, the next call begins with the files of then: they may have been renewed. */
+    /**
+     * Handles a failure of this member. A broken TLS channel is dropped so that the next call rereads the certificate
+     * files, which may have been renewed.
+     */
     void failed() {
         withoutSites = false;
         ManagedChannel old = null;

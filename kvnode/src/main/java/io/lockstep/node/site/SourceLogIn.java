@@ -17,23 +17,23 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** The token that the source gave for user and password: all calls share it until one is refused. */
+/** Logs in at the source with user and password. All calls share the token until the source refuses it. */
 final class SourceLogIn {
     private static final long TIMEOUT_SECONDS = 5;
     private static final String NO_TOKEN = "";
 
-    /** What a call without a valid token is refused with. */
+    /** The error texts with which the source refuses a missing or outdated token. */
     private static final Set<String> REFUSALS = Set.of(KvError.USER_EMPTY.text(), KvError.AUTH_OLD_REVISION.text());
 
     private final SiteAccess access;
-    /** Guarded by this: callers and event loops ask for it. */
+    /** Guarded by this: callers and event loops request the token. */
     private @Nullable CompletableFuture<String> token;
 
     SourceLogIn(SiteAccess access) {
         this.access = access;
     }
 
-    /** @return empty: none is needed */
+    /** @return the token, or an empty string if none is needed */
     synchronized CompletableFuture<String> token(Channel channel) {
         if (access.user().isEmpty()) {
             return CompletableFuture.completedFuture(NO_TOKEN);

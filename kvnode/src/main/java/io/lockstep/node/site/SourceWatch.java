@@ -13,7 +13,10 @@ import io.lockstep.api.WatchResponse;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
-/** One watch at the source, on a stream of its own. The first answer comes by itself, each further one after {@link #next}. */
+/**
+ * One watch at the source, on its own stream. The first answer is delivered automatically, each further one after
+ * {@link #next}.
+ */
 public final class SourceWatch implements AutoCloseable {
     private final Listener listener;
     private final Runnable leave;
@@ -27,17 +30,19 @@ public final class SourceWatch implements AutoCloseable {
     public interface Listener {
         void onAnswer(SourceWatch watch, WatchResponse answer);
 
-        /** The last call, unless the watch was closed here. */
+        /**
+         * Reports that the stream has ended. This is the last callback; it is skipped if this node closed the watch.
+         */
         void onEnd(Status status);
     }
 
-    /** @param leave has later calls go to another member than the one that is watched */
+    /** @param leave directs later calls away from the watched member */
     SourceWatch(Listener listener, Runnable leave) {
         this.listener = listener;
         this.leave = leave;
     }
 
-    /** Not at all if the watch was closed meanwhile. */
+    /** Opens the stream, unless the watch has already been closed. */
     synchronized void begin(Channel channel, CallOptions options, WatchCreateRequest what) {
         if (ended) {
             return;
@@ -79,7 +84,7 @@ public final class SourceWatch implements AutoCloseable {
         }
     }
 
-    /** Asks up to which revision the source has sent everything; it answers without events. */
+    /** Requests a progress notification: an answer without events that says how far the watch has got. */
     public synchronized void askProgress() {
         if (call != null && !ended) {
             call.sendMessage(WatchRequest.newBuilder()
@@ -88,12 +93,12 @@ public final class SourceWatch implements AutoCloseable {
         }
     }
 
-    /** Grows while a large answer arrives. */
+    /** Returns the bytes received on this stream. The count also grows while a large answer is still arriving. */
     public long receivedBytes() {
         return receivedBytes.sum();
     }
 
-    /** Ends the watch since its member is of no use: another one is asked from now on. */
+    /** Closes the watch, and directs later calls to another member of the source. */
     public void leave() {
         close();
         leave.run();

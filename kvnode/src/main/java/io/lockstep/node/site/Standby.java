@@ -8,9 +8,9 @@ import io.lockstep.proto.site.SiteRecord;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** What the follower needs of the node around it. Any thread. */
+/** What {@link Follower} needs from its node. Any thread may call these methods. */
 public interface Standby {
-    /** Whether this member leads its cluster: only that one follows the source. */
+    /** Whether this member leads its cluster. Only the leader replicates the source's changes. */
     boolean leads();
 
     /** The newest revision here. */
@@ -19,22 +19,26 @@ public interface Standby {
     /** Up to which revision history is compacted here. */
     long compactRevision();
 
-    /** How many keys each of the newest revisions has changed, on average; 0: too few are kept to tell. Reads the disk. */
+    /**
+     * Returns the average number of keys that recent revisions changed, or 0 if too little history is kept to tell.
+     * Reads the disk.
+     */
     double keysPerRevision();
 
-    /** How this site stands to others, as of the newest view. */
+    /** Returns this site's record as of the newest view. */
     SiteRecord site();
 
-    /** As {@link io.lockstep.node.propose.Proposer#propose}. */
+    /** Proposes a command: see {@link io.lockstep.node.propose.Proposer#propose}. */
     CompletableFuture<CommandResult> propose(Command.Builder command, long deadlineNanos);
 
     /** How many keys readers see. */
     long keyCount();
 
     /**
-     * Keys without their values, in their order; of an incomplete copy too, which readers don't see yet. Reads the disk.
+     * Lists keys in order, without their values. Includes the keys of an incomplete copy, which readers don't see yet.
+     * Reads the disk.
      *
-     * @param from the first one wanted
+     * @param from the key to start at, inclusive
      */
     List<KeyValue> keys(ByteString from, int limit);
 }

@@ -2,16 +2,25 @@ package io.lockstep.node.site;
 
 import java.util.concurrent.TimeUnit;
 
-/** Whether a revision has been the newest one for long enough, judged by questions and their answers. Knows no clock. */
+/**
+ * Decides from repeated polls whether an etcd's revision has stayed the same for long enough. The caller passes in the
+ * time.
+ */
 final class Standstill {
     static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    /** Of all calls that ask at the same time, so that one can continue where an earlier one ended. Guarded by this. */
+    /**
+     * The revision seen last. All callers share it, so that a repeated request continues the wait of an earlier one.
+     * Guarded by this.
+     */
     private long revision;
 
     private long answeredNanos;
 
-    /** Counts from the answer that named the revision first, to the question that found it again. */
+    /**
+     * Whether the quiet period is over. It is measured from the first answer with this revision to the start of the
+     * latest poll that returned it.
+     */
     synchronized boolean isOver(long newest, long askedNanos, long nowNanos) {
         if (newest != revision) {
             revision = newest;

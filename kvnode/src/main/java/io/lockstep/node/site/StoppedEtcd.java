@@ -16,12 +16,13 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * Finds out whether the writers of a plain etcd have stopped. An etcd can't yield, so its revision has to stand still for a while.
+ * Finds out whether the writers of a plain etcd have stopped. An etcd can't yield, so its revision must stay the same
+ * for 5 s instead.
  */
 final class StoppedEtcd {
     private static final Duration ANSWER = Duration.ofSeconds(1);
     private static final long PAUSE_MILLIS = 200;
-    /** Enough to recognise a writer by its keys. */
+    /** The error message names this many keys, which is enough to recognise a writer. */
     private static final int NAMED_KEYS = 3;
 
     private static final ChangeChunk.Limit NEWEST_CHANGES = new ChangeChunk.Limit(100, 1 << 20, 1 << 20);
@@ -58,7 +59,7 @@ final class StoppedEtcd {
                 });
     }
 
-    /** Who writes is not known, but which keys. */
+    /** Names the most recently written keys, as a hint to which client is still writing. */
     private String writers() {
         Set<String> keys = new LinkedHashSet<>();
         try (ReadView view = self.views().get()) {

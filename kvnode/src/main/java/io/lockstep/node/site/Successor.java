@@ -11,13 +11,13 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The first half of a planned switch: this site takes no more writes, and follows the one that takes over. Until that one leads nobody can
- * write, so it is asked first whether it is ready.
+ * The first half of a planned switch: this site stops accepting writes, and follows its successor. No site accepts
+ * writes until the successor leads, so this class first checks that the successor is ready.
  */
 public final class Successor {
     private static final Duration PATIENCE = Duration.ofSeconds(3);
 
-    /** Applied within a second or so. */
+    /** The successor may lag by this many revisions, which it can apply in about a second. */
     private static final long MAX_BEHIND = 10_000;
 
     private final ThisSite self;
@@ -28,7 +28,7 @@ public final class Successor {
         this.others = others;
     }
 
-    /** @return the change to propose; fails with a {@link KvException}: nothing has changed */
+    /** @return the change to propose; if it fails with a {@link KvException}, nothing has changed */
     public CompletableFuture<SetSite> yieldTo(Site successor) {
         SiteRecord site = self.record();
         if (site.getRole() != Role.LEADS) {
@@ -76,7 +76,7 @@ public final class Successor {
     }
 
     private static SetSite change(Site successor, OtherSite other, SiteRecord site) {
-        // Above both, so that the other site can tell this decision from older ones.
+        // The new epoch exceeds those of both sites, so that the successor can tell this switch from older ones.
         long epoch = Math.max(site.getEpoch(), other.record().getEpoch()) + 1;
         return ThisSite.changeOf(site)
                 .setFollow(FollowSource.newBuilder()

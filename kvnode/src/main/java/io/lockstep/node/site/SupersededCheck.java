@@ -18,33 +18,33 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds out whether another site has taken over while this one was away: then this one must not write. Each member asks the sites that
- * follow this one, before its first write and once a second. While none of them can be reached, this site keeps writing; what it writes
- * then may have to be given up.
+ * Stops this site's writes if another site has taken over while it was down or partitioned. Each member polls the
+ * standbys before its first write, and once a second. While none of them is reachable, this site keeps accepting
+ * writes, which may have to be discarded later.
  */
 public final class SupersededCheck implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SupersededCheck.class);
     private static final long EVERY_NANOS = TimeUnit.SECONDS.toNanos(1);
-    /** So long the first write waits for an answer. */
+    /** How long the first write waits for the standbys to answer. */
     private static final Duration PATIENCE = Duration.ofSeconds(2);
 
     private final ThisSite self;
     private final FollowedSite others;
     private final LongFunction<? extends CompletableFuture<?>> catchUp;
 
-    /** All guarded by this: the clock and callers ask. */
+    /** This field and the next three are guarded by this: the clock thread and writers both start polls. */
     private final Map<Site, SourceClient> clients = new HashMap<>();
 
     private long askedNanos = System.nanoTime();
     private @Nullable CompletableFuture<Void> asking;
     private boolean closed;
 
-    /** Written once, by the thread that has the first answer; read by all that write. */
+    /** Whether the check before the first write is done. Set by the thread that completes it, read by all writers. */
     private volatile boolean checked;
 
     /**
-     * @param catchUp by a deadline: completes once this member has applied all that was committed before; fails without a leader. Only then
-     *     it knows the standbys
+     * @param catchUp takes a deadline, and completes once this member has applied everything committed before the call;
+     *     fails without a leader. Only then is the member's list of standbys current
      */
     public SupersededCheck(ThisSite self, FollowedSite others, LongFunction<? extends CompletableFuture<?>> catchUp) {
         this.self = self;
@@ -52,7 +52,10 @@ public final class SupersededCheck implements AutoCloseable {
         this.catchUp = catchUp;
     }
 
-    /** Writes at once, but the first writes of this member wait for the answer of the standbys, and for 2 s at most. */
+    /**
+     * Runs the write. This member's first writes wait until it has caught up with the log, and then up to 2 s for the
+     * standbys to answer.
+     */
     public <T> CompletableFuture<T> write(long deadlineNanos, Supplier<CompletableFuture<T>> write) {
         if (checked) {
             return write.get();
@@ -63,7 +66,7 @@ public final class SupersededCheck implements AutoCloseable {
         });
     }
 
-    /** The node's clock, every few milliseconds. */
+    /** Called by the clock thread on each tick. */
     public void onTick(long nowNanos) {
         synchronized (this) {
             if (nowNanos - askedNanos < EVERY_NANOS) {
@@ -74,7 +77,7 @@ public final class SupersededCheck implements AutoCloseable {
         var unused = ask();
     }
 
-    /** Calls during a question wait for its answer. */
+    /** Polls all standbys, or joins the poll that is already in flight. */
     private synchronized CompletableFuture<Void> ask() {
         if (asking == null || asking.isDone()) {
             SiteRecord site = self.record();

@@ -19,11 +19,11 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * The second half of a planned switch: this site leads from now on, and nothing is lost.
+ * The second half of a planned switch: this site starts to lead, and nothing is lost.
  *
- * <p>The source has yielded: it follows this site, in a higher epoch than this site knows. So its newest revision is its last one, since
- * this site does not write yet. Once that revision is here, everything is, and this site may lead in the epoch of the source. Any member
- * can find all this out, and several may at the same time: the first command wins, and the others are rejected.
+ * <p>The source has yielded: it follows this site, in a higher epoch than this site's. Neither site accepts writes, so
+ * the source's newest revision is final. Once this site has applied that revision, it may lead in the source's epoch.
+ * Any member can make this check, and several may do so at once: the first command wins, and the others are rejected.
  */
 public final class TakeOver {
     private static final Duration ANSWER = Duration.ofSeconds(3);
@@ -40,20 +40,20 @@ public final class TakeOver {
     }
 
     /**
-     * The end of the source's time.
+     * The final state of a source that has stopped writing.
      *
-     * @param revision its last one
-     * @param record its record; an etcd has the empty one
-     * @param follower the source's cluster id, if it follows this site now; 0: it is an etcd, which can't
-     * @param leases those without keys
+     * @param revision the source's last revision
+     * @param record the source's record; the default record for an etcd
+     * @param follower the source's cluster id, as it now follows this site; 0 for an etcd, which can't follow
+     * @param leases the source's leases that have no keys
      */
     record Yielded(long revision, SiteRecord record, long follower, List<SourceLease> leases) {}
 
     /**
-     * Waits until this site has everything.
+     * Waits until this site has all of the source's changes.
      *
-     * @return the change to propose; fails with {@link KvException.Rejected} SITE_REFUSED if the source has not yielded to this site, or
-     *     with {@link KvException.Failed} if it can't be asked or the time is up
+     * @return the change to propose; fails with {@link KvException.Rejected} SITE_REFUSED if the source has not yielded
+     *     to this site, or with {@link KvException.Failed} if the source is unreachable or the deadline passes
      */
     public CompletableFuture<SetSite> prepare(long deadlineNanos) {
         SiteRecord site = self.record();
@@ -107,7 +107,7 @@ public final class TakeOver {
         if (!other.leads() && !other.follows(self.clusterId())) {
             return OtherSite.refused("the site that this one follows does not lead: " + other.whoLeadsIt());
         }
-        // This member of the source may lag behind, unless all that was acknowledged there says the same.
+        // The member that answered may lag behind, so a linearizable call checks whether the source still leads.
         return source.newest(ANSWER)
                 .handle((newest, notLeading) -> {
                     if (newest != null) {
@@ -123,7 +123,7 @@ public final class TakeOver {
         return now.getRole() == before.getRole() && now.getEpoch() == before.getEpoch();
     }
 
-    /** Leads once the last revision of the source is here. */
+    /** Waits for the source's last revision to be applied here, then returns the change that makes this site lead. */
     private CompletableFuture<SetSite> complete(Yielded last, SiteRecord site, long deadlineNanos) {
         SiteRecord now = self.record();
         if (!isSame(now, site)) {

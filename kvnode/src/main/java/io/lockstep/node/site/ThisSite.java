@@ -13,20 +13,20 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * The cluster of this node, for those who decide how it stands to other sites. Any thread.
+ * Gives the classes that decide this site's role access to its state and log. Any thread may use it.
  *
- * @param views the newest view, which the caller closes
- * @param timers gives threads that must not block
+ * @param views supplies the newest view, which the caller closes
+ * @param timers supplies executors for delayed tasks, which must not block
  */
 public record ThisSite(
         long clusterId, Supplier<ReadView> views, Proposing log, Supplier<ScheduledExecutorService> timers) {
-    /** Has a command replicated, and ends once it is applied on this node. */
+    /** Proposes a command. The future completes once this node has applied it. */
     @FunctionalInterface
     public interface Proposing {
         CompletableFuture<CommandResult> propose(Command.Builder command, long deadlineNanos);
     }
 
-    /** Nothing has to change. */
+    /** The result that tells the caller that there is no change to propose. */
     static final SetSite NO_CHANGE = SetSite.getDefaultInstance();
 
     SiteRecord record() {
@@ -41,15 +41,15 @@ public record ThisSite(
         }
     }
 
-    /** A change that is rejected if another one came first. */
+    /** Starts a change that is rejected if the site's epoch has changed since the given record. */
     static SetSite.Builder changeOf(SiteRecord known) {
         return SetSite.newBuilder().setKnownEpoch(known.getEpoch());
     }
 
     /**
-     * The change that makes another site known as one that follows this one; without endpoints it is forgotten.
+     * Returns the change that registers a standby, or removes it if it has no endpoints.
      *
-     * @throws io.lockstep.node.error.KvException.Rejected SITE_REFUSED: an endpoint is none
+     * @throws io.lockstep.node.error.KvException.Rejected SITE_REFUSED if an endpoint is invalid
      */
     public SetSite withStandby(Site standby) {
         try {
@@ -63,7 +63,7 @@ public record ThisSite(
                 : changeOf(site).setStandby(standby).build();
     }
 
-    /** Runs tasks that much later. */
+    /** Returns an executor that runs each task after the given delay. */
     Executor after(long millis) {
         return task -> timers.get().schedule(task, millis, TimeUnit.MILLISECONDS);
     }

@@ -7,7 +7,7 @@ import io.grpc.stub.StreamObserver;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** The answer to a call with one request and one answer, as a future. */
+/** Turns the answer to a unary gRPC call into a future. */
 final class UnaryAnswer<A> implements StreamObserver<A> {
     private final CompletableFuture<A> answer = new CompletableFuture<>();
     private @Nullable A received;

@@ -4,14 +4,14 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 
-/** For the thread that copies, which may block. */
+/** Waits for futures on the copying thread, which may block. */
 final class Waiting {
-    /** Enough for an answer of some megabytes over a slow line. */
+    /** The timeout allows for an answer of several megabytes over a slow link. */
     static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     private Waiting() {}
 
-    /** @throws RuntimeException with which the future failed */
+    /** @throws RuntimeException the future's failure */
     static <T> T on(CompletableFuture<T> answer) throws InterruptedException {
         try {
             return answer.get();

@@ -1,6 +1,7 @@
 /**
- * How a site hears from the site that it follows. {@link io.lockstep.node.site.SourceClient} asks the source by etcd's API; any thread may
- * call it. On the leader of a standby one thread, {@code lockstep-site}, watches the source and proposes what it hears.
+ * Replication between sites, and changes of which site leads. {@link io.lockstep.node.site.SourceClient} calls another
+ * site; any thread may use it. On the leader of a standby, the thread {@code lockstep-site} watches the source and
+ * proposes its changes.
  */
 @NullMarked
 package io.lockstep.node.site;
