@@ -36,8 +36,8 @@ final class Following implements Attempt, SourceWatch.Listener {
     private final RevisionFeed feed;
     private final long firstRevision;
 
-    /** The watch that the preceding copy started, or null. */
-    private final @Nullable EarlyWatch early;
+    /** The watch that the preceding copy started; null if there was none, or if it can't be continued. */
+    private @Nullable EarlyWatch early;
 
     private final boolean mayCopy;
 
@@ -98,6 +98,7 @@ final class Following implements Attempt, SourceWatch.Listener {
             accepted = true;
             return;
         }
+        early = null;
         if (newest != null && isTooLong(newest, link.here().keysPerRevision())) {
             feed.endFor(new RevisionFeed.End.TooMany(newest.revision() - firstRevision));
             return;

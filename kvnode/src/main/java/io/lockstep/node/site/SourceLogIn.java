@@ -53,7 +53,8 @@ final class SourceLogIn {
 
     /** The next call logs in again, unless another call has already done so. */
     synchronized void forget(String refused) {
-        if (token != null && refused.equals(token.getNow(null))) {
+        if (token != null
+                && refused.equals(token.exceptionally(failure -> refused).getNow(null))) {
             token = null;
         }
     }
