@@ -51,7 +51,7 @@ final class OtherSite {
                         + ": name one with --other-endpoints"));
     }
 
-    static String endpoints(Site site) {
+    private static String endpoints(Site site) {
         return site.endpoints().stream()
                 .map(endpoint -> (endpoint.tls() ? "https://" : "http://") + endpoint)
                 .collect(Collectors.joining(","));

@@ -72,27 +72,11 @@ final class SiteLostCommand extends ClientCommand {
         try (KvClient leads = other.open(site.status(), connection, console())) {
             SiteStatus there = look.of(leads).status();
             String name = look.name(leads.endpoints());
-            if (there.role() != Role.LEADS) {
-                throw new CommandFailed(
-                        follows(there, site.status())
-                                ? "nothing is lost: " + name + " follows this site"
-                                : name + " does not lead: name the site that does, with --other-endpoints "
-                                        + there.source()
-                                                .map(OtherSite::endpoints)
-                                                .orElse("HOST:PORT"));
-            }
-            long shared = there.sharedRevision();
-            boolean isStandby = site.status().role() == Role.FOLLOWS;
-            if (follows(site.status(), there) || (isStandby && shared == 0)) {
-                note("nothing to list: this site is a standby, and " + name + " has all its changes");
+            if (follows(site.status(), there)) {
+                note("nothing to list: this site is a standby of " + name);
                 return CommandFailed.DONE;
             }
-            // Sites remember only the newest promotion. A later one has revisions that this site never reached.
-            if (!isStandby && (shared == 0 || shared > newest)) {
-                throw new CommandFailed(
-                        name
-                                + " does not know the last revision that came from this site: give it with --since, as \"kv site promote\" printed it");
-            }
+            long shared = sharedRevision(site.status(), newest, there, name);
             LostChanges changes = new LostChanges(client, shared, this::print);
             long compacted = changes.fromHistory(shared, newest);
             if (compacted > 0) {
@@ -104,6 +88,21 @@ final class SiteLostCommand extends ClientCommand {
             }
             return done(shared);
         }
+    }
+
+    /** The last revision that the other site has from this one. Fails rather than guesses: an empty list says that nothing was lost. */
+    private static long sharedRevision(SiteStatus here, long newest, SiteStatus there, String name) {
+        if (there.role() != Role.LEADS) {
+            throw new CommandFailed(
+                    name + " does not lead: if another site has taken over, name it with --other-endpoints");
+        }
+        // Sites remember only the newest promotion. A later one has revisions that this site never reached.
+        boolean isOfLaterPromotion = here.role() != Role.FOLLOWS && there.sharedRevision() > newest;
+        if (there.sharedRevision() == 0 || isOfLaterPromotion) {
+            throw new CommandFailed(name + " does not know the last revision that came from this site:"
+                    + " give it with --since, as \"kv site promote\" printed it");
+        }
+        return there.sharedRevision();
     }
 
     private static boolean follows(SiteStatus standby, SiteStatus source) {

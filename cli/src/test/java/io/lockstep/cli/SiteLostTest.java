@@ -35,7 +35,7 @@ final class SiteLostTest {
 
             assertThat(lost(a, c).out())
                     .isEqualTo("{\"revision\":3,\"type\":\"PUT\",\"key\":\"missing\",\"value\":\"1\"}\n");
-            assertThat(lost(a, b).err()).contains("does not lead", "--other-endpoints " + c.endpoint(0));
+            assertThat(lost(a, b).err()).contains("does not lead", "--other-endpoints");
             assertThat(lost(b, c).err()).startsWith("nothing to list");
 
             c.kill(0);
