@@ -41,7 +41,7 @@ public record RpcLimits(Requests requests, Reads reads, Calls calls, Streams str
      */
     public record Streams(int maxOpen, Duration leaderlessPatience, Duration unreadPatience) {}
 
-    /** The part of the memory outside the heap that answers may take while they wait. */
+    /** Waiting answers may take as many bytes as this fraction of the heap has: a quarter. */
     private static final int MEMORY_SHARE = 4;
 
     /** How much larger than its request a gRPC message may be; the same as in etcd. */
