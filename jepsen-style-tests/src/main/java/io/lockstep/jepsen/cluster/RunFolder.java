@@ -1,8 +1,13 @@
 package io.lockstep.jepsen.cluster;
 
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.WRITE;
+
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -63,28 +68,49 @@ public final class RunFolder {
         throw new IOException("no free run number under " + ROOT + ": remove folders of runs that are over");
     }
 
-    private static void sweep() throws IOException {
-        List<Path> folders;
-        try (Stream<Path> list = Files.list(ROOT)) {
-            folders = list.filter(path -> path.getFileName().toString().matches("\\d+"))
-                    .toList();
-        }
-        for (Path folder : folders) {
-            if (!isOwned(folder)) {
-                new RunFolder(Integer.parseInt(folder.getFileName().toString()), folder).remove();
+    /**
+     * Removes what dead runs left. Only one run of this machine sweeps at a time: two would fail on each other's deletions, and
+     * the slower one could remove a folder that a third run has just claimed. A file lock excludes only other processes, so the
+     * method is also synchronized.
+     */
+    private static synchronized void sweep() throws IOException {
+        try (FileChannel lock = FileChannel.open(ROOT.resolve("sweep.lock"), CREATE, WRITE)) {
+            var unused = lock.lock(); // closing the channel releases it
+            List<Path> folders;
+            try (Stream<Path> list = Files.list(ROOT)) {
+                folders = list.filter(path -> path.getFileName().toString().matches("\\d+"))
+                        .toList();
+            }
+            for (Path folder : folders) {
+                if (isAbandoned(folder)) {
+                    new RunFolder(Integer.parseInt(folder.getFileName().toString()), folder).remove();
+                }
             }
         }
     }
 
-    private static boolean isOwned(Path folder) throws IOException {
-        Path owner = folder.resolve("owner");
-        if (!Files.exists(owner) || Files.size(owner) == 0) {
-            // Its owner may be about to write the file.
-            Instant made = Files.getLastModifiedTime(folder).toInstant();
-            return made.plus(UNOWNED_AFTER).isAfter(Instant.now());
+    /** Whether the folder exists and its owner is dead. A living owner may create or remove it at any moment. */
+    static boolean isAbandoned(Path folder) throws IOException {
+        try {
+            String[] owner = ownerOf(folder).split(" ");
+            if (owner.length == 2) {
+                return !startOf(Long.parseLong(owner[0])).equals(owner[1]);
+            }
+            // The owner may be about to write the file, or may have just deleted it.
+            Instant changed = Files.getLastModifiedTime(folder).toInstant();
+            return changed.plus(UNOWNED_AFTER).isBefore(Instant.now());
+        } catch (NoSuchFileException removed) {
+            return false;
         }
-        String[] words = Files.readString(owner).split(" ");
-        return startOf(Long.parseLong(words[0])).equals(words[1]);
+    }
+
+    /** The owner's process id and start time; empty if the folder names no owner. */
+    private static String ownerOf(Path folder) throws IOException {
+        try {
+            return Files.readString(folder.resolve("owner"));
+        } catch (NoSuchFileException none) {
+            return "";
+        }
     }
 
     /**
