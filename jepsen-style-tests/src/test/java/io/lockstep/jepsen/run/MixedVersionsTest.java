@@ -2,6 +2,7 @@ package io.lockstep.jepsen.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.lockstep.jepsen.check.Certificate;
 import io.lockstep.jepsen.check.CheckResult;
@@ -28,6 +29,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -94,8 +96,7 @@ final class MixedVersionsTest {
         for (String version : List.of(TODAY, Released.COMMIT, TODAY)) {
             for (int member = 0; member < MEMBERS; member++) {
                 if (version.equals(TODAY) && member > 0) {
-                    assertThatThrownBy(() -> addNewKind(0))
-                            .hasMessageContaining("needs newer software on every member");
+                    assertNewKindIsRefused();
                 }
                 nodes[member].close();
                 start(member, version);
@@ -189,6 +190,16 @@ final class MixedVersionsTest {
             operator.add(IPV6);
             return true;
         }
+    }
+
+    /** A member refuses any addition as "unhealthy" until it has connected again to the one that was restarted. */
+    private void assertNewKindIsRefused() {
+        AtomicReference<Throwable> refusal = new AtomicReference<>();
+        until(() -> {
+            refusal.set(catchThrowable(() -> addNewKind(0)));
+            return !String.valueOf(refusal.get()).contains("unhealthy cluster");
+        });
+        assertThat(refusal.get()).hasMessageContaining("needs newer software on every member");
     }
 
     /** Each member takes a write, and all hold the same at the newest revision that each of them has. */
