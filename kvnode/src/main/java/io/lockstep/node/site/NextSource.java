@@ -1,7 +1,9 @@
 package io.lockstep.node.site;
 
+import io.grpc.Status;
 import io.lockstep.api.KVGrpc;
 import io.lockstep.api.RangeRequest;
+import io.lockstep.node.error.KvException;
 import io.lockstep.proto.log.FollowSource;
 import io.lockstep.proto.log.SetSite;
 import io.lockstep.proto.site.Site;
@@ -37,7 +39,7 @@ final class NextSource {
     CompletableFuture<SetSite> after(SourceClient source, SiteRecord there) {
         SiteRecord here = self.record();
         if (!hasHistoryOfItsSource(here) || !hasHistoryOfItsSource(there)) {
-            return OtherSite.refused("a copy is under way, or the source was superseded");
+            return CompletableFuture.failedFuture(new HistoryMayDiffer());
         }
         RangeRequest newest = RangeRequest.newBuilder()
                 .setKey(SourceClient.FIRST_KEY)
@@ -51,6 +53,22 @@ final class NextSource {
                                 .setSource(there.getSource())
                                 .setEpoch(Math.max(here.getEpoch(), there.getEpoch())))
                         .build());
+    }
+
+    /**
+     * Tells the operator what a failure of {@link #after} means. Only a history that may differ needs {@code --force},
+     * which deletes what only this site has. Any other failure may pass: in every planned switch there is a moment in
+     * which the source has yielded and the next site does not lead yet.
+     */
+    static String problem(Site next, Throwable failure) {
+        String name = OtherSite.name(next);
+        if (KvException.causeOf(failure) instanceof HistoryMayDiffer
+                || SourceClient.codeOf(failure) == Status.Code.OUT_OF_RANGE) {
+            return "the source does not lead any more: have this site follow the one that does, by \"kv site follow "
+                    + name + " --force\"";
+        }
+        return "the source has yielded to " + name + "; this site follows that one as soon as it leads and both can be"
+                + " reached from here";
     }
 
     private static boolean hasHistoryOfItsSource(SiteRecord site) {
@@ -70,5 +88,14 @@ final class NextSource {
                         throw OtherSite.refusal(OtherSite.name(next) + " does not lead");
                     }
                 });
+    }
+
+    /** One of the two sites is in the middle of a copy, or the source was superseded. */
+    static final class HistoryMayDiffer extends Exception {
+        private static final long serialVersionUID = 1L;
+
+        HistoryMayDiffer() {
+            super("a copy is under way, or the source was superseded");
+        }
     }
 }

@@ -33,8 +33,8 @@ public final class SourceCheck {
     private final Introduction introduction;
     private final NextSource nextSource;
     /**
-     * What the operator must do because the source has stopped leading; empty if nothing. Written by event loops, read
-     * by any thread.
+     * Why this site still has a source that has stopped leading; empty if all is well. Written by event loops, read by
+     * any thread.
      */
     private volatile String problem = "";
 
@@ -77,7 +77,7 @@ public final class SourceCheck {
         return others.record().getRole() == Role.FOLLOWS && isLeader.getAsBoolean();
     }
 
-    /** Returns a line that tells the operator which site to follow instead, or an empty string if all is well. */
+    /** Returns a line for the operator if the source has stopped leading, or an empty string if all is well. */
     public String problem() {
         return asks() ? problem : "";
     }
@@ -115,8 +115,7 @@ public final class SourceCheck {
                 .<Object>thenApply(done -> done)
                 .exceptionally(failure -> {
                     LOG.debug("this site stays where it is: {}", OtherSite.reason(failure));
-                    problem = "the source does not lead any more: have this site follow the one that does, by \"kv site"
-                            + " follow " + next + " --force\"";
+                    problem = NextSource.problem(there.getSource(), failure);
                     return null;
                 });
     }
