@@ -17,6 +17,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -30,16 +31,18 @@ final class Backups {
 
     private final Path directory;
     private final NodeIdentity identity;
-    private final ReplicatedState state;
+    /** Makes a checkpoint of the state in the given directory. */
+    private final Function<Path, ReplicatedState.Frozen> freeze;
     /** The number of open backups. Updated by the threads that serve the clients' streams. */
     private final AtomicInteger open = new AtomicInteger();
     /** Numbers the checkpoint directories. Incremented by the threads that make backups. */
     private final AtomicInteger made = new AtomicInteger();
 
-    Backups(NodeStorage storage) throws IOException {
-        this.directory = storage.directory.resolve("backup");
-        this.identity = storage.identity;
-        this.state = storage.state;
+    Backups(Path dataDirectory, NodeIdentity identity, Function<Path, ReplicatedState.Frozen> freeze)
+            throws IOException {
+        this.directory = dataDirectory.resolve("backup");
+        this.identity = identity;
+        this.freeze = freeze;
         if (Files.exists(directory)) {
             delete(directory);
         }
@@ -65,7 +68,7 @@ final class Backups {
         Path checkpoint = directory.resolve(Integer.toString(made.incrementAndGet()));
         try {
             Files.createDirectories(directory);
-            ReplicatedState.Frozen frozen = state.freeze(checkpoint);
+            ReplicatedState.Frozen frozen = freeze.apply(checkpoint);
             BackupManifest.Builder manifest = BackupManifest.newBuilder()
                     .setClusterId(identity.clusterId())
                     .setMemberId(identity.memberId())
@@ -79,8 +82,22 @@ final class Backups {
                     .addAllFiles(filesOf(checkpoint));
             return new Open(checkpoint, new BackupSource(checkpoint, manifest.build()));
         } catch (IOException e) {
-            throw new UncheckedIOException("no backup can be made in " + directory, e);
+            throw discard(checkpoint, new UncheckedIOException("no backup can be made in " + directory, e));
+        } catch (RuntimeException e) {
+            throw discard(checkpoint, e);
         }
+    }
+
+    /** Deletes the checkpoint of a backup that failed, since its links would keep old files of the state on disk. */
+    private static RuntimeException discard(Path checkpoint, RuntimeException failure) {
+        try {
+            if (Files.exists(checkpoint)) {
+                delete(checkpoint);
+            }
+        } catch (IOException e) {
+            failure.addSuppressed(e);
+        }
+        return failure;
     }
 
     /** The files of a checkpoint, as a manifest names them. */
@@ -127,8 +144,11 @@ final class Backups {
         @Override
         public void close() throws IOException {
             open.decrementAndGet();
-            source.close();
-            delete(checkpoint);
+            try {
+                source.close();
+            } finally {
+                delete(checkpoint);
+            }
         }
     }
 }

@@ -26,7 +26,8 @@ final class NodeBackground {
         StateComparison comparison = parts.opened(
                 new StateComparison(storage, replication, config.upkeep().corruptCheckInterval()));
         LeaderMoves moves = new LeaderMoves(replication.group);
-        maintenance = new NodeMaintenance(upkeep, moves, new Backups(storage), setup.logLevel());
+        Backups backups = new Backups(storage.directory, storage.identity, storage.state::freeze);
+        maintenance = new NodeMaintenance(upkeep, moves, backups, setup.logLevel());
         members = new NodeMembers(storage, replication, config.limits().maxLearners());
         parts.opened(new MemberKeeper(members)).start();
         replication.group.answerJoins(new NodeJoins(storage, replication)::answer);
