@@ -7,6 +7,7 @@ import io.lockstep.jepsen.history.Outcome;
 import io.lockstep.jepsen.nemesis.FaultRecord;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /**
  * How much a run has shown. A run in which nothing succeeded, or in which a fault did nothing, proves nothing: that is
@@ -19,11 +20,7 @@ final class Statistics {
 
     static CheckResult check(List<Operation> history, List<FaultRecord> faults, int plannedFaults) {
         List<String> problems = new ArrayList<>();
-        Report.byAction(history).forEach((name, outcomes) -> {
-            if (outcomes.getOrDefault(Outcome.OK, 0) == 0) {
-                problems.add("no " + name + " ever succeeded");
-            }
-        });
+        neverSucceeded(history).forEach(name -> problems.add("no " + name + " ever succeeded"));
         if (history.isEmpty()) {
             problems.add("nothing was tried");
         }
@@ -47,6 +44,14 @@ final class Statistics {
                 problems.isEmpty() ? Verdict.VALID : Verdict.UNKNOWN,
                 history.size() + " operations, " + faults.size() + " faults",
                 problems);
+    }
+
+    /** The names of the actions that were tried, and failed each time. */
+    static List<String> neverSucceeded(List<Operation> history) {
+        return Report.byAction(history).entrySet().stream()
+                .filter(action -> !action.getValue().containsKey(Outcome.OK))
+                .map(Map.Entry::getKey)
+                .toList();
     }
 
     static boolean writesBetween(List<Operation> history, long fromNanos, long toNanos) {

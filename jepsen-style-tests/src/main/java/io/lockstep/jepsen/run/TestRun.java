@@ -35,7 +35,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
@@ -249,9 +248,9 @@ public final class TestRun {
     }
 
     private void work(Cluster cluster, Plan plan, long originNanos) {
-        long endNanos = originNanos + options.time().toNanos();
-        AtomicBoolean faultsLeft = new AtomicBoolean(true); // nemesis thread to client threads
-        BooleanSupplier goOn = () -> faultsLeft.get() || System.nanoTime() - endNanos < 0;
+        WorkingTime time =
+                new WorkingTime(recorder, originNanos + options.time().toNanos());
+        BooleanSupplier goOn = () -> time.continuesAt(System.nanoTime());
         Nemesis nemesis = new Nemesis(
                 cluster,
                 plan,
@@ -262,7 +261,7 @@ public final class TestRun {
                 nemesis.run(originNanos);
                 alongside.accept(cluster);
             } finally {
-                faultsLeft.set(false);
+                time.faultsEnded(System.nanoTime());
             }
         };
         try (Clients clients = new Clients(options, cluster, workload, recorder, goOn)) {

@@ -1,0 +1,44 @@
+package io.lockstep.jepsen.run;
+
+import io.lockstep.jepsen.history.Recorder;
+import java.time.Duration;
+
+/**
+ * How long the clients of a run work: for the planned time, and until the faults are over.
+ *
+ * <p>On a busy machine a fault can begin before a new node has answered much, and end after the planned time. Such a run would prove
+ * nothing. So the clients work overtime, until each action that they tried has succeeded once. All times are {@link System#nanoTime}.
+ */
+final class WorkingTime {
+    static final Duration MAX_OVERTIME = Duration.ofSeconds(20);
+
+    private final Recorder recorder;
+    private final long plannedEndNanos;
+
+    private final Object lock = new Object(); // the nemesis thread against client threads
+    private boolean faultsLeft = true;
+    private long overtimeEndNanos;
+
+    WorkingTime(Recorder recorder, long plannedEndNanos) {
+        this.recorder = recorder;
+        this.plannedEndNanos = plannedEndNanos;
+    }
+
+    void faultsEnded(long nowNanos) {
+        synchronized (lock) {
+            faultsLeft = false;
+            overtimeEndNanos = nowNanos + Math.max(0, plannedEndNanos - nowNanos) + MAX_OVERTIME.toNanos();
+        }
+    }
+
+    /** Whether a client takes another action. */
+    boolean continuesAt(long nowNanos) {
+        synchronized (lock) {
+            if (faultsLeft || nowNanos - plannedEndNanos < 0) {
+                return true;
+            }
+            return nowNanos - overtimeEndNanos < 0
+                    && !Statistics.neverSucceeded(recorder.history()).isEmpty();
+        }
+    }
+}
