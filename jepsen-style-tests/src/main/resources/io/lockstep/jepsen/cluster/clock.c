@@ -13,6 +13,7 @@
 #include <fcntl.h>
 #include <pthread.h>
 #include <stdarg.h>
+#include <sched.h>
 #include <stdatomic.h>
 #include <stdint.h>
 #include <stdio.h>
@@ -39,6 +40,7 @@ static int (*next_gettime)(clockid_t, struct timespec *);
 static int (*next_timedwait)(pthread_cond_t *, pthread_mutex_t *, const struct timespec *);
 static int (*next_clockwait)(pthread_cond_t *, pthread_mutex_t *, clockid_t, const struct timespec *);
 
+/* A signal handler that reads the clock, as a profiler's does, can wait for this lock for ever. */
 static atomic_flag busy = ATOMIC_FLAG_INIT;
 static double rate = 1;
 static int64_t since; /* the rate's */
@@ -84,7 +86,7 @@ static int64_t real_now(void) {
 static int64_t shift(void) {
     find();
     if (!control) return 0;
-    while (atomic_flag_test_and_set_explicit(&busy, memory_order_acquire)) {}
+    while (atomic_flag_test_and_set_explicit(&busy, memory_order_acquire)) sched_yield(); /* its holder may need this core */
     int64_t now = real_now();
     double wanted = 1 + control->drift;
     if (wanted != rate) {
