@@ -90,6 +90,19 @@ final class LauncherTest {
     }
 
     @Test
+    void anyCommand_notOnLinux_hasNoOptionThatOnlyLinuxKnows() throws Exception {
+        write(home.resolve("bin/kv"), Files.readString(LAUNCHER).replace("/proc/", "/no-proc/"));
+        for (String file : List.of("cli.jvm", "node.jvm")) {
+            write(home.resolve("conf").resolve(file), Files.readString(Path.of("src/main/conf", file)));
+        }
+        for (String command : List.of("get", "node")) {
+            assertThat(run(Map.of(), command))
+                    .contains("-Dio.netty.jfr.enabled=false")
+                    .noneMatch(option -> option.contains("HugePages") || option.startsWith("@"));
+        }
+    }
+
+    @Test
     void command_optionsOfNodes_areNotItsOwn() throws Exception {
         assertThat(run(Map.of("LOCKSTEP_JVM_OPTIONS", "-Xmx2g"), "get", "*"))
                 .contains("@" + home.resolve("conf/cli.jvm"), "*")
