@@ -80,7 +80,7 @@ final class NodeStart implements Lifecycle.Starter {
             Files.createDirectories(config.logDirectory());
             Files.createDirectories(config.voteDirectory());
             Files.createDirectories(config.snapshotDirectory());
-            log = new GuardedLogStorage(
+            log = GuardedLogStorage.open(
                     config.logDirectory(),
                     config.groupId(),
                     options,

@@ -71,7 +71,19 @@ public final class GuardedLogStorage implements LogStorage {
      * @param onBroken receives the reason when the log fails
      * @throws RaftStartException if the log is damaged
      */
-    public GuardedLogStorage(
+    public static GuardedLogStorage open(
+            Path directory,
+            String groupId,
+            RaftOptions options,
+            LongSupplier newestSnapshot,
+            long truncationLag,
+            RaftMetrics metrics,
+            Consumer<String> onBroken)
+            throws RaftStartException, IOException {
+        return new GuardedLogStorage(directory, groupId, options, newestSnapshot, truncationLag, metrics, onBroken);
+    }
+
+    private GuardedLogStorage(
             Path directory,
             String groupId,
             RaftOptions options,

@@ -40,7 +40,7 @@ class GuardedLogStorageTest {
     @BeforeEach
     void open() throws Exception {
         Files.createDirectories(directory.resolve("log"));
-        log = new GuardedLogStorage(
+        log = GuardedLogStorage.open(
                 directory.resolve("log"),
                 "g",
                 new RaftOptions(),

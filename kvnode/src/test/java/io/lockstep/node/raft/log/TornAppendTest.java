@@ -50,7 +50,7 @@ class TornAppendTest {
     }
 
     private GuardedLogStorage openLog() throws Exception {
-        return new GuardedLogStorage(log, "g", options(), () -> 0, 10, RaftMetrics.NONE, what -> {});
+        return GuardedLogStorage.open(log, "g", options(), () -> 0, 10, RaftMetrics.NONE, what -> {});
     }
 
     private static RaftOptions options() {
