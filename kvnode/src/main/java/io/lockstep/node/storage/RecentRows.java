@@ -40,7 +40,7 @@ final class RecentRows {
     }
 
     private final long maxBytes;
-    private final AtomicReferenceArray<Row> places = new AtomicReferenceArray<>(PLACES);
+    private final AtomicReferenceArray<Row> places;
     private final AtomicLong bytes = new AtomicLong();
     private final AtomicInteger nextToForget = new AtomicInteger();
 
@@ -49,9 +49,9 @@ final class RecentRows {
 
     RecentRows(long maxBytes) {
         this.maxBytes = maxBytes;
-        for (int place = 0; place < PLACES; place++) {
-            places.setPlain(place, Row.NONE);
-        }
+        Row[] empty = new Row[PLACES];
+        Arrays.fill(empty, Row.NONE);
+        this.places = new AtomicReferenceArray<>(empty);
     }
 
     /** How many writes there were: a snapshot that is taken now has them all. */

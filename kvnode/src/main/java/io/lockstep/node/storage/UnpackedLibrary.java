@@ -23,7 +23,8 @@ final class UnpackedLibrary {
             return; // not on Linux: there a mapped file may have to stay
         }
         try (Stream<String> lines = Files.lines(maps)) {
-            for (String file : lines.map(MAPPED::matcher)
+            for (String file : lines.filter(line -> line.contains("rocksdb")) // much quicker than the pattern
+                    .map(MAPPED::matcher)
                     .filter(Matcher::find)
                     .map(match -> match.group(1))
                     .distinct()
