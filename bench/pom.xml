@@ -129,6 +129,10 @@
           <systemPropertyVariables>
             <kv.node.jvm>${project.basedir}/src/test/conf/node.jvm</kv.node.jvm>
           </systemPropertyVariables>
+          <environmentVariables>
+            <!-- For null servers and ZooKeeper, which live for seconds here: the same reason as in that file. -->
+            <JAVA_TOOL_OPTIONS>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -Dio.netty.jfr.enabled=false</JAVA_TOOL_OPTIONS>
+          </environmentVariables>
         </configuration>
       </plugin>
       <plugin>

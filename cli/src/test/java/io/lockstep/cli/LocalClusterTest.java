@@ -28,6 +28,10 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("cluster")
 @Timeout(240)
 final class LocalClusterTest {
+    /** These nodes live for seconds, and their start is most of their work. */
+    private static final String QUICK_START = "-XX:+UseSerialGC -Xmx256m -XX:MetaspaceSize=128m"
+            + " -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -Dio.netty.jfr.enabled=false";
+
     /** A blank in the path, since people have such folders. */
     @TempDir
     Path temporary;
@@ -43,7 +47,7 @@ final class LocalClusterTest {
         Files.writeString(
                 program,
                 "#!/bin/sh\nshift\nexec '" + Path.of(System.getProperty("java.home"), "bin", "java")
-                        + "' $LOCKSTEP_JVM_OPTIONS -XX:+UseSerialGC -Xmx256m -cp '"
+                        + "' $LOCKSTEP_JVM_OPTIONS " + QUICK_START + " -cp '"
                         + System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"))
                         + "' io.lockstep.node.Main \"$@\"\n");
         Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwxr-xr-x"));
