@@ -130,7 +130,7 @@
             <kv.node.jvm>${project.basedir}/src/test/conf/node.jvm</kv.node.jvm>
           </systemPropertyVariables>
           <environmentVariables>
-            <!-- For null servers and ZooKeeper, which live for seconds here: the same reason as in that file. -->
+            <!-- Null servers and ZooKeeper run for seconds in these tests, so verifying and optimising their code does not pay. -->
             <JAVA_TOOL_OPTIONS>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -Dio.netty.jfr.enabled=false</JAVA_TOOL_OPTIONS>
           </environmentVariables>
         </configuration>
