@@ -64,6 +64,7 @@ final class ProtocolSniffer extends ByteToMessageDecoder {
             return;
         }
         if (mayBeHttp2) {
+            ctx.pipeline().addBefore(ctx.name(), null, new GatheredWrites());
             Negotiation.becomeGrpc(ctx, grpcHandler);
             ctx.pipeline().remove(this);
         } else if (beginsLikeAMethod(in)) {
