@@ -54,7 +54,8 @@ final class RangeAnswerMarshaller implements Marshaller<RangeAnswer> {
                 return 0;
             }
             drained = true;
-            CodedOutputStream out = CodedOutputStream.newInstance(target);
+            CodedOutputStream out =
+                    CodedOutputStream.newInstance(target, Math.min(sizeBytes, CodedOutputStream.DEFAULT_BUFFER_SIZE));
             write(answer, out);
             out.flush();
             return sizeBytes;

@@ -127,7 +127,11 @@ public final class ApplyBatch implements Reader {
 
     /** Bytes that this batch changes. */
     public long sizeBytes() {
-        return sizeBytes + sortedRows.stream().mapToLong(SortedRows::sizeBytes).sum();
+        long bytes = sizeBytes;
+        for (SortedRows rows : sortedRows) { // no stream: this runs after every command
+            bytes += rows.sizeBytes();
+        }
+        return bytes;
     }
 
     /** The command under way stands: what follows belongs to the next one. */
