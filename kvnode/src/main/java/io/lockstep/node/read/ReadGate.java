@@ -2,6 +2,8 @@ package io.lockstep.node.read;
 
 import io.lockstep.node.error.KvException;
 import io.lockstep.proto.site.SiteRecord;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -10,7 +12,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -242,7 +243,10 @@ public final class ReadGate implements AutoCloseable {
         if (reads.isEmpty()) {
             return;
         }
-        Map<Executor, List<WaitingRead>> groups = reads.stream().collect(Collectors.groupingBy(read -> read.executor));
+        Map<Executor, List<WaitingRead>> groups = new HashMap<>();
+        for (WaitingRead read : reads) {
+            groups.computeIfAbsent(read.executor, executor -> new ArrayList<>()).add(read);
+        }
         // Each executor decrements this once it has answered its reads.
         AtomicInteger open = new AtomicInteger(groups.size());
         groups.forEach((executor, group) -> executor.execute(() -> {

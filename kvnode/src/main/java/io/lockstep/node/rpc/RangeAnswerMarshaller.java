@@ -32,7 +32,7 @@ final class RangeAnswerMarshaller implements Marshaller<RangeAnswer> {
         private final int sizeBytes;
         private boolean drained;
 
-        /** Only for a reader that does not drain (the gateway); gRPC does. */
+        /** Only for a reader that takes the answer in several steps. */
         private @Nullable InputStream copy;
 
         AnswerStream(RangeAnswer answer) {
@@ -68,6 +68,11 @@ final class RangeAnswerMarshaller implements Marshaller<RangeAnswer> {
 
         @Override
         public int read(byte[] target, int offset, int length) throws IOException {
+            if (copy == null && !drained && length >= sizeBytes) {
+                drained = true;
+                write(answer, CodedOutputStream.newInstance(target, offset, sizeBytes));
+                return sizeBytes;
+            }
             return copied().read(target, offset, length);
         }
 

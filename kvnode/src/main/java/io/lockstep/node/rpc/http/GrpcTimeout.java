@@ -7,9 +7,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The header {@code Grpc-Timeout}: how long a client of the gateway waits at most, such as {@code 5S} or {@code 300m}. */
-final class GrpcTimeout {
-    static final long NONE = Long.MAX_VALUE;
+/** The header {@code Grpc-Timeout}: how long a client waits at most, such as {@code 5S} or {@code 300m}. */
+public final class GrpcTimeout {
+    public static final long NONE = Long.MAX_VALUE;
 
     private static final Pattern FORM = Pattern.compile("(\\d{1,18})([HMSmun])");
 
@@ -17,7 +17,12 @@ final class GrpcTimeout {
 
     /** {@link #NONE} without the header, or if it can't be read. */
     static long nanos(HttpHeaders headers) {
-        Matcher form = FORM.matcher(text(headers));
+        return nanos(text(headers));
+    }
+
+    /** {@link #NONE} if the header's value can't be read. */
+    public static long nanos(CharSequence value) {
+        Matcher form = FORM.matcher(value);
         if (!form.matches()) {
             return NONE;
         }

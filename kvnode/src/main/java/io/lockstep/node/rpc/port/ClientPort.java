@@ -164,7 +164,9 @@ public final class ClientPort implements AutoCloseable {
 
     private ProtocolSniffer sniffer(GrpcHttp2ConnectionHandler grpc) {
         return new ProtocolSniffer(
-                grpc, http::takeOver, config.http().firstBytesTimeout().toMillis());
+                ctx -> Negotiation.becomeGrpc(ctx, grpc, services.direct()),
+                http::takeOver,
+                config.http().firstBytesTimeout().toMillis());
     }
 
     private void bind(List<SocketAddress> addresses, ServerCredentials credentials) throws IOException {

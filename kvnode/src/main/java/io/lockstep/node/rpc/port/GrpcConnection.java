@@ -7,28 +7,37 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.netty.handler.codec.http2.Http2Error;
+import io.netty.handler.codec.http2.Http2Headers;
+import io.netty.handler.codec.http2.Http2Stream;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The HTTP/2 connection below gRPC's calls, for what its interface can't do: to send a message piece by piece, and to end a call whose answer is on
- * its way. gRPC keeps the headers and the trailers of the call. On the connection's event loop.
+ * The HTTP/2 connection below gRPC's calls, for what its interface can't do: to send a message piece by piece, to end a
+ * call whose answer is on its way, and to answer {@link DirectCalls}. Runs on the connection's event loop.
  */
 final class GrpcConnection {
+    /** In front of a message of gRPC: whether it is compressed, and how long it is. */
+    static final int PREFIX_BYTES = 5;
+
     private static final Attributes.Key<GrpcConnection> KEY = Attributes.Key.create("lockstep-connection");
 
     private final Channel channel;
     private final GrpcHttp2ConnectionHandler handler;
+    private int startingStream;
+    private boolean flushScheduled;
+    private boolean pinged;
 
-    private GrpcConnection(Channel channel, GrpcHttp2ConnectionHandler handler) {
+    GrpcConnection(Channel channel, GrpcHttp2ConnectionHandler handler) {
         this.channel = channel;
         this.handler = handler;
     }
 
     /** Has the calls of the connection know it. */
-    static void attach(Attributes.Builder attributes, Channel channel, GrpcHttp2ConnectionHandler handler) {
-        attributes.set(KEY, new GrpcConnection(channel, handler));
+    void attachTo(Attributes.Builder attributes) {
+        attributes.set(KEY, this);
     }
 
     /** Null: the call is one in process. */
@@ -36,9 +45,29 @@ final class GrpcConnection {
         return call.getAttributes().get(KEY);
     }
 
-    /** The stream of the call that begins right now: gRPC has its handler run before the next one is read. */
-    int newestStream() {
-        return handler.connection().remote().lastStreamCreated();
+    Http2ConnectionHandler handler() {
+        return handler;
+    }
+
+    /** Notes the stream whose headers gRPC gets next. gRPC runs the call's handler at once. */
+    void starting(int stream) {
+        startingStream = stream;
+    }
+
+    /** The stream of the call that gRPC is starting right now. */
+    int startingStream() {
+        return startingStream;
+    }
+
+    void pinged() {
+        pinged = true;
+    }
+
+    /** Whether the client has sent a ping since this method was last called. */
+    boolean takePing() {
+        boolean was = pinged;
+        pinged = false;
+        return was;
     }
 
     Executor loop() {
@@ -63,8 +92,30 @@ final class GrpcConnection {
         return handler.encoder().writeData(context, stream, piece, 0, false, channel.newPromise());
     }
 
+    /** Leaves with the next flush. If it fails, netty resets the stream or closes the connection. */
+    void write(int stream, Http2Headers headers, boolean last) {
+        ChannelHandlerContext context = channel.pipeline().context(handler);
+        if (context != null) {
+            var unused = handler.encoder().writeHeaders(context, stream, headers, 0, last, channel.newPromise());
+        }
+    }
+
+    /** Writes a whole answer of at most {@link SmallAnswer#MAX_BYTES}. Leaves with the next flush. */
+    void writeSmall(Http2Stream stream, byte[] message, Http2Headers trailers) {
+        handler.encoder().flowController().addFlowControlled(stream, new SmallAnswer(this, stream, message, trailers));
+    }
+
     void flush() {
+        flushScheduled = false;
         channel.flush();
+    }
+
+    /** Flushes after the event loop's current work, so that the answers from that work share a packet. */
+    void flushSoon() {
+        if (!flushScheduled) {
+            flushScheduled = true;
+            loop().execute(this::flush);
+        }
     }
 
     /** Whatever of the call's answer was not taken is dropped. */

@@ -5,21 +5,41 @@ import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServiceDescriptor;
+import io.lockstep.api.KVGrpc;
 import io.lockstep.node.rpc.CallIntake;
 import io.lockstep.node.rpc.ServiceTable;
 import io.lockstep.node.rpc.StreamRpc;
 import io.lockstep.node.rpc.UnaryRpc;
+import io.netty.util.AsciiString;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /** The service table in gRPC's own terms. */
 final class GrpcServices {
     private final ServiceTable table;
     private final CallIntake intake;
     private final LateRequests lateRequests = new LateRequests();
+    private final Map<AsciiString, UnaryMethod<?, ?>> direct = new HashMap<>();
 
     GrpcServices(ServiceTable table, CallIntake intake) {
         this.table = table;
         this.intake = intake;
+        for (MethodDescriptor<?, ?> method : KVGrpc.getServiceDescriptor().getMethods()) {
+            UnaryRpc<?, ?> rpc = table.find(method.getFullMethodName());
+            if (rpc != null) {
+                direct.put(AsciiString.of("/" + method.getFullMethodName()), new UnaryMethod<>(rpc, intake));
+            }
+        }
+    }
+
+    /**
+     * The methods for {@link DirectCalls}, by path: those that read and write keys. They are the most frequent, and each
+     * ends by a deadline of its own, so they don't need gRPC's timer.
+     */
+    Map<AsciiString, UnaryMethod<?, ?>> direct() {
+        return Collections.unmodifiableMap(direct);
     }
 
     /** @param nowNanos of {@link System#nanoTime} */
@@ -53,7 +73,7 @@ final class GrpcServices {
         MethodDescriptor<Q, R> method = rpc.mayAnswerInPieces()
                 ? rpc.method().toBuilder().setType(MethodType.SERVER_STREAMING).build()
                 : rpc.method();
-        definition.addMethod(method, new UnaryCallHandler<>(rpc, intake, lateRequests));
+        definition.addMethod(method, new UnaryCallHandler<>(new UnaryMethod<>(rpc, intake), lateRequests));
     }
 
     private <Q extends Message, R extends Message> void addStream(

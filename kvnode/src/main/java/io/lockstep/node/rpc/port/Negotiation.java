@@ -8,6 +8,7 @@ import io.grpc.netty.InternalNettyServerCredentials;
 import io.grpc.netty.InternalProtocolNegotiationEvent;
 import io.grpc.netty.InternalProtocolNegotiator;
 import io.grpc.netty.InternalProtocolNegotiators;
+import io.lockstep.node.rpc.auth.Credentials;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPipeline;
@@ -15,6 +16,7 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.util.AsciiString;
 import java.util.Map;
 import java.util.function.Function;
+import javax.net.ssl.SSLSession;
 
 /**
  * The one class that touches grpc-netty's internal API: it lets a handler of ours look at a connection before gRPC has
@@ -54,16 +56,27 @@ final class Negotiation {
         });
     }
 
-    /** Makes the connection gRPC's: puts its handlers behind the given one, which then leaves. */
-    static void becomeGrpc(ChannelHandlerContext ctx, GrpcHttp2ConnectionHandler grpcHandler) {
+    /**
+     * Makes the connection gRPC's: puts its handlers behind the given one, which then leaves.
+     *
+     * @param direct the methods for {@link DirectCalls}
+     */
+    static void becomeGrpc(
+            ChannelHandlerContext ctx,
+            GrpcHttp2ConnectionHandler grpcHandler,
+            Map<AsciiString, UnaryMethod<?, ?>> direct) {
         Attributes.Builder attributes = Attributes.newBuilder()
                 .set(Grpc.TRANSPORT_ATTR_LOCAL_ADDR, ctx.channel().localAddress())
                 .set(Grpc.TRANSPORT_ATTR_REMOTE_ADDR, ctx.channel().remoteAddress());
-        GrpcConnection.attach(attributes, ctx.channel(), grpcHandler);
+        GrpcConnection connection = new GrpcConnection(ctx.channel(), grpcHandler);
+        connection.attachTo(attributes);
         SslHandler ssl = ctx.pipeline().get(SslHandler.class);
-        if (ssl != null) {
-            attributes.set(Grpc.TRANSPORT_ATTR_SSL_SESSION, ssl.engine().getSession());
+        SSLSession session = ssl == null ? null : ssl.engine().getSession();
+        if (session != null) {
+            attributes.set(Grpc.TRANSPORT_ATTR_SSL_SESSION, session);
         }
+        DirectCalls.install(direct, connection, Credentials.of(session));
+        ctx.pipeline().addBefore(ctx.name(), null, new GatheredWrites());
         ctx.pipeline().addAfter(ctx.name(), null, InternalProtocolNegotiators.grpcNegotiationHandler(grpcHandler));
         ctx.fireUserEventTriggered(InternalProtocolNegotiationEvent.withAttributes(
                 InternalProtocolNegotiationEvent.getDefault(), attributes.build()));

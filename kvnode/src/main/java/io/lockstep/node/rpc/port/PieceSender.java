@@ -20,9 +20,6 @@ final class PieceSender {
     /** Of one answer, in memory. */
     static final int MAX_BYTES = MAX_PIECES * PIECE_BYTES;
 
-    /** In front of a message of gRPC: not compressed, and how long it is. */
-    private static final int HEAD_BYTES = 5;
-
     private final GrpcConnection connection;
     private final int stream;
     private final LongAnswer answer;
@@ -40,7 +37,8 @@ final class PieceSender {
 
     /** Once the headers are on their way. */
     void start() {
-        ByteBuf head = connection.buffer(HEAD_BYTES).writeByte(0).writeInt(answer.sizeBytes());
+        ByteBuf head =
+                connection.buffer(GrpcConnection.PREFIX_BYTES).writeByte(0).writeInt(answer.sizeBytes());
         write(head);
         next();
     }

@@ -1,6 +1,5 @@
 package io.lockstep.node.rpc.port;
 
-import io.grpc.netty.GrpcHttp2ConnectionHandler;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.ChannelHandlerContext;
@@ -19,15 +18,18 @@ import org.jspecify.annotations.Nullable;
  */
 final class ProtocolSniffer extends ByteToMessageDecoder {
     private final ByteBuf preface = Http2CodecUtil.connectionPrefaceBuf();
-    private final GrpcHttp2ConnectionHandler grpcHandler;
+    private final Consumer<ChannelHandlerContext> grpc;
     private final Consumer<ChannelPipeline> http1;
     private final long firstBytesTimeoutMillis;
     private @Nullable Future<?> timeout;
 
-    /** @param http1 puts the handlers of HTTP/1 at the end of a pipeline */
+    /**
+     * @param grpc puts the handlers of gRPC around this one
+     * @param http1 puts the handlers of HTTP/1 at the end of a pipeline
+     */
     ProtocolSniffer(
-            GrpcHttp2ConnectionHandler grpcHandler, Consumer<ChannelPipeline> http1, long firstBytesTimeoutMillis) {
-        this.grpcHandler = grpcHandler;
+            Consumer<ChannelHandlerContext> grpc, Consumer<ChannelPipeline> http1, long firstBytesTimeoutMillis) {
+        this.grpc = grpc;
         this.http1 = http1;
         this.firstBytesTimeoutMillis = firstBytesTimeoutMillis;
     }
@@ -64,8 +66,7 @@ final class ProtocolSniffer extends ByteToMessageDecoder {
             return;
         }
         if (mayBeHttp2) {
-            ctx.pipeline().addBefore(ctx.name(), null, new GatheredWrites());
-            Negotiation.becomeGrpc(ctx, grpcHandler);
+            grpc.accept(ctx);
             ctx.pipeline().remove(this);
         } else if (beginsLikeAMethod(in)) {
             Negotiation.leaveGrpc(ctx.pipeline());

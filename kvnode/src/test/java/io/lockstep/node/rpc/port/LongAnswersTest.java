@@ -24,6 +24,7 @@ import io.lockstep.node.mvcc.StoredKeys;
 import io.lockstep.node.rpc.FakeNode;
 import io.lockstep.node.rpc.LongAnswers;
 import io.lockstep.node.rpc.http.HttpLimits;
+import io.netty.handler.codec.http2.Http2Settings;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.http.HttpResponse;
@@ -108,6 +109,20 @@ class LongAnswersTest {
 
     private static ConditionFactory await() {
         return Awaitility.await().atMost(Duration.ofSeconds(30));
+    }
+
+    @Test
+    void range_whoseRequestComesAfterALaterCall_isAnsweredOnItsOwnStream() throws Exception {
+        start(10, Duration.ofSeconds(60));
+        try (RawHttp2 client = new RawHttp2(port, new Http2Settings().initialWindowSize(2 * ANSWER_BYTES))) {
+            client.allow(0, 4 * ANSWER_BYTES)
+                    .headers(1, RawHttp2.headersOf(KVGrpc.getRangeMethod()))
+                    .call(3, KVGrpc.getRangeMethod(), ALL);
+            requireWhole(RangeResponse.parseFrom(client.answer(3).message()).getKvsList());
+
+            client.data(1, RawHttp2.framed(ALL), true);
+            requireWhole(RangeResponse.parseFrom(client.answer(1).message()).getKvsList());
+        }
     }
 
     @Test

@@ -1,0 +1,168 @@
+package io.lockstep.node.rpc.port;
+
+import com.google.protobuf.Message;
+import io.grpc.Metadata;
+import io.grpc.Status;
+import io.lockstep.node.error.KvError;
+import io.lockstep.node.mvcc.LongAnswer;
+import io.lockstep.node.rpc.Admission;
+import io.lockstep.node.rpc.ErrorMapping;
+import io.lockstep.node.rpc.OpenCalls;
+import io.lockstep.node.rpc.RpcCall;
+import io.lockstep.node.rpc.RpcMetrics;
+import io.lockstep.node.rpc.UnaryRpc;
+import io.lockstep.node.rpc.UnreadAnswers;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Brings a request to its method and the answer back, and accounts for the answer's memory until the client has read
+ * it. The call's event loop serves and ends it; the answer may arrive on any thread.
+ */
+final class UnaryCall<Q extends Message, R> implements UnreadAnswers.Unread {
+    /** In place of the bytes held: the call is over. */
+    private static final long GONE = -1;
+
+    /** To copy so much takes longer than a few more writes. */
+    private static final int LARGE_BYTES = 64 << 10;
+
+    private final UnaryRpc<Q, R> rpc;
+    private final Admission admission;
+    private final RpcMetrics.ForMethod metrics;
+    private final OpenCalls openCalls;
+    private final RpcCall call;
+    private final Reply<R> reply;
+
+    /** The size of the answer, until the connection has sent it. Set by the answering thread, cleared by the loop. */
+    private final AtomicLong heldBytes = new AtomicLong();
+
+    /** Event loop only, as is {@link #pieces}. */
+    private boolean over;
+
+    private @Nullable PieceSender pieces;
+
+    UnaryCall(UnaryMethod<Q, R> method, RpcCall call, Reply<R> reply) {
+        this.rpc = method.rpc();
+        this.admission = method.intake().admission();
+        this.metrics = method.metrics();
+        this.openCalls = method.intake().openCalls();
+        this.call = call;
+        this.reply = reply;
+    }
+
+    long deadlineNanos() {
+        return call.deadlineNanos();
+    }
+
+    void serve(Q request, Metadata metadata) {
+        try {
+            admission.check(request, metadata, call);
+        } catch (RuntimeException e) {
+            close(status(e));
+            return;
+        }
+        var unused = rpc.handle(request, call).whenComplete(this::answer);
+    }
+
+    /** The client no longer waits. {@link #end} must follow. */
+    void cancel() {
+        call.cancel();
+    }
+
+    /** Releases what the call holds, once its stream is closed. */
+    void end() {
+        if (over) {
+            return;
+        }
+        over = true;
+        openCalls.end();
+        if (heldBytes.get() >= UnreadAnswers.MIN_BYTES) {
+            openCalls.unread().done(this);
+        }
+        openCalls.release(heldBytes.getAndSet(GONE));
+        if (pieces != null && pieces.cancel()) {
+            countCancelled();
+        }
+    }
+
+    /** The connection may be gone meanwhile, or be done as soon as it has the answer. */
+    private void hold(long bytes) {
+        openCalls.hold(bytes);
+        if (bytes >= UnreadAnswers.MIN_BYTES && reply.connection() != null) {
+            openCalls.unread().await(this, bytes);
+        }
+        if (!heldBytes.compareAndSet(0, bytes)) {
+            openCalls.release(bytes);
+            openCalls.unread().done(this);
+        }
+    }
+
+    @Override
+    public void giveUp() {
+        GrpcConnection connection = reply.connection();
+        if (connection != null) {
+            connection.loop().execute(() -> connection.reset(reply.stream()));
+        }
+    }
+
+    private void answer(@Nullable R response, @Nullable Throwable failure) {
+        GrpcConnection connection = reply.connection();
+        LongAnswer longAnswer = call.longAnswer();
+        if (longAnswer != null && connection != null) {
+            connection.loop().execute(() -> answerInPieces(connection, longAnswer));
+            return;
+        }
+        if (call.isCancelled()) {
+            countCancelled();
+            return;
+        }
+        if (response == null) {
+            close(status(failure == null ? new IllegalStateException("no answer") : failure));
+            return;
+        }
+        int bytes = rpc.sizeBytes(response);
+        if (connection != null && rpc.mayAnswerInPieces() && bytes < LARGE_BYTES && !connection.isHere()) {
+            // As one write: gRPC has each part of a stream's answer leave at once.
+            connection.loop().execute(() -> answer(response, bytes));
+        } else {
+            answer(response, bytes);
+        }
+    }
+
+    private void answer(R response, int bytes) {
+        try {
+            hold(bytes);
+            reply.send(response, bytes);
+            close(Status.OK);
+        } catch (RuntimeException e) {
+            close(status(e));
+        }
+    }
+
+    private void answerInPieces(GrpcConnection connection, LongAnswer answer) {
+        if (over) {
+            answer.close();
+            countCancelled();
+            return;
+        }
+        hold(PieceSender.MAX_BYTES);
+        openCalls.unread().await(this, answer.sizeBytes());
+        reply.sendHeaders();
+        pieces = new PieceSender(connection, reply.stream(), answer, this::close);
+        // Behind gRPC's own task, which writes the headers.
+        connection.loop().execute(pieces::start);
+    }
+
+    private Status status(Throwable failure) {
+        return ErrorMapping.toStatus(failure, rpc.method().getFullMethodName());
+    }
+
+    void countCancelled() {
+        metrics.ended(ErrorMapping.of(KvError.CANCELLED));
+    }
+
+    void close(Status status) {
+        metrics.ended(status);
+        reply.close(status, call.aside());
+    }
+}

@@ -1,0 +1,42 @@
+package io.lockstep.node.rpc.port;
+
+import com.google.protobuf.Message;
+import io.grpc.Status;
+import io.lockstep.node.error.KvError;
+import io.lockstep.node.rpc.CallIntake;
+import io.lockstep.node.rpc.ErrorMapping;
+import io.lockstep.node.rpc.RpcCall;
+import io.lockstep.node.rpc.RpcMetrics;
+import io.lockstep.node.rpc.UnaryRpc;
+import io.lockstep.node.rpc.auth.Credentials;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** A unary method of the client port, with what counts and limits its calls. */
+record UnaryMethod<Q extends Message, R>(UnaryRpc<Q, R> rpc, CallIntake intake, RpcMetrics.ForMethod metrics) {
+    UnaryMethod(UnaryRpc<Q, R> rpc, CallIntake intake) {
+        this(rpc, intake, intake.metrics().of(rpc.method()));
+    }
+
+    /**
+     * Counts a call that starts now. If the node has too many, refuses it and returns null.
+     *
+     * @param clientNanos until the client's deadline; {@link Long#MAX_VALUE} if it has none
+     */
+    @Nullable
+    UnaryCall<Q, R> begin(Reply<R> reply, long clientNanos, Credentials credentials) {
+        metrics.begun();
+        if (!intake.openCalls().begin()) {
+            Status tooMany = ErrorMapping.of(KvError.TOO_MANY_REQUESTS);
+            metrics.ended(tooMany);
+            reply.close(tooMany, Map.of());
+            return null;
+        }
+        RpcCall call = RpcCall.begin(clientNanos, intake.limitNanos());
+        call.comesWith(credentials);
+        if (reply.connection() != null && rpc.mayAnswerInPieces()) {
+            call.takesPieces();
+        }
+        return new UnaryCall<>(this, call, reply);
+    }
+}
