@@ -32,6 +32,11 @@ final class ErrorLine implements IParameterExceptionHandler, IExecutionException
 
     @Override
     public int handleExecutionException(Exception error, CommandLine line, @Nullable ParseResult result) {
+        return report(error);
+    }
+
+    /** @return the exit code */
+    int report(Exception error) {
         if (error instanceof CommandFailed known) {
             console.error(String.valueOf(known.getMessage()));
             return known.exitCode();

@@ -2,6 +2,7 @@ package io.lockstep.cli;
 
 import io.lockstep.cli.output.Text;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.stream.Stream;
 import picocli.CommandLine;
@@ -69,6 +70,10 @@ public final class Kv {
         }
         if (console.shared().isEmpty()) {
             Variables.check(console);
+        }
+        Optional<ClientCommand> plain = PlainCommand.of(command.name(), arguments.rest(), console);
+        if (plain.isPresent()) {
+            return PlainCommand.run(plain.get(), console);
         }
         CommandLine line = Commands.line(command, console);
         List<String> rest = line.getCommand() instanceof WatchCommand watch

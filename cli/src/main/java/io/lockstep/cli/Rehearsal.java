@@ -52,6 +52,7 @@ public final class Rehearsal {
                     new Console(new ByteArrayInputStream(new byte[0]), nowhere, nowhere, Map.of(), folder, false);
             Kv.run(new String[] {"get", "greeting"}, console);
             Kv.run(new String[] {"get", "greeting", "-w", "json"}, console);
+            Kv.run(new String[] {"put", "greeting", "hello"}, console);
             Kv.run(new String[] {"put", "greeting", "hello", "--prev-kv"}, console);
             Kv.run(new String[] {"put", "greeting"}, console);
             Kv.run(new String[] {"get", "--nonsense"}, console);
