@@ -86,7 +86,9 @@ final class DirectReply<R> implements Reply<R> {
 
     @Override
     public void close(Status status, Map<String, String> trailers) {
-        if (connection.isHere()) {
+        // An error waits until netty has finished reading the request. Otherwise netty would close the stream before
+        // the error is sent, and nothing would limit the errors that queue up for a client that does not read.
+        if (small != null && connection.isHere()) {
             write(status, trailers);
         } else {
             connection.loop().execute(() -> write(status, trailers));

@@ -59,6 +59,9 @@ class DirectCallsTest {
         if (key.equals("fail")) {
             throw new KvException.Failed(KvError.NO_LEADER, "100 % \u00fcber\r\nlastet");
         }
+        if (key.equals("fail at length")) {
+            throw new KvException.Failed(KvError.NO_LEADER, "~".repeat(100_000));
+        }
         int bytes = Integer.parseInt(key);
         return bytes % 2 == 0
                 ? CompletableFuture.completedFuture(response(bytes))
@@ -226,6 +229,20 @@ class DirectCallsTest {
 
             assertThat(client.reset(1).call(3, PUT, put(2)).answer(3).message())
                     .isEqualTo(response(2).toByteString());
+        }
+    }
+
+    /** Otherwise such a client could fill the node's memory with errors. */
+    @Test
+    void errors_thatTheClientDoesNotRead_keepTheirCallsOpen() throws Exception {
+        try (RawHttp2 client = connect()) {
+            for (int call = 0; call < 200; call++) {
+                client.call(2 * call + 1, PUT, put("fail at length"));
+            }
+            client.call(401, PUT, put("wait")).flush();
+            await().until(() -> WAITING.size() == 1);
+
+            assertThat(port.metric("lockstep_open_calls")).isGreaterThan(20);
         }
     }
 
