@@ -86,8 +86,8 @@ final class DirectReply<R> implements Reply<R> {
 
     @Override
     public void close(Status status, Map<String, String> trailers) {
-        // An error waits until netty has finished reading the request. Otherwise netty would close the stream before
-        // the error is sent, and nothing would limit the errors that queue up for a client that does not read.
+        // Only a small answer is written at once. An error must wait until netty has finished reading the request.
+        // Otherwise netty closes the stream too early, and a client that does not read can queue unlimited errors.
         if (small != null && connection.isHere()) {
             write(status, trailers);
         } else {

@@ -35,7 +35,7 @@ final class GrpcConnection {
         this.handler = handler;
     }
 
-    /** Has the calls of the connection know it. */
+    /** Lets the calls that gRPC starts find this connection. */
     void attachTo(Attributes.Builder attributes) {
         attributes.set(KEY, this);
     }

@@ -20,10 +20,10 @@ import org.jspecify.annotations.Nullable;
  * it. The call's event loop serves and ends it; the answer may arrive on any thread.
  */
 final class UnaryCall<Q extends Message, R> implements UnreadAnswers.Unread {
-    /** In place of the bytes held: the call is over. */
+    /** The value of {@link #heldBytes} once the call is over. */
     private static final long GONE = -1;
 
-    /** To copy so much takes longer than a few more writes. */
+    /** From this size on, the answering thread serialises the answer, so that the event loop stays free. */
     private static final int LARGE_BYTES = 64 << 10;
 
     private final UnaryRpc<Q, R> rpc;
@@ -64,7 +64,7 @@ final class UnaryCall<Q extends Message, R> implements UnreadAnswers.Unread {
         var unused = rpc.handle(request, call).whenComplete(this::answer);
     }
 
-    /** The client no longer waits. {@link #end} must follow. */
+    /** Cancels the work for a client that has given up. {@link #end} must follow. */
     void cancel() {
         call.cancel();
     }
@@ -122,7 +122,7 @@ final class UnaryCall<Q extends Message, R> implements UnreadAnswers.Unread {
         }
         int bytes = rpc.sizeBytes(response);
         if (connection != null && rpc.mayAnswerInPieces() && bytes < LARGE_BYTES && !connection.isHere()) {
-            // As one write: gRPC has each part of a stream's answer leave at once.
+            // From another thread, gRPC would flush the headers, the message and the trailers separately.
             connection.loop().execute(() -> answer(response, bytes));
         } else {
             answer(response, bytes);
@@ -149,7 +149,7 @@ final class UnaryCall<Q extends Message, R> implements UnreadAnswers.Unread {
         openCalls.unread().await(this, answer.sizeBytes());
         reply.sendHeaders();
         pieces = new PieceSender(connection, reply.stream(), answer, this::close);
-        // Behind gRPC's own task, which writes the headers.
+        // gRPC writes the headers in a task of its own, which must run first.
         connection.loop().execute(pieces::start);
     }
 
