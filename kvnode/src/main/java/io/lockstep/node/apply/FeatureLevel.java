@@ -17,7 +17,7 @@ public final class FeatureLevel {
      * The highest level that this software can execute. It is raised once per release, with the first command that
      * needs it.
      */
-    public static final int SUPPORTED = 2;
+    public static final int SUPPORTED = 3;
 
     private FeatureLevel() {}
 

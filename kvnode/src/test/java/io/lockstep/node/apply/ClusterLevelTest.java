@@ -130,8 +130,8 @@ class ClusterLevelTest {
         assertThatThrownBy(this::open)
                 .isInstanceOf(StateOpenException.class)
                 .hasMessage(
-                        "the state in " + temp.resolve("state") + " has format 4, as its cluster uses feature level 3;"
-                                + " this software reads up to format 3: start the"
+                        "the state in " + temp.resolve("state") + " has format 5, as its cluster uses feature level 4;"
+                                + " this software reads up to format 4: start the"
                                 + " version that wrote it, or a newer one");
     }
 
