@@ -73,6 +73,9 @@
     <maven.source.skip>true</maven.source.skip>
     <maven.javadoc.skip>true</maven.javadoc.skip>
 
+    <!-- JUnit tags. What remains needs nothing but a JDK and Maven, and no root; the profile "full" adds the rest. -->
+    <excludedGroups>full,soak</excludedGroups>
+
     <!-- JVMs of tests for each core; the lower, the less memory they need. -->
     <tests.at.once>1.5C</tests.at.once>
 
@@ -486,6 +489,19 @@
   </build>
 
   <profiles>
+    <!-- Adds the tests that need root, other programs or the git history, run several sites, or take long. A test that is asked
+         for by name (-Dtest) runs without -Pfull too. -->
+    <profile>
+      <id>full</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <excludedGroups>soak</excludedGroups>
+      </properties>
+    </profile>
     <!-- One application as a user's project, with Spring Boot 4 and with 3.5. Builds with -Dchecks=off leave it out, and so the
          download of what Spring's parent names. -->
     <profile>

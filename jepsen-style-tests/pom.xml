@@ -12,7 +12,6 @@
   <name>Lockstep fault tests</name>
 
   <properties>
-    <excludedGroups>soak</excludedGroups>
     <!-- The members' disks are real ones, and are made to fail. -->
     <tests.folder>${java.io.tmpdir}</tests.folder>
   </properties>

@@ -17,6 +17,7 @@ import picocli.CommandLine;
 
 /** The commands that start a cluster, small; on real members where the null server can't do what they ask for. */
 @Tag("cluster")
+@Tag("full")
 @Timeout(180)
 class ClusterCommandTest {
     @TempDir

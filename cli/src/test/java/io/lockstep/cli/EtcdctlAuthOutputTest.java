@@ -15,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@code kv user}, {@code role} and {@code auth} and etcdctl's, each on an etcd of its own: the same bytes must come out. */
 @Tag("cluster")
+@Tag("full")
 final class EtcdctlAuthOutputTest {
     private static final List<String> SCRIPT = List.of(
             "auth status",

@@ -18,6 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code kv lease} and etcdctl's, on the same etcd: the same bytes must come out, but for ids and what is left of a time. */
 @Tag("cluster")
+@Tag("full")
 final class EtcdctlLeaseOutputTest {
     private static final Pattern GRANTED = Pattern.compile("lease ([0-9a-f]{16}) granted with TTL\\(600s\\)\n");
 

@@ -33,6 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * watch}, {@code lock} and {@code elect}: beside etcdctl's on the same etcd, the same bytes must come out.
  */
 @Tag("cluster")
+@Tag("full")
 @Timeout(180)
 final class EtcdctlOperatorsOutputTest {
     private static final Duration PATIENCE = Duration.ofSeconds(30);

@@ -18,6 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The same commands by {@code kv} and by etcdctl, on the same etcd: the same bytes must come out. */
 @Tag("cluster")
+@Tag("full")
 final class EtcdctlOutputTest {
     @TempDir
     static Path directory;

@@ -38,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The way from a running etcd to a Lockstep with the same revisions. */
 @Tag("cluster")
+@Tag("full")
 class ImportTest {
     private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
 

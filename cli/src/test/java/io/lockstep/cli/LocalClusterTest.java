@@ -162,6 +162,7 @@ final class LocalClusterTest {
 
     /** One node each: what sites do is the same. */
     @Test
+    @Tag("full")
     void secondSite_followsTheFirst_switchesIsPromotedAndListsWhatWasLost() {
         assertDone(kv.run("up", "--client-ports", ports.get(0).toString(), "--wait", "120s"));
         assertDone(kv.run("put", "greeting", "hello"));

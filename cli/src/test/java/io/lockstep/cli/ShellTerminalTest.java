@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@code kv shell} as a process at a real pseudo-terminal, which {@code script} makes. */
 @Tag("cluster")
+@Tag("full")
 @Timeout(180)
 final class ShellTerminalTest {
     private static final Path SCRIPT = Path.of("/usr/bin/script");

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What kv site finds out about the keys of two sites: here two clusters that got the same writes. */
 @Tag("cluster")
+@Tag("full")
 final class SiteDataTest {
     /** More than the first page, and than the second. */
     private static final int KEYS = 700;

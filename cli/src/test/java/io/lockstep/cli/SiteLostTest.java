@@ -13,6 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@code kv site lost} at a site that returns late: it must never say that nothing was lost. */
 @Tag("cluster")
+@Tag("full")
 final class SiteLostTest {
     @TempDir
     Path directory;

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Short real runs of the lab, and what a real browser makes of their pages. About 40 s. */
 @Tag("cluster")
+@Tag("full")
 @Timeout(300)
 final class LabPageTest {
     private static final Pattern FINDINGS = Pattern.compile("<pre id=\"findings\">(.*?)</pre>", Pattern.DOTALL);

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** One client that has the endpoints of two real sites: b follows a, and takes over. */
 @Tag("cluster")
+@Tag("full")
 @Timeout(180)
 final class TwoSitesTest {
     private static final ByteString PREFIX = ByteString.copyFromUtf8("n/");

@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Our API is etcd's and the few fields of ours: a client or a server of etcd can't tell the difference. */
@@ -32,6 +33,7 @@ class EtcdApiTest {
             "method etcdserverpb.Watch.Progress = etcdserverpb.WatchProgressRequest -> etcdserverpb.WatchResponse");
 
     @Test
+    @Tag("full")
     void etcdPart_besideTheDescriptorsOfARealEtcd_isTheSame() throws Exception {
         Optional<EtcdBinary> found = EtcdBinary.find();
         assumeTrue(found.isPresent(), "skipped: no etcd to compare with; set ETCD_BIN to an etcd 3.5 binary");

@@ -30,6 +30,7 @@ class ComparisonTest {
     Path folder;
 
     @Test
+    @Tag("full")
     void pairs_ofTwoNullServers_measureBothAndLeaveNothing() throws Exception {
         LoadSpec load = new LoadSpec(Mix.GET, 2, 0, 0, 1, new LoadSpec.KeySpec(100, false, 16), 1);
         List<String> progress = new ArrayList<>();
@@ -55,6 +56,7 @@ class ComparisonTest {
     }
 
     @Test
+    @Tag("full")
     void run_ofZooKeeper_putsAndReads() throws Exception {
         LoadSpec.KeySpec keys = new LoadSpec.KeySpec(50, false, 16);
         List<LoadSpec> loads = Stream.of(Mix.PUT, Mix.GET, Mix.STALE_GET)
@@ -69,6 +71,7 @@ class ComparisonTest {
     }
 
     @Test
+    @Tag("full")
     void followers_areAllButTheLeader() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(ServerSystem.named("lockstep", JAVA_OPTIONS), folder)) {
             List<String> followers = cluster.followers();
@@ -79,6 +82,7 @@ class ComparisonTest {
     }
 
     @Test
+    @Tag("full")
     void usage_ofAClusterThatLostAMember_saysSo() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(new ServerSystem.Null(), folder)) {
             assertThat(cluster.usage().residentMiB()).isPositive();
@@ -99,6 +103,7 @@ class ComparisonTest {
 
     /** By hand it is a limit to compare with; here it must still apply, and serve. */
     @Test
+    @Tag("full")
     void run_ofAServerWithAnIdleState_acknowledgesPutsAndKeepsNone() throws Exception {
         Path patch = Path.of("").toAbsolutePath().resolve("ceilings/idle-state.patch");
         ServerSystem idle = ServerSystem.named("patched=" + patch, JAVA_OPTIONS);

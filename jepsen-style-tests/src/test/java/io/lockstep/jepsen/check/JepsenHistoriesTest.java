@@ -16,11 +16,13 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Banks, counters, sets and locks that Jepsen's own checkers have judged. */
+@Tag("full")
 final class JepsenHistoriesTest {
 
     @ParameterizedTest

@@ -16,9 +16,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Registers that Porcupine and Knossos have judged. */
+@Tag("full")
 final class PublishedHistoriesTest {
     private final Path vectors = Vectors.find("");
 

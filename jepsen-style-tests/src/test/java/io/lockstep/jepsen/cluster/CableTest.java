@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Hosts of two networks, without servers. */
+@Tag("full")
 final class CableTest {
     @Test
     void cable_cutSlowedDownAndMended_isSeenByItsHosts() throws IOException {

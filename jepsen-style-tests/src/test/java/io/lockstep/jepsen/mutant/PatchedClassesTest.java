@@ -10,11 +10,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Whether a mistake is found takes minutes each; that it can still be planted is seen with every build. */
+@Tag("full")
 final class PatchedClassesTest {
     private static final Path PROJECT = Path.of("").toAbsolutePath().getParent();
 

@@ -33,6 +33,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,6 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The way of {@link UpgradeTest} in seconds: members of both versions in one JVM, under less load. Every operation is judged as under faults.
  */
 @Timeout(400)
+@Tag("full")
 final class MixedVersionsTest {
     private static final String HOST = "127.0.0.1";
     private static final String TODAY = "today";

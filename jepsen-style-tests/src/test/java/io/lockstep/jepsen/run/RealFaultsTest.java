@@ -28,6 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * failure can be looked for again with the command that it prints.
  */
 @Tag("cluster")
+@Tag("full")
 @Timeout(400)
 @Execution(ExecutionMode.CONCURRENT)
 final class RealFaultsTest {

@@ -20,6 +20,7 @@ import picocli.CommandLine;
 
 /** The shop at two real sites. */
 @Tag("cluster")
+@Tag("full")
 @Timeout(180)
 final class TwoSitesTest {
     private EmbeddedCluster a;

@@ -211,6 +211,7 @@ class AccessDifferentialTest {
     }
 
     @Test
+    @Tag("full")
     void everyMethod_calledByAnybody_isAnsweredAsByEtcd() throws Exception {
         Path etcd = Servers.safeEtcdOrSkip();
         AuthSettings defaults = AuthSettings.DEFAULT;

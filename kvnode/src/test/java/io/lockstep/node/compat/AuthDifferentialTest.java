@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /** Random calls of random users, with auth on and off, get the same answers as from a real etcd 3.5.30. */
 @Tag("cluster")
+@Tag("full")
 class AuthDifferentialTest {
     private static final int FIRST_SEED = Integer.getInteger("differential.firstSeed", 1);
     private static final int SEEDS = Integer.getInteger("differential.authSeeds", 12);

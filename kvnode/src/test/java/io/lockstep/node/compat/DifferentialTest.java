@@ -32,16 +32,19 @@ class DifferentialTest {
     private static final int MAX_MISMATCHES = Integer.getInteger("differential.maxMismatches", 5);
 
     @Test
+    @Tag("full")
     void randomSteps_sentToBoth_areAnsweredTheSame() {
         compare("keys", SEEDS, StepGenerator::ofKeys);
     }
 
     @Test
+    @Tag("full")
     void randomStepsWithLeases_sentToBoth_areAnsweredTheSame() {
         compare("leases", LEASE_SEEDS, StepGenerator::ofLeases);
     }
 
     @Test
+    @Tag("full")
     void randomCallsOfOperators_sentToBoth_areAnsweredTheSame() {
         compare("upkeep", UPKEEP_SEEDS, StepGenerator::ofUpkeep);
     }

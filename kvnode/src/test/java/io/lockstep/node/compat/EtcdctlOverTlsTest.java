@@ -10,6 +10,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** etcdctl over TLS, where its certificate is its user. */
 @Tag("cluster")
+@Tag("full")
 class EtcdctlOverTlsTest {
     private static final String DONE = "exit code 0";
 

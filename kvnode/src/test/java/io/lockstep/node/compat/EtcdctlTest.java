@@ -13,6 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** etcdctl prints the same, called in the same way, as with a real etcd. */
 @Tag("cluster")
+@Tag("full")
 class EtcdctlTest {
     private static final String ETCDCTL_34 = "OLD_ETCDCTL_BIN";
 

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Test;
 
 /** A site that follows a real etcd has its keys, versions, revisions and leases. */
 @Tag("cluster")
+@Tag("full")
 class FollowedEtcdTest {
     private static final int KEYS = 200;
     private static final int LEASES = 5;

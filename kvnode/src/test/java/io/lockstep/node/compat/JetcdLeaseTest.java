@@ -29,6 +29,7 @@ class JetcdLeaseTest {
     private static final Duration PATIENCE = Duration.ofSeconds(20);
 
     @Test
+    @Tag("full")
     void leaseOperations_onEtcd_doWhatTheyDo() throws Exception {
         try (Server server = EtcdServer.start(Servers.etcdOrSkip())) {
             leaseOperations(server);

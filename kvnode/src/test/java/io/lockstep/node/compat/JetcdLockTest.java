@@ -28,6 +28,7 @@ class JetcdLockTest {
     private static final Duration PATIENCE = Duration.ofSeconds(20);
 
     @Test
+    @Tag("full")
     void locksAndElections_onEtcd_doWhatTheyDo() throws Exception {
         try (Server server = EtcdServer.start(Servers.etcdOrSkip())) {
             locksAndElections(server);

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.Test;
 @Tag("cluster")
 class JetcdTest {
     @Test
+    @Tag("full")
     void kvOperations_onEtcd_doWhatTheyDo() throws Exception {
         try (Server server = EtcdServer.start(Servers.etcdOrSkip())) {
             kvOperations(server);

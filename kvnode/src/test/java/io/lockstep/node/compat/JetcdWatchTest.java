@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 @Tag("cluster")
 class JetcdWatchTest {
     @Test
+    @Tag("full")
     void watches_onEtcd_hearWhatTheyHear() throws Exception {
         try (Server server = EtcdServer.start(Servers.etcdOrSkip())) {
             watches(server);

@@ -43,6 +43,7 @@ class KubernetesUseTest {
     private static final String PODS = "/registry/pods/default/";
 
     @Test
+    @Tag("full")
     void objects_onEtcd_areKept() throws Exception {
         try (Server server = EtcdServer.start(Servers.etcdOrSkip())) {
             objects(server);

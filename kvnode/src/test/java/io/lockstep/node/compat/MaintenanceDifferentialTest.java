@@ -37,6 +37,7 @@ import org.junit.jupiter.api.Test;
 
 /** Alarms and what they forbid, and the other calls of operators: the same answers as a real etcd. */
 @Tag("cluster")
+@Tag("full")
 class MaintenanceDifferentialTest {
     private static final ByteString KEY = ByteString.copyFromUtf8("k");
 

@@ -16,6 +16,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Would {@link DifferentialTest} notice? Two etcds, one of them with a mistake in front of it, are told apart. */
 @Tag("cluster")
+@Tag("full")
 class PlantedMistakesTest {
     private static final int MAX_SEEDS = 50;
     private static final int STEPS_PER_SEED = 400;

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A backup that etcdctl took becomes a cluster of three. */
 @Tag("cluster")
+@Tag("full")
 class SnapshotByEtcdctlTest {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 
 /** The last step of moving from a real etcd: Lockstep takes over once nobody writes there. */
 @Tag("cluster")
+@Tag("full")
 class SwitchFromEtcdTest {
     private static final LeadSiteRequest LEAD = LeadSiteRequest.getDefaultInstance();
 

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /** A planned switch between two clusters, while clients write and watch. */
 @Tag("cluster")
+@Tag("full")
 class SiteSwitchTest {
     private static EmbeddedCluster a;
     private static EmbeddedCluster b;

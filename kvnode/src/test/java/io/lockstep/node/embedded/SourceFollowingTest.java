@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
 
 /** A cluster that follows another one has its revisions, whatever happens to members of either. */
 @Tag("cluster")
+@Tag("full")
 class SourceFollowingTest {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 

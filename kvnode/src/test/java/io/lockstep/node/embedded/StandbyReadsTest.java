@@ -37,6 +37,7 @@ import org.junit.jupiter.api.Test;
 
 /** The dial at a standby: each consistency with a source that answers, is slow, or is lost. */
 @Tag("cluster")
+@Tag("full")
 class StandbyReadsTest {
     private static final long TTL_SECONDS = 2;
 

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("cluster")
+@Tag("full")
 class FollowingTest {
     @Test
     void watchOfTheCopy_hasEnded_changesArriveByANewOne() throws Exception {

@@ -18,9 +18,11 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Histories that Elle has judged: the same verdicts, and for small ones the same names of what is wrong. */
+@Tag("full")
 final class ElleHistoriesTest {
     /** On a read of what nobody appended Elle gives up; that there are no dependencies at all is no anomaly here. */
     private static final String GIVES_UP = "error";
