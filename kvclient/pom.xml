@@ -109,7 +109,7 @@
       <artifactId>awaitility</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- Compares the public classes with the first release's. -->
+    <!-- Compares the public classes with those of the releases. -->
     <dependency>
       <groupId>com.github.siom79.japicmp</groupId>
       <artifactId>japicmp</artifactId>

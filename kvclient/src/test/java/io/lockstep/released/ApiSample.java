@@ -31,6 +31,10 @@ final class ApiSample {
     /** What applications use. The server's other packages are its own affair. */
     private static final List<String> PACKAGES = List.of(
             "io/lockstep/client",
+            "io/lockstep/client/jackson",
+            "io/lockstep/client/jackson3",
+            "io/lockstep/client/micrometer",
+            "io/lockstep/client/opentelemetry",
             "io/lockstep/node",
             "io/lockstep/node/config",
             "io/lockstep/node/embedded",

@@ -20,25 +20,26 @@ import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import java.util.zip.ZipOutputStream;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** A program that was written, or compiled, with the first release's Java classes works with today's: nothing that it can call is gone. */
+/** A program that was written, or compiled, with a release's Java classes works with today's: nothing that it can call is gone. */
 class ReleasedApiTest {
-    private static final String RELEASED = "/api-of-03def75.jar";
-
     @TempDir
     Path temp;
 
-    @Test
-    void publicClasses_comparedWithTheFirstRelease_lackNothing() throws IOException {
+    @ParameterizedTest(name = "{0}")
+    @CsvSource({"0.1.0, /api-of-03def75.jar", "0.2.0, /api-of-75af710.jar"})
+    void publicClasses_comparedWithARelease_lackNothing(String version, String api) throws IOException {
         Path before = temp.resolve("before.jar");
-        try (InputStream sample = ReleasedApiTest.class.getResourceAsStream(RELEASED)) {
+        try (InputStream sample = ReleasedApiTest.class.getResourceAsStream(api)) {
             Files.copy(sample, before);
         }
 
         assertThat(breaks(before, today(before)))
-                .as("Programs written for the first release no longer compile or run with these changes. Keep what"
+                .as("Programs written for release " + version
+                        + " no longer compile or run with these changes. Keep what"
                         + " they call: mark it @Deprecated, and let it call what replaces it")
                 .isEmpty();
     }
