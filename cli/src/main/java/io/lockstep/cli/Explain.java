@@ -15,6 +15,11 @@ final class Explain {
             return line(failed.reason()) + " (" + failed.endpoint()
                     + "); the write may or may not have happened, or may yet: read the key before you repeat it";
         }
+        if (failed.code() == Status.Code.UNIMPLEMENTED && failed.reason().contains("lockstep.site.")) {
+            return failed.endpoint()
+                    + " is an etcd or Lockstep 0.1.0, which knows nothing of sites: send the command to"
+                    + " its standby with --endpoints; to list its changes, use \"kv site lost --since REVISION\"";
+        }
         String advice = advice(failed, loggedIn);
         String what = text(failed) + away(failed.made());
         return advice.isEmpty() ? what : what + "; " + advice;

@@ -62,7 +62,7 @@ final class OtherSite {
         return open(endpoints(other), connection, console);
     }
 
-    private KvClient open(String where, Connection here, Console console) {
+    KvClient open(String where, Connection here, Console console) {
         Connection there = new Connection();
         there.endpoints = where;
         there.timeout = here.timeout;

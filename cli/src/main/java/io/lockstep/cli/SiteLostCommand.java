@@ -1,14 +1,12 @@
 package io.lockstep.cli;
 
-import io.lockstep.api.RangeRequest;
-import io.lockstep.cli.output.LostChange;
 import io.lockstep.cli.output.SitePrinter;
 import io.lockstep.cli.output.SiteView;
 import io.lockstep.cli.output.Text;
-import io.lockstep.client.Consistency;
 import io.lockstep.client.KvClient;
 import io.lockstep.client.SiteStatus;
 import io.lockstep.client.SiteStatus.Role;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -19,9 +17,10 @@ import picocli.CommandLine.Option;
                 "On a site that was lost and runs again: every change that the site that took over never received.",
         footer = {
             "",
-            "Each change is a line of JSON with revision, type, key, value and previous_value. Keys and values that"
-                    + " are no",
-            "text are in key_base64, value_base64 and previous_value_base64.",
+            "Each change is a line of JSON with revision, type, key, value and previous_value. Keys and values that",
+            "are not text are in key_base64, value_base64 and previous_value_base64. Keys with a lease also have lease",
+            "or previous_lease, and a deletion at the end of a lease has \"expired\":true.",
+            "The list is complete if the exit code is 0.",
             "",
             "Where this site has compacted its history, only the last change of each key can be found: a note says up"
                     + " to",
@@ -43,8 +42,6 @@ final class SiteLostCommand extends ClientCommand {
                             + " took over is asked.")
     long since;
 
-    private long count;
-
     SiteLostCommand(Console console) {
         super(console);
     }
@@ -58,17 +55,16 @@ final class SiteLostCommand extends ClientCommand {
 
     @Override
     int run(KvClient client, Text out) {
+        if (since > 0) {
+            Optional<KvClient> leads = otherIfKnown(client);
+            try {
+                return list(client, since, leads);
+            } finally {
+                leads.ifPresent(KvClient::close);
+            }
+        }
         SiteLook look = new SiteLook(console());
         SiteView site = look.of(client);
-        long newest = newest(client);
-        if (since > 0) {
-            long compacted = new LostChanges(client, since, this::print).fromHistory(since, newest);
-            if (compacted > 0) {
-                note("history up to revision " + SitePrinter.number(compacted) + " is compacted");
-                new LostChanges(client, since, this::print).fromHistory(compacted, newest);
-            }
-            return done(since);
-        }
         try (KvClient leads = other.open(site.status(), connection, console())) {
             SiteStatus there = look.of(leads).status();
             String name = look.name(leads.endpoints());
@@ -76,18 +72,30 @@ final class SiteLostCommand extends ClientCommand {
                 note("nothing to list: this site is a standby of " + name);
                 return CommandFailed.DONE;
             }
-            long shared = sharedRevision(site.status(), newest, there, name);
-            LostChanges changes = new LostChanges(client, shared, this::print);
-            long compacted = changes.fromHistory(shared, newest);
-            if (compacted > 0) {
-                changes.fromKeys(compacted, leads, newest(leads));
-                note("history up to revision " + SitePrinter.number(compacted)
-                        + " is compacted: of what changed before,"
-                        + " the last change of each key is listed; from there on the list is complete");
-                changes.fromHistory(compacted, newest);
-            }
-            return done(shared);
+            return list(
+                    client, sharedRevision(site.status(), site.status().revision(), there, name), Optional.of(leads));
         }
+    }
+
+    /** With --since, the list needs the other site only where history is compacted. An etcd knows no other site. */
+    private Optional<KvClient> otherIfKnown(KvClient client) {
+        return other.endpoints != null
+                ? Optional.of(other.open(other.endpoints, connection, console()))
+                : Waiting.on(SiteLook.ask(client, client.endpoints()))
+                        .flatMap(SiteStatus::source)
+                        .map(source -> other.open(source, connection, console()));
+    }
+
+    private int list(KvClient client, long shared, Optional<KvClient> leads) {
+        LostChanges.Written list =
+                LostChanges.write(client, shared, leads, console().out());
+        if (list.compacted() > 0) {
+            note("history up to revision " + SitePrinter.number(list.compacted())
+                    + " is compacted: of what changed before, the last change of each key is listed; from there on the"
+                    + " list is complete");
+        }
+        note(SitePrinter.number(list.changes()) + " changes after revision " + SitePrinter.number(shared));
+        return CommandFailed.DONE;
     }
 
     /** The last revision that the other site has from this one. Fails rather than guesses: an empty list says that nothing was lost. */
@@ -112,26 +120,7 @@ final class SiteLostCommand extends ClientCommand {
                         .isPresent();
     }
 
-    private int done(long shared) {
-        note(SitePrinter.number(count) + " changes after revision " + SitePrinter.number(shared));
-        return CommandFailed.DONE;
-    }
-
     private void note(String text) {
         console().note(text);
-    }
-
-    private static long newest(KvClient site) {
-        RangeRequest.Builder any =
-                RangeRequest.newBuilder().setKey(KeyPages.ZERO).setCountOnly(true);
-        Consistency.stale().applyTo(any);
-        return Waiting.on(site.range(any.build())).getHeader().getRevision();
-    }
-
-    private void print(LostChange change) {
-        count++;
-        Text line = console().text();
-        change.print(line);
-        print(line);
     }
 }

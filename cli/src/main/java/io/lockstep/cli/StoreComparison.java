@@ -34,7 +34,7 @@ final class StoreComparison {
     Compared run() {
         for (int left = TRIES - 1; ; left--) {
             try {
-                return at(Math.min(newest(here), newest(there)));
+                return at(newestOfBoth());
             } catch (ClientException failed) {
                 if (failed.code() != Status.Code.OUT_OF_RANGE) {
                     throw failed;
@@ -45,6 +45,17 @@ final class StoreComparison {
                 }
             }
         }
+    }
+
+    /** All stores are equal at revision 1, so that says nothing about a standby whose first copy is incomplete. */
+    private long newestOfBoth() {
+        long one = newest(here);
+        long other = newest(there);
+        if (one != other && Math.min(one, other) == 1) {
+            throw new CommandFailed("nothing can be compared: one site is at revision " + Math.max(one, other)
+                    + ", and the other one is still empty; see \"kv site status\"");
+        }
+        return Math.min(one, other);
     }
 
     private static long newest(KvClient site) {

@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
@@ -35,6 +36,8 @@ final class StoreCopy {
 
     private final KvClient client;
     private final ImportedBackup.Origin origin;
+    /** Whether the copied revision itself wrote one of the keys. */
+    private boolean hasNewestKey;
 
     private StoreCopy(KvClient client, ImportedBackup.Origin origin) {
         this.client = client;
@@ -93,16 +96,43 @@ final class StoreCopy {
             changes.completeOnTimeout(List.of(), CHANGES_PATIENCE_SECONDS, TimeUnit.SECONDS);
             List<Event> events = Waiting.on(changes);
             if (events.isEmpty()) {
-                // Either there are none, or the store has compacted the revision: then this is refused.
-                Waiting.on(client.range(RangeRequest.newBuilder()
-                        .setKey(KeyPages.ZERO)
-                        .setRevision(origin.revision())
-                        .build()));
+                requireNoChanges();
             }
             backup.changed(events);
             leases(backup);
             return keys;
         }
+    }
+
+    /** A silent watch proves nothing. The revision has no changes if it wrote no key and deleted none. */
+    private void requireNoChanges() {
+        long keys = count(origin.revision()); // refused if the store has compacted the revision
+        if (hasNewestKey || (origin.revision() > 1 && countBefore().orElse(keys) != keys)) {
+            throw new IllegalArgumentException("the store has not sent the changes of revision " + origin.revision()
+                    + " within " + CHANGES_PATIENCE_SECONDS + " s: try again");
+        }
+    }
+
+    /** Empty if the previous revision is compacted. */
+    private OptionalLong countBefore() {
+        try {
+            return OptionalLong.of(count(origin.revision() - 1));
+        } catch (ClientException failed) {
+            if (failed.code() != Status.Code.OUT_OF_RANGE) {
+                throw failed;
+            }
+            return OptionalLong.empty();
+        }
+    }
+
+    private long count(long revision) {
+        return Waiting.on(client.range(RangeRequest.newBuilder()
+                        .setKey(KeyPages.ZERO)
+                        .setRangeEnd(KeyPages.ZERO)
+                        .setRevision(revision)
+                        .setCountOnly(true)
+                        .build()))
+                .getCount();
     }
 
     private long keys(ImportedBackup backup) {
@@ -111,6 +141,7 @@ final class StoreCopy {
         for (List<KeyValue> page = pages.next(); !page.isEmpty(); page = pages.next()) {
             backup.put(page);
             keys += page.size();
+            hasNewestKey |= page.stream().anyMatch(key -> key.getModRevision() == origin.revision());
         }
         return keys;
     }

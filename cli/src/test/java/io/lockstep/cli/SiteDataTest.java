@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.lockstep.api.PutRequest;
-import io.lockstep.cli.output.LostChange;
 import io.lockstep.client.KvClient;
 import io.lockstep.node.KvNode;
 import io.lockstep.node.config.NodeConfig;
@@ -12,7 +11,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -129,26 +127,17 @@ final class SiteDataTest {
                         "{\"revision\":707,\"type\":\"PUT\",\"key_base64\":\"/w==\",\"value_base64\":\"/w==\"}");
 
         old.compact(last - 1, true).join();
-        List<LostChange> found = new ArrayList<>();
-        LostChanges changes = new LostChanges(old, shared, found::add);
-        long compacted = changes.fromHistory(shared, last);
-        changes.fromKeys(compacted, sites.get(1), shared + 1);
-        changes.fromHistory(compacted, last);
+        KvRun.Result alone = kv("site", "lost", "--since", Long.toString(shared));
+        KvRun.Result compared = kv("site", "lost", "--since", Long.toString(shared), "--other-endpoints", other);
 
-        assertThat(compacted).isEqualTo(last - 1);
-        assertThat(found)
+        assertThat(alone.exitCode()).isEqualTo(1);
+        assertThat(alone.err()).contains("up to revision 706 is compacted", "--other-endpoints");
+        assertThat(compared.exitCode()).as(compared.err()).isZero();
+        assertThat(compared.out().lines())
                 .containsExactly(
-                        change(704, "key/1", Optional.of("second"), Optional.of("value")),
-                        change(0, "key/2", Optional.empty(), Optional.of("value")),
-                        change(706, "new", Optional.of("\n<"), Optional.empty()),
-                        new LostChange(707, noText, Optional.of(noText), Optional.empty()));
-    }
-
-    private static LostChange change(long revision, String key, Optional<String> value, Optional<String> previous) {
-        return new LostChange(
-                revision,
-                ByteString.copyFromUtf8(key),
-                value.map(ByteString::copyFromUtf8),
-                previous.map(ByteString::copyFromUtf8));
+                        "{\"revision\":704,\"type\":\"PUT\",\"key\":\"key/1\",\"value\":\"second\",\"previous_value\":\"value\"}",
+                        "{\"type\":\"DELETE\",\"key\":\"key/2\",\"previous_value\":\"value\"}",
+                        "{\"revision\":706,\"type\":\"PUT\",\"key\":\"new\",\"value\":\"\\n\\u003c\"}",
+                        "{\"revision\":707,\"type\":\"PUT\",\"key_base64\":\"/w==\",\"value_base64\":\"/w==\"}");
     }
 }

@@ -7,29 +7,51 @@ import io.lockstep.api.mvcc.KeyValue;
 import java.util.Optional;
 
 /**
- * A change that the site that leads never received, as one line of JSON: {@code revision}, {@code type}, {@code key},
- * {@code value}, {@code previous_value}. Bytes that are no text are in {@code key_base64} and so on instead.
+ * A change that the site that leads never received, as one line of JSON. Bytes that are not text are in {@code
+ * key_base64} and so on.
  *
- * @param revision 0: not known
- * @param value empty: it was deleted
- * @param previous what was there before; empty: nothing, or it is not known
+ * @param now the key after the change; empty if it was deleted
+ * @param previous the key before the change; empty if it did not exist, or if that is unknown
+ * @param previousUnknown whether the key existed, but its value has been compacted
  */
-public record LostChange(long revision, ByteString key, Optional<ByteString> value, Optional<ByteString> previous) {
-    /** Of a watch with previous values. */
-    public static LostChange of(Event event) {
-        KeyValue now = event.getKv();
+public record LostChange(
+        Revision revision, ByteString key, Optional<Value> now, Optional<Value> previous, boolean previousUnknown) {
+    /**
+     * @param number 0 if it is unknown
+     * @param changes how many keys the revision changed; 0 if that is unknown
+     * @param expired whether the revision is the end of a lease
+     */
+    public record Revision(long number, int changes, boolean expired) {}
+
+    /** @param lease 0 if the key has none */
+    public record Value(ByteString bytes, long lease) {
+        public static Value of(KeyValue key) {
+            return new Value(key.getValue(), key.getLease());
+        }
+    }
+
+    /** @param event from a watch with previous values */
+    public static LostChange of(Revision revision, Event event) {
         return new LostChange(
-                now.getModRevision(),
-                now.getKey(),
-                event.getType() == EventType.DELETE ? Optional.empty() : Optional.of(now.getValue()),
-                event.hasPrevKv() ? Optional.of(event.getPrevKv().getValue()) : Optional.empty());
+                revision,
+                event.getKv().getKey(),
+                event.getType() == EventType.DELETE ? Optional.empty() : Optional.of(Value.of(event.getKv())),
+                event.hasPrevKv() ? Optional.of(Value.of(event.getPrevKv())) : Optional.empty(),
+                false);
     }
 
     public void print(Text out) {
-        Json json = new Json().number("revision", revision).text("type", value.isPresent() ? "PUT" : "DELETE");
+        Json json = new Json().number("revision", revision.number()).text("type", now.isPresent() ? "PUT" : "DELETE");
         json.textOrBytes("key", key);
-        value.ifPresent(bytes -> json.textOrBytes("value", bytes));
-        previous.ifPresent(bytes -> json.textOrBytes("previous_value", bytes));
+        now.ifPresent(value -> add(json, "", value));
+        previous.ifPresent(value -> add(json, "previous_", value));
+        json.flag("previous_unknown", previousUnknown).flag("expired", revision.expired());
+        json.number("changes_in_revision", revision.changes() > 1 ? revision.changes() : 0);
         out.line(json.toString());
+    }
+
+    private static void add(Json json, String prefix, Value value) {
+        json.textOrBytes(prefix + "value", value.bytes());
+        json.text(prefix + "lease", value.lease() == 0 ? "" : Long.toHexString(value.lease()));
     }
 }

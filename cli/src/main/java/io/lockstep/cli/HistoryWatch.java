@@ -1,0 +1,84 @@
+package io.lockstep.cli;
+
+import io.lockstep.api.WatchCreateRequest;
+import io.lockstep.api.WatchResponse;
+import io.lockstep.client.KvClient;
+import io.lockstep.client.Watch;
+import io.lockstep.client.WatchListener;
+import java.time.Duration;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * A watch on all keys whose answers the command fetches one by one. The timeout runs only while the command waits for an
+ * answer, so a slow reader of its output can't cause it.
+ */
+final class HistoryWatch implements WatchListener, AutoCloseable {
+    /** Filled by the client's listener thread, emptied by the command. */
+    private final BlockingQueue<WatchResponse> answers = new ArrayBlockingQueue<>(1);
+
+    private final Watch watch;
+
+    HistoryWatch(KvClient site, long firstRevision) {
+        watch = site.watch(
+                WatchCreateRequest.newBuilder()
+                        .setKey(KeyPages.ZERO)
+                        .setRangeEnd(KeyPages.ZERO)
+                        .setStartRevision(firstRevision)
+                        .setPrevKv(true)
+                        .build(),
+                this);
+    }
+
+    /**
+     * Returns whole revisions, or the compact revision if the next one has been compacted.
+     *
+     * @throws CommandFailed if the site refuses the watch, or sends nothing in time
+     */
+    WatchResponse next(Duration timeout) {
+        WatchResponse answer;
+        try {
+            answer = answers.poll(timeout.toNanos(), TimeUnit.NANOSECONDS);
+        } catch (InterruptedException ended) {
+            throw Waiting.interrupted();
+        }
+        if (answer == null) {
+            throw new CommandFailed("the list is incomplete: the site has sent no change for " + timeout.toSeconds()
+                    + " s; see \"kv endpoint health\", then run the command again");
+        }
+        if (answer.getCanceled() && answer.getCompactRevision() == 0) {
+            throw new CommandFailed(
+                    "the list is incomplete: the site's changes can't be watched: " + answer.getCancelReason());
+        }
+        return answer;
+    }
+
+    @Override
+    public void onAnswer(WatchResponse answer) {
+        try {
+            answers.put(answer);
+        } catch (InterruptedException closed) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    @Override
+    public void onCompacted(WatchResponse answer) {
+        onAnswer(answer);
+    }
+
+    @Override
+    public void onRefused(String reason) {
+        onAnswer(WatchResponse.newBuilder()
+                .setCanceled(true)
+                .setCancelReason(reason)
+                .build());
+    }
+
+    @Override
+    public void close() {
+        watch.close();
+        answers.clear(); // releases a listener that waits for space
+    }
+}
