@@ -109,6 +109,43 @@ final class LauncherTest {
                 .doesNotContain("-Xmx2g");
     }
 
+    /** With a real Java, which prints its flags and a log, and would warn of large pages on most machines. */
+    @Test
+    void commands_javaHasSomethingToSay_standardOutputStaysEmpty() throws Exception {
+        for (String file : List.of("cli.jvm", "node.jvm")) {
+            write(home.resolve("conf").resolve(file), Files.readString(Path.of("src/main/conf", file)));
+        }
+        Path java = Path.of(System.getProperty("java.home"), "bin", "java");
+        write(home.resolve("runtime/bin/java"), "#!/bin/sh\nexec '" + java + "' \"$@\" 2> \"$ERRORS\"\n");
+        Path errors = temporary.resolve("errors");
+        String talkative = "-XX:+UseLargePages -XX:+PrintCommandLineFlags -Xlog:gc";
+
+        assertThat(run(Map.of("ERRORS", errors.toString(), "LOCKSTEP_JVM_OPTIONS", talkative), "snapshot"))
+                .isEmpty();
+        assertThat(errors).content().contains("-XX:MaxHeapSize");
+        for (String command : List.of("snapshot", "get")) {
+            assertThat(run(Map.of("ERRORS", errors.toString(), "JAVA_TOOL_OPTIONS", talkative), command))
+                    .isEmpty();
+            assertThat(errors).content().contains("-XX:MaxHeapSize");
+        }
+    }
+
+    @Test
+    void node_logOfTheUser_isNotSwitchedOff() throws Exception {
+        write(home.resolve("conf/node.jvm"), "-Xlog:all=off:stdout\n");
+        assertThat(run(Map.of("JAVA_TOOL_OPTIONS", "-verbose:gc"), "node")).doesNotContain("-Xlog:all=off:stdout");
+        assertThat(run(Map.of("JAVA_TOOL_OPTIONS", "-Xmx1g"), "node")).contains("-Xlog:all=off:stdout");
+    }
+
+    @Test
+    void snapshot_nodeHasAgents_leavesThemOut() throws Exception {
+        List<String> agents =
+                List.of("-Dcom.sun.management.jmxremote.port=9010", "-javaagent:a.jar=9404", "-agentlib:jdwp=server=y");
+        Map<String, String> variables = Map.of("LOCKSTEP_JVM_OPTIONS", "-Xmx2g " + String.join(" ", agents));
+        assertThat(run(variables, "snapshot")).contains("-Xmx2g").doesNotContainAnyElementsOf(agents);
+        assertThat(run(variables, "node")).containsAll(agents);
+    }
+
     @Test
     void command_byALinkAndWithALocale_findsItsFolderAndKeepsTheLocale() throws Exception {
         Path link = Files.createSymbolicLink(temporary.resolve("link"), home.resolve("bin/kv"));
