@@ -1,12 +1,13 @@
 # Alerts for Prometheus: "rule_files: [alert-rules.yaml]" in its settings. docs/monitoring.md explains the thresholds.
 #
 # severity critical: somebody must look now, at night too. warning: the cluster serves, and can wait for the morning.
-# The members are scraped as the job "lockstep", read replicas as another one.
+# The members are scraped as the job "lockstep"; read replicas and other clusters as jobs named "lockstep-...". Every rule names
+# these jobs, because etcd and other programs have metrics of the same names.
 groups:
   - name: lockstep-critical
     rules:
       - alert: LockstepNoLeader
-        expr: max by (job) (etcd_server_has_leader) == 0
+        expr: max by (job) (etcd_server_has_leader{job=~"lockstep(-.+)?"}) == 0
         for: 1m
         labels: {severity: critical}
         annotations:
@@ -20,29 +21,29 @@ groups:
           summary: "{{ $labels.job }}: fewer members answer than a majority"
           description: "Start them again. If their disks are lost, restore a backup."
       - alert: LockstepAlarm
-        expr: max by (job, alarm) (lockstep_alarms) > 0
+        expr: max by (job, alarm) (lockstep_alarms{job=~"lockstep(-.+)?"}) > 0
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.job }}: the alarm {{ $labels.alarm }} is raised, so writes are refused"
           description: "NOSPACE: free space, then \"kv alarm disarm\". CORRUPT: replace the member that \"kv alarm list\" names, then disarm."
       - alert: LockstepNearlyFull
         expr: >-
-          etcd_mvcc_db_total_size_in_bytes > 0.95 * (etcd_server_quota_backend_bytes > 0)
-          or lockstep_disk_free_bytes < 2 * lockstep_disk_min_free_bytes
+          etcd_mvcc_db_total_size_in_bytes{job=~"lockstep(-.+)?"} > 0.95 * (etcd_server_quota_backend_bytes{job=~"lockstep(-.+)?"} > 0)
+          or lockstep_disk_free_bytes{job=~"lockstep(-.+)?"} < 2 * lockstep_disk_min_free_bytes{job=~"lockstep(-.+)?"}
         for: 1m
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }}: writes will soon be refused, as the quota or the disk is nearly full"
           description: "Compact (\"kv compact REVISION --physical\") and \"kv defrag --cluster\", delete keys, or give the member more space."
       - alert: LockstepDiskStalls
-        expr: histogram_quantile(0.99, rate(etcd_disk_wal_fsync_duration_seconds_bucket[5m])) > 1
+        expr: histogram_quantile(0.99, rate(etcd_disk_wal_fsync_duration_seconds_bucket{job=~"lockstep(-.+)?"}[5m])) > 1
         for: 5m
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }}: writes to the Raft log take {{ $value | humanizeDuration }}"
           description: "The disk fails, or something else keeps it busy. Move the leader away (\"kv move-leader\"), then replace the disk or the member."
       - alert: LockstepCertificateEndsNow
-        expr: lockstep_certificate_end_time_seconds - time() < 2 * 86400
+        expr: lockstep_certificate_end_time_seconds{job=~"lockstep(-.+)?"} - time() < 2 * 86400
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }}: the certificate of the {{ $labels.port }} port ends in {{ $value | humanizeDuration }}"
@@ -58,64 +59,64 @@ groups:
           summary: "{{ $labels.instance }} does not answer"
           description: "The others serve. Read the end of its log and start it again, or replace the member."
       - alert: LockstepMemberWithoutLeader
-        expr: etcd_server_has_leader == 0
+        expr: etcd_server_has_leader{job=~"lockstep(-.+)?"} == 0
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} knows no leader"
           description: "If others know one, the network to the peer port of this member is cut, or its certificate is refused."
       - alert: LockstepLeaderChanges
-        expr: max by (job) (increase(etcd_server_leader_changes_seen_total[1h])) > 5
+        expr: max by (job) (increase(etcd_server_leader_changes_seen_total{job=~"lockstep(-.+)?"}[1h])) > 5
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.job }}: the leader changed {{ $value | humanize }} times within an hour"
           description: "Look for slow disks, pauses of the machines and lost packets. Members far apart need a longer --election-timeout."
       - alert: LockstepFillsUp
         expr: >-
-          etcd_mvcc_db_total_size_in_bytes > 0.8 * (etcd_server_quota_backend_bytes > 0)
-          or lockstep_disk_free_bytes < lockstep_disk_min_free_bytes + etcd_mvcc_db_total_size_in_bytes
+          etcd_mvcc_db_total_size_in_bytes{job=~"lockstep(-.+)?"} > 0.8 * (etcd_server_quota_backend_bytes{job=~"lockstep(-.+)?"} > 0)
+          or lockstep_disk_free_bytes{job=~"lockstep(-.+)?"} < lockstep_disk_min_free_bytes{job=~"lockstep(-.+)?"} + etcd_mvcc_db_total_size_in_bytes{job=~"lockstep(-.+)?"}
         for: 15m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }}: the quota or the disk fills up"
           description: "Compact and defragment, set --auto-compaction-retention, or plan for more space."
       - alert: LockstepSlowDisk
-        expr: histogram_quantile(0.99, rate(etcd_disk_wal_fsync_duration_seconds_bucket[5m])) > 0.1
+        expr: histogram_quantile(0.99, rate(etcd_disk_wal_fsync_duration_seconds_bucket{job=~"lockstep(-.+)?"}[5m])) > 0.1
         for: 15m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }}: one write in a hundred to the Raft log takes longer than {{ $value | humanizeDuration }}"
           description: "Give the data directory a faster disk, or one that nothing else writes to. \"kv check perf\" measures it."
       - alert: LockstepMemberLags
-        expr: lockstep_member_lag_seconds > 10
+        expr: lockstep_member_lag_seconds{job=~"lockstep(-.+)?"} > 10
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.job }}: member {{ $labels.member_id }} is {{ $value | humanizeDuration }} behind"
           description: "Its disk, CPU or network is slower than the others'. Until it has caught up, the cluster bears fewer failures."
       - alert: LockstepSiteStopped
-        expr: max by (job) (lockstep_site_stopped) > 0
+        expr: max by (job) (lockstep_site_stopped{job=~"lockstep(-.+)?"}) > 0
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.job }}: this standby takes over no changes of the other site"
           description: "\"kv site status\" says why. What the other site writes now would be lost with it."
       - alert: LockstepSiteCut
-        expr: lockstep_site_connected == 0
+        expr: lockstep_site_connected{job=~"lockstep(-.+)?"} == 0
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} does not reach the site that it follows"
           description: "Stale reads still work there. Check the network and the --site settings; if the other site is lost, \"kv site promote\"."
       - alert: LockstepOverloaded
-        expr: rate(lockstep_proposals_refused_total[5m]) > 1
+        expr: rate(lockstep_proposals_refused_total{job=~"lockstep(-.+)?"}[5m]) > 1
         for: 10m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} refuses {{ $value | humanize }} writes a second as too many"
           description: "Clients offer more than the cluster can serve. The dashboard shows which calls; see also the disk's latency."
       - alert: LockstepManyOpenFiles
-        expr: process_open_fds > 0.7 * process_max_fds
+        expr: process_open_fds{job=~"lockstep(-.+)?"} > 0.7 * process_max_fds{job=~"lockstep(-.+)?"}
         for: 5m
         labels: {severity: warning}
         annotations:
@@ -123,41 +124,41 @@ groups:
           description: "Raise the limit (ulimit -n; LimitNOFILE= of systemd), or look for clients that open connections and leave them."
       - alert: LockstepHeapFillsUp
         expr: >-
-          jvm_memory_pool_collection_used_bytes{pool=~".*(Old|Tenured) Gen"}
-          > 0.8 * jvm_memory_pool_max_bytes{pool=~".*(Old|Tenured) Gen"}
+          jvm_memory_pool_collection_used_bytes{job=~"lockstep(-.+)?", pool=~".*(Old|Tenured) Gen"}
+          > 0.8 * jvm_memory_pool_max_bytes{job=~"lockstep(-.+)?", pool=~".*(Old|Tenured) Gen"}
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }}: {{ $value | humanize1024 }}B of the heap are in use even after a collection"
           description: "Give the node a larger heap (LOCKSTEP_JVM_OPTIONS=-Xmx1g), or look for clients with very large requests or answers."
       - alert: LockstepMuchMemory
-        expr: process_resident_memory_bytes{job="lockstep"} > 1.5 * 1024 ^ 3
+        expr: process_resident_memory_bytes{job=~"lockstep(-.+)?"} > 1.5 * 1024 ^ 3
         for: 15m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} takes {{ $value | humanize1024 }}B of memory"
           description: "More than a member with the default options should. With a larger heap raise this threshold by as much."
       - alert: LockstepRestarts
-        expr: changes(process_start_time_seconds{job="lockstep"}[1h]) > 2
+        expr: changes(process_start_time_seconds{job=~"lockstep(-.+)?"}[1h]) > 2
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} restarted {{ $value }} times within an hour"
           description: "The end of its log before each start says why."
       - alert: LockstepAcceptedWritesLost
-        expr: increase(lockstep_accepted_writes_lost_total[15m]) > 0
+        expr: increase(lockstep_accepted_writes_lost_total{job=~"lockstep(-.+)?"}[15m]) > 0
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }}: {{ $value | humanize }} writes were lost that had been acknowledged as accepted"
           description: "That is the bargain of \"--ack accepted\" when a leader fails. Their clients have to write again."
       - alert: LockstepMembershipStuck
-        expr: max by (job) (lockstep_members_changing) > 0
+        expr: max by (job) (lockstep_members_changing{job=~"lockstep(-.+)?"}) > 0
         for: 1h
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.job }}: a member has been joining or leaving for an hour"
           description: "Start the node that was added, or take it back with \"kv member remove\": until then no other member can be added."
       - alert: LockstepCertificateEnds
-        expr: lockstep_certificate_end_time_seconds - time() < 21 * 86400
+        expr: lockstep_certificate_end_time_seconds{job=~"lockstep(-.+)?"} - time() < 21 * 86400
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }}: the certificate of the {{ $labels.port }} port ends in {{ $value | humanizeDuration }}"

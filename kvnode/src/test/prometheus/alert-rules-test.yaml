@@ -33,6 +33,20 @@ tests:
       - {expr: 'count(ALERTS{alertstate="firing"}) or vector(0)', eval_time: 60m, exp_samples: [{value: 0}]}
       - {expr: 'count(ALERTS{alertstate="firing"}) or vector(0)', eval_time: 119m, exp_samples: [{value: 0}]}
 
+  - name: other programs are in trouble, and a read replica
+    interval: 1m
+    input_series:
+      - {series: 'up{job="etcd",instance="e"}', values: "0x20"}
+      - {series: 'etcd_server_has_leader{job="etcd",instance="e"}', values: "0x20"}
+      - {series: 'process_open_fds{job="web",instance="w"}', values: "1000x20"}
+      - {series: 'process_max_fds{job="web",instance="w"}', values: "1024x20"}
+      - {series: 'process_open_fds{job="lockstep-replicas",instance="r"}', values: "1000x20"}
+      - {series: 'process_max_fds{job="lockstep-replicas",instance="r"}', values: "1024x20"}
+    promql_expr_test:
+      - expr: 'count by (alertname, job) (ALERTS{alertstate="firing"})'
+        eval_time: 15m
+        exp_samples: [{labels: '{alertname="LockstepManyOpenFiles", job="lockstep-replicas"}', value: 1}]
+
   - name: one member of three is down, then another
     interval: 1m
     input_series:
