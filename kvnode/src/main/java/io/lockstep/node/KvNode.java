@@ -11,6 +11,7 @@ import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -127,6 +128,11 @@ public final class KvNode implements AutoCloseable {
     /** The newest term that this node knows. */
     public long term() {
         return replication.group.term();
+    }
+
+    /** Completes once this member has all that its cluster has committed so far; fails if no majority confirms that. */
+    CompletableFuture<?> awaitCluster(long deadlineNanos) {
+        return replication.gate.awaitCluster(deadlineNanos);
     }
 
     /** For {@link NodeFaults#pause}: all threads that receive, send, answer or apply wait for the latch. */

@@ -14,6 +14,7 @@ final class NativeCode {
     private static final String FOLDER = "native";
     private static final String TEMPORARY = "java.io.tmpdir";
     private static final String NETTYS = "io.netty.native.workdir";
+    private static final String JNAS = "jna.tmpdir";
 
     private NativeCode() {}
 
@@ -45,6 +46,11 @@ final class NativeCode {
             System.setProperty(NETTYS, own.toString());
         }
         Database.loadLibrary(own);
+    }
+
+    /** Makes JNA unpack its code where netty does. It would use the home folder, which may be the data directory. */
+    static void prepareJna() {
+        System.getProperties().putIfAbsent(JNAS, System.getProperty(NETTYS, System.getProperty(TEMPORARY)));
     }
 
     private static boolean mayExecute(Path folder) {
