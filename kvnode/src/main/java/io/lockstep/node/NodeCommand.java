@@ -5,7 +5,6 @@ import io.lockstep.node.config.NodeConfig;
 import io.lockstep.node.config.NodeFlags;
 import io.lockstep.node.config.SettingSources;
 import io.lockstep.node.config.Settings;
-import java.io.IOException;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -99,7 +98,7 @@ public final class NodeCommand implements Callable<Integer> {
         }
         Thread stop = new Thread(node::close, "lockstep-stop");
         Runtime.getRuntime().addShutdownHook(stop);
-        reportReady();
+        ServiceManager.reportWhenServing(node, System.getenv());
         FreedMemory.keepReturning();
         awaitQuietly(end);
         // This is reached only after a fatal error. The node is not closed, because that may hang on the broken part.
@@ -112,21 +111,6 @@ public final class NodeCommand implements Callable<Integer> {
             logger().info("settings from the environment: {}", String.join(", ", sources.usedVariables()));
         }
         sources.warnings().forEach(logger()::warn);
-    }
-
-    /**
-     * Notifies systemd that the node has started, for services of Type=notify. Java 17 can't write to systemd's socket,
-     * so this runs {@code systemd-notify}.
-     */
-    private static void reportReady() {
-        if (System.getenv("NOTIFY_SOCKET") == null) {
-            return;
-        }
-        try {
-            new ProcessBuilder("systemd-notify", "--ready").inheritIO().start();
-        } catch (IOException e) {
-            logger().warn("systemd does not learn that this node serves, and may stop it: {}", e.getMessage());
-        }
     }
 
     private static void awaitQuietly(CountDownLatch end) {
