@@ -6,6 +6,7 @@ import io.lockstep.node.config.NodeFlags;
 import io.lockstep.node.config.SettingSources;
 import io.lockstep.node.config.Settings;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
@@ -51,6 +52,7 @@ public final class NodeCommand implements Callable<Integer> {
     private final NodeFlags flags = new NodeFlags();
 
     private SettingSources sources = SettingSources.none();
+    private ImageData imageData = new ImageData(Map.of(), List.of());
 
     /** Returns the exit code. A usage error is one line on standard error. */
     public static int run(String... arguments) {
@@ -59,7 +61,9 @@ public final class NodeCommand implements Callable<Integer> {
         line.setParameterExceptionHandler((e, args) -> refuse(e.getMessage()));
         if (!HELP.containsAll(List.of(arguments)) || arguments.length == 0) {
             try {
-                command.sources = SettingSources.of(List.of(arguments), System.getenv(), Settings.names());
+                command.imageData = ImageData.of(List.of(arguments), System.getenv());
+                command.sources =
+                        SettingSources.of(List.of(arguments), command.imageData.environment(), Settings.names());
             } catch (ConfigException e) {
                 return refuse(e.getMessage());
             }
@@ -111,6 +115,7 @@ public final class NodeCommand implements Callable<Integer> {
             logger().info("settings from the environment: {}", String.join(", ", sources.usedVariables()));
         }
         sources.warnings().forEach(logger()::warn);
+        imageData.warnings().forEach(logger()::warn);
     }
 
     private static void awaitQuietly(CountDownLatch end) {
