@@ -79,6 +79,11 @@ final class TestRequest {
                     + " stand for. Must be found INVALID.")
     boolean staleAsLinearizable;
 
+    @Option(
+            names = "--relays",
+            description = "Nodes share the loopback and talk through relays, even if hosts can be built here.")
+    boolean relays;
+
     TestOptions options(ServerOptions servers) {
         if (!Workloads.NAMES.contains(workload)) {
             throw new IllegalArgumentException("--workload: no " + workload + ": choose from " + Workloads.NAMES);
@@ -128,6 +133,7 @@ final class TestRequest {
                 client,
                 servers.kind(),
                 staleAsLinearizable,
-                servers.results);
+                servers.results,
+                relays);
     }
 }

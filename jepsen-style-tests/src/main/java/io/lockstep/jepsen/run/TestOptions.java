@@ -23,6 +23,7 @@ import java.util.stream.Stream;
  * @param staleAsLinearizable a control: reads are sent as stale ones and judged as linearizable ones, which the checkers
  *     must find
  * @param results where the folder of this run is made
+ * @param relays members talk through relays even if hosts can be built here
  */
 public record TestOptions(
         String workload,
@@ -34,12 +35,39 @@ public record TestOptions(
         Driver driver,
         ServerKind server,
         boolean staleAsLinearizable,
-        Path results) {
+        Path results,
+        boolean relays) {
     public TestOptions {
         faults = List.copyOf(faults);
         if (operationsPerSecond < 1) {
             throw new IllegalArgumentException("rate must be at least 1, not " + operationsPerSecond);
         }
+    }
+
+    /** With hosts, if they can be built. */
+    public TestOptions(
+            String workload,
+            List<FaultKind> faults,
+            Duration time,
+            long seed,
+            int nodes,
+            int operationsPerSecond,
+            Driver driver,
+            ServerKind server,
+            boolean staleAsLinearizable,
+            Path results) {
+        this(
+                workload,
+                faults,
+                time,
+                seed,
+                nodes,
+                operationsPerSecond,
+                driver,
+                server,
+                staleAsLinearizable,
+                results,
+                false);
     }
 
     /** The server, with the flags that the faults need. */
@@ -55,7 +83,7 @@ public record TestOptions(
     Set<Gear> gear() {
         Stream<Gear> ofFaults = faults.stream().flatMap(fault -> fault.gear().stream());
         Stream<Gear> ofWorkload = Workloads.hasSites(workload) ? Stream.of(Gear.STANDBY) : Stream.empty();
-        Stream<Gear> ofMachine = UserNamespace.isRoot() ? Stream.empty() : Stream.of(Gear.RELAYS);
+        Stream<Gear> ofMachine = UserNamespace.isRoot() && !relays ? Stream.empty() : Stream.of(Gear.RELAYS);
         return Stream.of(ofFaults, ofWorkload, ofMachine).flatMap(each -> each).collect(Collectors.toSet());
     }
 
@@ -82,6 +110,7 @@ public record TestOptions(
         again.append(" --server ").append(server.name());
         server.file().ifPresent(file -> again.append(" --server-path ").append(file));
         again.append(driver == Driver.STUBS ? "" : " --driver " + driver.label());
+        again.append(relays ? " --relays" : "");
         server.extraFlags().forEach(flag -> again.append(" --server-flag ").append(flag));
         return again.append(staleAsLinearizable ? " --stale-as-linearizable" : "")
                 .toString();

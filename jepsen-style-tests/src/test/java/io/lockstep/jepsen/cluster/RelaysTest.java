@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Needs no root, no namespace and no tool. */
 @Tag("cluster")
+@Tag("full")
 @Timeout(180)
 final class RelaysTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);

@@ -1,0 +1,51 @@
+package io.lockstep.jepsen.run;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lockstep.jepsen.check.Verdict;
+import io.lockstep.jepsen.client.Driver;
+import io.lockstep.jepsen.cluster.LockstepServer;
+import io.lockstep.jepsen.nemesis.FaultKind;
+import io.lockstep.jepsen.nemesis.FaultRecord;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Real processes under partitions and kills, in every build. Relays need no root and no other program, so nothing can skip it. */
+@Tag("cluster")
+@Timeout(400)
+final class ShortFaultRunTest {
+    private static final List<FaultKind> FAULTS = List.of(FaultKind.PARTITION_LEADER, FaultKind.KILL_LEADER);
+
+    @Test
+    void transactions_whileLeadersAreCutOffAndKilled_areStrictlySerializable() throws IOException {
+        TestOptions options = new TestOptions(
+                "append",
+                FAULTS,
+                Duration.ofSeconds(20),
+                116,
+                3,
+                100,
+                Driver.STUBS,
+                LockstepServer.onClassPath(List.of()),
+                false,
+                Path.of("target", "jepsen"),
+                true);
+
+        Outcomes outcomes = TestRun.run(options, System.out::println);
+
+        String report = Report.of(outcomes);
+        System.out.println(report);
+        assertThat(outcomes.verdict()).as(report).isEqualTo(Verdict.VALID);
+        assertThat(outcomes.faults())
+                .allMatch(FaultRecord::effective)
+                .extracting(FaultRecord::kind)
+                .containsAll(FAULTS);
+        assertThat(report).contains("REDUCED");
+        assertThat(options.command()).endsWith(" --relays");
+    }
+}
