@@ -65,4 +65,9 @@ final class GroupState implements StateMachine {
     public void flush() throws IOException {
         state.flush();
     }
+
+    @Override
+    public long flushMark() {
+        return state.flushMark();
+    }
 }

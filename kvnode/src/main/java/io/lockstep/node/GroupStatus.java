@@ -4,6 +4,7 @@ import io.lockstep.api.AlarmMember;
 import io.lockstep.node.apply.ClusterLevel;
 import io.lockstep.node.apply.ReplicatedState;
 import io.lockstep.node.raft.RaftGroup;
+import io.lockstep.node.raft.RaftStatus;
 import io.lockstep.node.rpc.NodeStatus;
 import io.lockstep.proto.site.SiteRecord;
 import java.util.List;
@@ -19,11 +20,15 @@ final class GroupStatus implements NodeStatus {
     /** The highest term ever reported: clients drop a member whose term decreases. Any thread raises it. */
     private final AtomicLong highestTerm = new AtomicLong();
 
+    /** Written and read by the threads that serve clients. */
+    private volatile RaftStatus lastStatus;
+
     GroupStatus(NodeStorage storage, NodeReplication replication) {
         this.group = replication.group;
         this.state = storage.state;
         this.leadership = replication.leadership;
         this.link = replication.link;
+        this.lastStatus = group.status();
     }
 
     @Override
@@ -40,17 +45,30 @@ final class GroupStatus implements NodeStatus {
 
     @Override
     public long raftIndex() {
-        return group.status().lastLogIndex();
+        return raft().lastLogIndex();
     }
 
     @Override
     public long committedIndex() {
-        return group.status().committedIndex();
+        return raft().committedIndex();
     }
 
     @Override
     public long appliedIndex() {
-        return group.status().appliedIndex();
+        return raft().appliedIndex();
+    }
+
+    /** Reports what it saw last rather than wait for JRaft's lock: probes must be answered while the disk hangs. */
+    private RaftStatus raft() {
+        boolean mayWait = !stall().isEmpty() || group.membership().isLockedByDisk();
+        RaftStatus status = mayWait ? lastStatus : group.status();
+        lastStatus = status;
+        return status;
+    }
+
+    @Override
+    public String stall() {
+        return leadership.stall();
     }
 
     @Override

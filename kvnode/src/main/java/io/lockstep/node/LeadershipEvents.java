@@ -13,6 +13,8 @@ final class LeadershipEvents implements RaftListener {
     private final AtomicLong changes = new AtomicLong();
     /** Apply thread only. */
     private long lastLeader;
+    /** Why this member is stalled, or empty. Written by the watchdog, read by probes and scrapes of metrics. */
+    private volatile String stall = "";
 
     LeadershipEvents(Proposer proposer, ReadGate gate) {
         this.proposer = proposer;
@@ -41,6 +43,16 @@ final class LeadershipEvents implements RaftListener {
     @Override
     public void onMembersChanged() {
         proposer.onMembersChanged();
+    }
+
+    @Override
+    public void onStall(String trouble) {
+        stall = trouble;
+        changed();
+    }
+
+    String stall() {
+        return stall;
     }
 
     private void changed() {

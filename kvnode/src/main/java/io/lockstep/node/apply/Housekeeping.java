@@ -3,6 +3,7 @@ package io.lockstep.node.apply;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +25,9 @@ final class Housekeeping implements AutoCloseable {
      * background thread.
      */
     private final AtomicBoolean flushQueued = new AtomicBoolean();
+
+    /** Raised by the background thread before and after each of its flushes, read by the watchdog. */
+    private final AtomicLong flushMark = new AtomicLong();
 
     private @Nullable HousekeepingThread ownThread;
     /** Set by the thread that closes the state. The background and merge threads then drop their queued tasks. */
@@ -65,9 +69,18 @@ final class Housekeeping implements AutoCloseable {
         if (flushRule.isDue(nanoTime.getAsLong()) && flushQueued.compareAndSet(false, true)) {
             background.execute(() -> {
                 flushQueued.set(false);
-                flush();
+                flushMark.incrementAndGet();
+                try {
+                    flush();
+                } finally {
+                    flushMark.incrementAndGet();
+                }
             });
         }
+    }
+
+    long flushMark() {
+        return flushMark.get();
     }
 
     void flush() {

@@ -225,6 +225,11 @@ public final class ReplicatedState implements AutoCloseable {
         housekeeping.flush();
     }
 
+    /** How often a flush of the background thread has begun or ended: odd while one runs. Any thread. */
+    public long flushMark() {
+        return housekeeping.flushMark();
+    }
+
     /**
      * What a frozen copy of the state holds.
      *

@@ -9,7 +9,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The leader and the member list, as last seen by the apply thread. That thread writes and all others read. The writing
  * methods are synchronized because the thread that starts the node writes the member list once, at a time when the
- * apply thread may already run.
+ * apply thread may already run. A stalled member can't keep the view current, so while it stands aside it shows no leader.
  */
 final class GroupView {
     private static final Logger LOG = LoggerFactory.getLogger(GroupView.class);
@@ -22,6 +22,11 @@ final class GroupView {
 
     /** Written by the apply thread, read by callers' threads. */
     private volatile RaftLeadership leadership = new RaftLeadership(0, 0, false);
+
+    /** Written by the watchdog, read by callers' threads. */
+    private volatile boolean standsAside;
+
+    private final Activity applying = new Activity();
 
     /** JRaft's id of the leader that this member follows, or null. Guarded by this. */
     private @Nullable PeerId followed;
@@ -47,11 +52,22 @@ final class GroupView {
     }
 
     RaftLeadership leadership() {
-        return leadership;
+        return standsAside ? leadership.lost() : leadership;
+    }
+
+    /** What the apply thread does for JRaft. The view is out of date while a step of it is stuck. */
+    Activity applying() {
+        return applying;
+    }
+
+    /** Called by the watchdog. Takes no lock, because the apply thread may be stuck while it holds it. */
+    void stall(String trouble, boolean standsAside) {
+        this.standsAside = standsAside;
+        inform(() -> listener.onStall(trouble));
     }
 
     boolean leads() {
-        return leadership.self();
+        return leadership().self();
     }
 
     synchronized void leading(long term) {

@@ -92,6 +92,12 @@ public final class Membership {
         }
     }
 
+    /** Whether JRaft holds its lock while it waits for the disk, as it does to write a vote. Takes no lock. */
+    public boolean isLockedByDisk() {
+        RaftNode node = context.life().node();
+        return node != null && Activity.isBusy(node.voteWrites().mark());
+    }
+
     /** Whether the given member is reachable from this one now. */
     public boolean reaches(long memberId) {
         return memberId == context.config().me().memberId() || transport.isUsable(memberId);

@@ -26,6 +26,7 @@ final class RaftFsm extends StateMachineAdapter {
     private final GuardedLogStorage log;
     private final Lifecycle life;
     private final GroupView view;
+    private final Activity applying;
     private final CommitNews news;
     private final Snapshots snapshots;
 
@@ -33,6 +34,7 @@ final class RaftFsm extends StateMachineAdapter {
         this.state = context.state();
         this.life = context.life();
         this.view = context.view();
+        this.applying = view.applying();
         this.log = log;
         this.news = news;
         this.snapshots = snapshots;
@@ -40,6 +42,10 @@ final class RaftFsm extends StateMachineAdapter {
 
     @Override
     public void onApply(Iterator entries) {
+        applying.run(() -> apply(entries));
+    }
+
+    private void apply(Iterator entries) {
         List<Closure> done = new ArrayList<>();
         long first = entries.getIndex();
         long index = first;
@@ -53,6 +59,7 @@ final class RaftFsm extends StateMachineAdapter {
                 }
                 int bytes = entries.getData().remaining();
                 state.apply(index, entries.getTerm(), entries.getData());
+                applying.begin();
                 snapshots.trigger().count(bytes);
                 Closure closure = entries.done();
                 if (closure != null) {
@@ -86,32 +93,32 @@ final class RaftFsm extends StateMachineAdapter {
 
     @Override
     public void onSnapshotSave(SnapshotWriter writer, Closure done) {
-        snapshots.write(writer, done);
+        applying.run(() -> snapshots.write(writer, done));
     }
 
     @Override
     public boolean onSnapshotLoad(SnapshotReader reader) {
-        return snapshots.install(reader);
+        return applying.step(() -> snapshots.install(reader));
     }
 
     @Override
     public void onLeaderStart(long term) {
-        view.leading(term);
+        applying.run(() -> view.leading(term));
     }
 
     @Override
     public void onLeaderStop(Status status) {
-        view.notLeading();
+        applying.run(view::notLeading);
     }
 
     @Override
     public void onStartFollowing(LeaderChangeContext context) {
-        view.following(context.getLeaderId(), context.getTerm());
+        applying.run(() -> view.following(context.getLeaderId(), context.getTerm()));
     }
 
     @Override
     public void onStopFollowing(LeaderChangeContext context) {
-        view.leaderless();
+        applying.run(view::leaderless);
     }
 
     @Override

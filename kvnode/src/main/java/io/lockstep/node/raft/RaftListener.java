@@ -17,4 +17,12 @@ public interface RaftListener {
      * Called on any thread.
      */
     default void onMembersChanged() {}
+
+    /**
+     * This member has stalled or recovered. {@link RaftGroup#leadership} may have changed with that, because a member
+     * that stands aside knows no leader. Called by the watchdog.
+     *
+     * @param trouble why this member can't do its work; empty if it can
+     */
+    default void onStall(String trouble) {}
 }

@@ -2,6 +2,7 @@ package io.lockstep.node.raft;
 
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.NodeManager;
+import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.entity.PeerId;
 import io.lockstep.node.loops.DaemonThreads;
@@ -9,7 +10,9 @@ import io.lockstep.node.raft.log.GuardedLogStorage;
 import io.lockstep.node.raft.log.GuardedServiceFactory;
 import io.lockstep.node.raft.transport.PeerIds;
 import io.lockstep.node.raft.transport.RaftRequests;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,7 +41,7 @@ final class RaftNode {
         this.log = log;
         this.storages = storages;
         this.configuration = new RaftConfiguration(jraft, config.me().address(), storages::term);
-        this.requests = new SelfRequests(config, jraft, storages::term, fromPeers::heardNanos);
+        this.requests = new SelfRequests(config, jraft, storages, fromPeers::heardNanos);
     }
 
     Node jraft() {
@@ -51,6 +54,14 @@ final class RaftNode {
 
     SelfRequests requests() {
         return requests;
+    }
+
+    Activity logWrites() {
+        return log.writes();
+    }
+
+    Activity voteWrites() {
+        return storages.voteWrites();
     }
 
     /** The current term, as last made durable. */
@@ -81,6 +92,19 @@ final class RaftNode {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    /** Starts a transfer of leadership; false if JRaft refuses it. */
+    boolean handOverTo(PeerMember heir) {
+        return jraft.transferLeadershipTo(PeerIds.of(heir.address())).isOk();
+    }
+
+    /** The voters of the newest configuration in the log, whether or not this member leads. Waits for JRaft's lock. */
+    Set<PeerAddress> newestVoters() {
+        Configuration newest = jraft.getCurrentConf();
+        return newest == null
+                ? Set.of()
+                : newest.getPeers().stream().map(PeerIds::address).collect(Collectors.toSet());
     }
 
     /** Stops JRaft's node, and waits up to 10 s for it to release its files. */

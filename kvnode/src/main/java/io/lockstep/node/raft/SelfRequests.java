@@ -7,6 +7,7 @@ import com.alipay.sofa.jraft.rpc.Connection;
 import com.alipay.sofa.jraft.rpc.RpcContext;
 import com.alipay.sofa.jraft.rpc.RpcRequestClosure;
 import com.alipay.sofa.jraft.rpc.RpcRequests;
+import io.lockstep.node.raft.log.GuardedServiceFactory;
 import io.lockstep.node.raft.transport.PeerIds;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +22,7 @@ final class SelfRequests {
     private final NodeImpl jraft;
     private final PeerId self;
     private final LongSupplier term;
+    private final Activity voteWrites;
     private final LongSupplier heardNanos;
 
     /** When a leader was last heard from, and how many checks in a row found it silent. Watchdog thread only. */
@@ -28,15 +30,13 @@ final class SelfRequests {
 
     private int silentChecks;
 
-    /**
-     * @param term supplies the newest term that this member has made durable
-     * @param heardNanos supplies the time of the last message from a leader
-     */
-    SelfRequests(RaftConfig config, NodeImpl jraft, LongSupplier term, LongSupplier heardNanos) {
+    /** @param heardNanos supplies the time of the last message from a leader */
+    SelfRequests(RaftConfig config, NodeImpl jraft, GuardedServiceFactory storages, LongSupplier heardNanos) {
         this.config = config;
         this.jraft = jraft;
         this.self = PeerIds.of(config.me().address());
-        this.term = term;
+        this.term = storages::term;
+        this.voteWrites = storages.voteWrites();
         this.heardNanos = heardNanos;
     }
 
@@ -84,6 +84,9 @@ final class SelfRequests {
      *     arrived
      */
     boolean learnCommitted(long newsTerm, long index) {
+        if (Activity.isBusy(voteWrites.mark())) {
+            return false; // JRaft holds its lock meanwhile, and the caller may be an event loop of the client port
+        }
         try {
             // Drop an outdated notice: JRaft would treat it as a heartbeat from a leader that may have been replaced.
             if (term.getAsLong() > newsTerm || jraft.getLastCommittedIndex() >= index) {

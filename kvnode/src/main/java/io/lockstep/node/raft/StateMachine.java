@@ -28,4 +28,9 @@ public interface StateMachine {
 
     /** Makes the applied state durable, so that the next checkpoint is quick. Called by a background thread; blocks. */
     void flush() throws IOException;
+
+    /** How often a flush that the state makes by itself has begun or ended: odd while one runs. Any thread. */
+    default long flushMark() {
+        return 0;
+    }
 }

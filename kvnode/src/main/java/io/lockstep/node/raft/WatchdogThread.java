@@ -3,7 +3,9 @@ package io.lockstep.node.raft;
 import io.lockstep.node.loops.DaemonThreads;
 import io.lockstep.node.raft.ReplicationWatchdog.PeerProgress;
 import io.lockstep.node.raft.ReplicationWatchdog.Verdict;
+import io.lockstep.node.raft.transport.AppendProgress;
 import io.lockstep.node.raft.transport.PeerTransport;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Executors;
@@ -12,7 +14,10 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Checks once a second for a silent leader, and acts on the verdicts of {@link ReplicationWatchdog}. */
+/**
+ * The threads of the watchdogs. One checks once a second for a silent leader, and acts on the verdicts of {@link
+ * ReplicationWatchdog}; it may wait for JRaft's lock. The other one runs the {@link StallWatchdog}, which must not wait.
+ */
 final class WatchdogThread implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(WatchdogThread.class);
 
@@ -20,7 +25,9 @@ final class WatchdogThread implements AutoCloseable {
     private final PeerTransport transport;
     private final Membership membership;
     private final ReplicationWatchdog watchdog;
+    private final StallWatchdog stalls;
     private final ScheduledExecutorService timer;
+    private final ScheduledExecutorService stallTimer;
 
     WatchdogThread(GroupContext context, PeerTransport transport, Membership membership) {
         this.context = context;
@@ -29,13 +36,34 @@ final class WatchdogThread implements AutoCloseable {
         this.watchdog = new ReplicationWatchdog(Math.max(
                 TimeUnit.SECONDS.toNanos(10),
                 5 * context.config().electionTimeout().toNanos()));
-        this.timer = Executors.newSingleThreadScheduledExecutor(task -> DaemonThreads.newThread(
-                task, "raft-watchdog-" + context.config().me().idText()));
+        this.timer = newTimer("raft-watchdog-" + context.config().me().idText());
+        this.stallTimer = newTimer("raft-stalls-" + context.config().me().idText());
+        this.stalls = new StallWatchdog(context, transport, heirs -> timer.execute(() -> handOverToOneOf(heirs)));
+    }
+
+    private static ScheduledExecutorService newTimer(String name) {
+        return Executors.newSingleThreadScheduledExecutor(task -> DaemonThreads.newThread(task, name));
     }
 
     void start() {
         Runnable check = DaemonThreads.loggingFailure(LOG, "a check of replication failed", this::look);
         var unused = timer.scheduleWithFixedDelay(check, 1, 1, TimeUnit.SECONDS);
+        Runnable tick = DaemonThreads.loggingFailure(LOG, "a check for a stall failed", stalls::tick);
+        var unusedToo = stallTimer.scheduleWithFixedDelay(tick, 0, Pace.TICK_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    /** Bypasses {@link Membership}, whose threads may be waiting for the disk. */
+    private void handOverToOneOf(List<Long> heirs) {
+        RaftNode node = context.life().running();
+        heirs.stream()
+                .max(Comparator.comparingLong(this::matchedIndex))
+                .flatMap(context.view().members()::find)
+                .filter(heir -> node != null && node.handOverTo(heir))
+                .ifPresent(heir -> LOG.info("leadership goes to member {}", heir.idText()));
+    }
+
+    private long matchedIndex(long memberId) {
+        return transport.progress(memberId).map(AppendProgress::matchedIndex).orElse(0L);
     }
 
     private void look() {
@@ -43,6 +71,7 @@ final class WatchdogThread implements AutoCloseable {
         if (node == null) {
             return;
         }
+        stalls.voters(node.newestVoters());
         node.requests().standIfLeaderIsGone();
         Verdict verdict = watchdog.check(
                 System.nanoTime(), context.view().leads(), node.jraft().getLastLogIndex(), peers(node));
@@ -73,6 +102,7 @@ final class WatchdogThread implements AutoCloseable {
 
     @Override
     public void close() {
+        stallTimer.shutdownNow();
         timer.shutdownNow();
     }
 }

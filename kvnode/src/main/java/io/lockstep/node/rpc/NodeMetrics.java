@@ -20,6 +20,10 @@ public final class NodeMetrics {
                 "1 if this member leads.",
                 () -> flag(status.leaderId() == services.memberId()));
         metrics.gauge("etcd_server_is_learner", "1 if this member has no vote.", () -> flag(status.isLearner()));
+        metrics.gauge(
+                "lockstep_member_stalled",
+                "1 while this member can't do its work: its disk hangs or is very slow, or its apply thread is stuck.",
+                () -> flag(!status.stall().isEmpty()));
         metrics.counter(
                 "etcd_server_leader_changes_seen_total",
                 "Changes of the leader that this member has seen.",

@@ -21,6 +21,9 @@ public interface NodeStatus {
 
     boolean isLearner();
 
+    /** Why this member can't do its work, such as a disk that hangs; empty if it can. */
+    String stall();
+
     /** How this cluster stands to others; the default instance if it knows no other. */
     SiteRecord site();
 

@@ -63,6 +63,7 @@ public final class FakeNode
     public static final long CLUSTER_ID = 0xCAFEL << 48;
     public static final long MEMBER_ID = 0x8000_0000_0000_0001L;
 
+    public volatile String stall = "";
     public volatile boolean learner;
     public volatile long leader = MEMBER_ID;
     public volatile long term = 3;
@@ -629,6 +630,11 @@ public final class FakeNode
     @Override
     public long appliedIndex() {
         return 11;
+    }
+
+    @Override
+    public String stall() {
+        return stall;
     }
 
     @Override

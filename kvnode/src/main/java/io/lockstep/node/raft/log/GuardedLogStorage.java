@@ -7,6 +7,7 @@ import com.alipay.sofa.jraft.option.LogStorageOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.storage.LogStorage;
 import com.alipay.sofa.jraft.storage.impl.RocksDBLogStorage;
+import io.lockstep.node.raft.Activity;
 import io.lockstep.node.raft.RaftMetrics;
 import io.lockstep.node.raft.RaftStartException;
 import io.lockstep.node.storage.RaftLogTail;
@@ -55,6 +56,7 @@ public final class GuardedLogStorage implements LogStorage {
     private final LoggedConfigurations configurations;
     private final NewestEntries newest = new NewestEntries();
     private final DurableEnd durable;
+    private final Activity writes = new Activity();
 
     /**
      * Makes the log close only once: JRaft closes it, and so does the thread that stops the node, in case JRaft has not
@@ -129,6 +131,11 @@ public final class GuardedLogStorage implements LogStorage {
     /** The index up to which {@link LogMark} says the log is durable; 0 if there is no valid mark. */
     long markedIndex() {
         return mark.index();
+    }
+
+    /** The changes of the log on disk. */
+    public Activity writes() {
+        return writes;
     }
 
     /** The index of the last durable entry. Any thread; takes no lock. */
@@ -229,16 +236,23 @@ public final class GuardedLogStorage implements LogStorage {
             }
             next++;
         }
-        long startNanos = System.nanoTime();
         int count = entries.size();
-        if (!must("written", () -> log.appendEntries(entries) == count)) {
+        if (!must("written", () -> write(entries))) {
             return 0;
         }
-        metrics.logWrite(System.nanoTime() - startNanos, count);
-        mark.raise(next - 1);
         newest.add(entries.get(count - 1));
         durable.append(entries);
         return count;
+    }
+
+    private boolean write(List<LogEntry> entries) {
+        long startNanos = System.nanoTime();
+        if (log.appendEntries(entries) != entries.size()) {
+            return false;
+        }
+        metrics.logWrite(System.nanoTime() - startNanos, entries.size());
+        mark.raise(entries.get(entries.size() - 1).getId().getIndex());
+        return true;
     }
 
     /**
@@ -248,7 +262,7 @@ public final class GuardedLogStorage implements LogStorage {
     private boolean must(String what, BooleanSupplier change) {
         boolean done = false;
         try {
-            done = change.getAsBoolean();
+            done = writes.step(change);
         } finally {
             if (!done) {
                 fail("the log can't be " + what + ": is the disk full or broken? The lines above say more");
@@ -275,7 +289,7 @@ public final class GuardedLogStorage implements LogStorage {
     @Override
     public boolean truncateSuffix(long lastIndexKept) {
         newest.clear();
-        mark.lower(lastIndexKept);
+        writes.run(() -> mark.lower(lastIndexKept));
         durable.cutAfter(lastIndexKept);
         return must("cut", () -> log.truncateSuffix(lastIndexKept));
     }
@@ -283,7 +297,7 @@ public final class GuardedLogStorage implements LogStorage {
     @Override
     public boolean reset(long nextLogIndex) {
         newest.clear();
-        mark.lower(0);
+        writes.run(() -> mark.lower(0));
         // JRaft leaves an entry at the next index: a placeholder of term 0, or an entry of the old log. After a crash
         // it would count as the last entry, and this member would vote for a candidate that lacks committed entries.
         boolean done = must("restarted", () -> log.reset(nextLogIndex) && log.truncateSuffix(nextLogIndex - 1));

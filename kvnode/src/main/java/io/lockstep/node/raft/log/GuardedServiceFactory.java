@@ -6,6 +6,7 @@ import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.storage.LogStorage;
 import com.alipay.sofa.jraft.storage.RaftMetaStorage;
 import com.alipay.sofa.jraft.storage.SnapshotStorage;
+import io.lockstep.node.raft.Activity;
 import io.lockstep.node.raft.snapshot.VerifyingSnapshotStorage;
 import java.nio.file.Path;
 import java.util.function.Consumer;
@@ -16,6 +17,7 @@ public final class GuardedServiceFactory extends DefaultJRaftServiceFactory {
     private final GuardedLogStorage log;
     private final long stateAppliedIndex;
     private final Consumer<String> onBroken;
+    private final Activity voteWrites = new Activity();
     /** Written by the thread that starts JRaft, read by any thread that needs the term. */
     private volatile @Nullable GuardedVoteStorage votes;
 
@@ -31,6 +33,11 @@ public final class GuardedServiceFactory extends DefaultJRaftServiceFactory {
         return current == null ? 0 : current.term();
     }
 
+    /** The writes of term and vote. JRaft holds its lock during each. */
+    public Activity voteWrites() {
+        return voteWrites;
+    }
+
     @Override
     public LogStorage createLogStorage(String uri, RaftOptions options) {
         return log;
@@ -38,7 +45,8 @@ public final class GuardedServiceFactory extends DefaultJRaftServiceFactory {
 
     @Override
     public RaftMetaStorage createRaftMetaStorage(String uri, RaftOptions options) {
-        GuardedVoteStorage storage = new GuardedVoteStorage(super.createRaftMetaStorage(uri, options), onBroken);
+        GuardedVoteStorage storage =
+                new GuardedVoteStorage(super.createRaftMetaStorage(uri, options), voteWrites, onBroken);
         votes = storage;
         return storage;
     }

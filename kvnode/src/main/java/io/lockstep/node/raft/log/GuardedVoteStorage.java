@@ -3,6 +3,7 @@ package io.lockstep.node.raft.log;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.option.RaftMetaStorageOptions;
 import com.alipay.sofa.jraft.storage.RaftMetaStorage;
+import io.lockstep.node.raft.Activity;
 import java.util.function.Consumer;
 
 /**
@@ -11,11 +12,13 @@ import java.util.function.Consumer;
  */
 final class GuardedVoteStorage implements RaftMetaStorage {
     private final RaftMetaStorage votes;
+    private final Activity writes;
     private final Consumer<String> onBroken;
     /** Written by JRaft's threads under its lock, read by any thread that needs the term. */
     private volatile long term;
 
-    GuardedVoteStorage(RaftMetaStorage votes, Consumer<String> onBroken) {
+    GuardedVoteStorage(RaftMetaStorage votes, Activity writes, Consumer<String> onBroken) {
+        this.writes = writes;
         this.votes = votes;
         this.onBroken = onBroken;
     }
@@ -71,7 +74,7 @@ final class GuardedVoteStorage implements RaftMetaStorage {
             onBroken.accept("a second vote in term " + newTerm + ": " + oldVote + ", now " + peer);
             return false;
         }
-        if (!votes.setTermAndVotedFor(newTerm, peer)) {
+        if (!writes.step(() -> votes.setTermAndVotedFor(newTerm, peer))) {
             onBroken.accept("term and vote can't be written: is the disk full or broken?");
             return false;
         }

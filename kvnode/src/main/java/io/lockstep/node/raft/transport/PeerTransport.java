@@ -68,6 +68,7 @@ public final class PeerTransport implements AutoCloseable {
     private final Roster roster;
     private final Greeting greeting;
     private final JoinDesk joins = new JoinDesk();
+    private final Abstention abstention = new Abstention();
     /** Written by the timer and, before it runs, by the starting thread. Read by all sending threads. */
     private final Map<String, PeerLink> linksByAddress = new ConcurrentHashMap<>();
 
@@ -252,6 +253,10 @@ public final class PeerTransport implements AutoCloseable {
         return toldCommitted.get();
     }
 
+    public Abstention abstention() {
+        return abstention;
+    }
+
     /** Threads for work that may block. */
     public Executor workers() {
         return workers;
@@ -373,6 +378,8 @@ public final class PeerTransport implements AutoCloseable {
             RaftService requests = raftRequests;
             if (requests == null) {
                 stream.answer(frame.id(), RaftRequests.error("the member is not ready yet"));
+            } else if (abstention.refuses(frame.message())) {
+                stream.answer(frame.id(), RaftRequests.error("the member is stalled"));
             } else {
                 requests.serve(stream, frame);
             }

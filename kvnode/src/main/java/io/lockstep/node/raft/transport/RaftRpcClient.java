@@ -102,6 +102,9 @@ final class RaftRpcClient implements RpcClient {
             throw new RemotingException("no member at " + endpoint);
         }
         Message message = (Message) request;
+        if (Objects.requireNonNull(transport).abstention().withholds(message)) {
+            throw new RemotingException("this member is stalled");
+        }
         Lane lane = Lane.CONTROL;
         Executor executor = callback.executor();
         if (message instanceof RpcRequests.AppendEntriesRequest append) {

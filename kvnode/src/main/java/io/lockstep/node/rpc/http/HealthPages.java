@@ -56,9 +56,14 @@ final class HealthPages {
                 : HttpAnswer.text(HttpResponseStatus.SERVICE_UNAVAILABLE, health + "\n");
     }
 
-    /** Whether the process is worth keeping. */
+    /** Whether the process is worth keeping. The check that etcd lacks is only listed when it fails. */
     CompletableFuture<HttpAnswer> live(HttpRequestIn request, RpcCall call) {
-        return probe(request, call, List.of("serializable_read"));
+        return probe(
+                request,
+                call,
+                services.status().stall().isEmpty()
+                        ? List.of("serializable_read")
+                        : List.of("serializable_read", "progress"));
     }
 
     /** Whether calls may be sent here. */
@@ -109,6 +114,8 @@ final class HealthPages {
                                 ? "alarm activated: CORRUPT"
                                 : "");
             case "serializable_read" -> serializableRead();
+            case "progress" ->
+                CompletableFuture.completedFuture(services.status().stall());
             case "linearizable_read" -> linearizableRead(call);
             case "non_learner" ->
                 CompletableFuture.completedFuture(services.status().isLearner() ? "not supported for learner" : "");

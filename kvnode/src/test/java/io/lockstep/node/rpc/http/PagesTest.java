@@ -91,6 +91,16 @@ class PagesTest {
     }
 
     @Test
+    void livezAndMetrics_stalledMember_saySo() throws Exception {
+        assertThat(port.get("/metrics").body()).contains("lockstep_member_stalled 0.0");
+        port.node.stall = "the disk hangs";
+
+        answers("/livez", 503, "[+]serializable_read ok\n[-]progress failed: the disk hangs\n\n");
+        answers("/livez?exclude=progress", 200, "ok\n");
+        assertThat(port.get("/metrics").body()).contains("lockstep_member_stalled 1.0");
+    }
+
+    @Test
     void version_hasEtcdsTwoFieldsAndNoOther() throws Exception {
         answers("/version", 200, "{\"etcdserver\":\"3.5.30\",\"etcdcluster\":\"3.5.0\"}");
         assertThat(port.get("/version").headers().firstValue("content-type")).contains("application/json");

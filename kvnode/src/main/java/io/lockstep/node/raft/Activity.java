@@ -1,0 +1,62 @@
+package io.lockstep.node.raft;
+
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Shows the watchdog whether a step of some work is in progress, and whether it is still the same step. One thread at a
+ * time does the work. It reads no clock and takes no lock for this.
+ */
+public final class Activity {
+    /** Written by the working thread, read by the watchdog. */
+    private final AtomicLong mark = new AtomicLong();
+
+    /** Written by the working thread before the mark, read by the watchdog after it. */
+    private long threadId;
+
+    /** Whether a value of {@link #mark} stands for a step in progress. */
+    static boolean isBusy(long mark) {
+        return (mark & 1) == 1;
+    }
+
+    /** Begins a step, and ends the one in progress, if any. */
+    @SuppressWarnings("deprecation") // Java 17 has no threadId()
+    void begin() {
+        threadId = Thread.currentThread().getId();
+        mark.setRelease((mark.getPlain() + 1) | 1);
+    }
+
+    private void end() {
+        mark.setRelease((mark.getPlain() + 1) & ~1);
+    }
+
+    /** Runs the work as one step. */
+    public void run(Runnable work) {
+        begin();
+        try {
+            work.run();
+        } finally {
+            end();
+        }
+    }
+
+    /** Runs one step and returns its result. */
+    public boolean step(BooleanSupplier work) {
+        begin();
+        try {
+            return work.getAsBoolean();
+        } finally {
+            end();
+        }
+    }
+
+    /** The number of times that a step has begun or ended. */
+    long mark() {
+        return mark.get();
+    }
+
+    /** The thread of the step that {@link #mark} has just shown. */
+    long threadId() {
+        return threadId;
+    }
+}

@@ -1,0 +1,91 @@
+package io.lockstep.node.raft;
+
+/**
+ * How one kind of work progresses, judged from a look at its {@link Activity} on each tick.
+ *
+ * <p>Time is counted in ticks, so a pause of the whole process counts as one tick, however long it lasts. A step only
+ * <i>waits</i> in a tick in which its thread does not compute. A step that has computed for some time may wait for as
+ * long again: after it has written gigabytes, it has to synchronise them.
+ *
+ * <p>This class has no clock or I/O.
+ */
+final class Pace {
+    static final long TICK_MILLIS = 100;
+
+    /** How much longer than its timeout a step waits until it counts as hung. */
+    static final long HUNG_TICKS = 8_000 / TICK_MILLIS;
+
+    /** A step that computes for longer is taken for an endless loop. */
+    static final long MAX_COMPUTING_TICKS = 600_000 / TICK_MILLIS;
+
+    /** From best to worst. */
+    enum Level {
+        SOUND,
+        /** A step has recently waited for a quarter of the timeout. */
+        SLOW,
+        /** A step has waited for the timeout, or slow steps in a row have waited for twice as long. */
+        OVERDUE,
+        HUNG
+    }
+
+    private final long timeoutTicks;
+    private long mark;
+
+    /** For how many ticks the step in progress has computed, and for how many it has waited since. */
+    private long computed;
+
+    private long waited;
+
+    /** The ticks for which slow steps have waited since the last quick one, without the step in progress. */
+    private long streak;
+
+    private long sinceSlow;
+
+    Pace(long timeoutMillis) {
+        this.timeoutTicks = timeoutMillis / TICK_MILLIS;
+        this.sinceSlow = timeoutTicks;
+    }
+
+    /** @param computes whether the working thread has used the CPU since the last tick */
+    Level tick(long newMark, boolean computes) {
+        if (newMark != mark) {
+            endStep(newMark);
+        } else if (computes && computed < MAX_COMPUTING_TICKS) {
+            computed++;
+            waited = 0;
+        } else if (Activity.isBusy(mark)) {
+            waited++;
+        }
+        sinceSlow = isSlow() ? 0 : sinceSlow + 1;
+        return level();
+    }
+
+    private void endStep(long newMark) {
+        // Steps that began and ended within this tick were quick.
+        long ended = newMark / 2 - mark / 2;
+        if (ended > 0) {
+            streak = ended == 1 && isSlow() ? streak + delay() : 0;
+        }
+        mark = newMark;
+        computed = 0;
+        waited = 0;
+    }
+
+    private long delay() {
+        return computed < MAX_COMPUTING_TICKS ? Math.max(0, waited - computed) : waited;
+    }
+
+    private boolean isSlow() {
+        return delay() >= timeoutTicks / 4;
+    }
+
+    private Level level() {
+        if (delay() >= timeoutTicks + HUNG_TICKS) {
+            return Level.HUNG;
+        }
+        if (sinceSlow >= timeoutTicks) {
+            return Level.SOUND;
+        }
+        return delay() >= timeoutTicks || streak >= 2 * timeoutTicks ? Level.OVERDUE : Level.SLOW;
+    }
+}

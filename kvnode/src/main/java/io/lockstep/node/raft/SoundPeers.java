@@ -1,0 +1,73 @@
+package io.lockstep.node.raft;
+
+import com.google.protobuf.ByteString;
+import io.lockstep.node.error.KvError;
+import io.lockstep.node.error.KvException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/** Asks other members whether their work progresses, and answers the same question. */
+final class SoundPeers {
+    static final String KIND = "pace";
+
+    private static final ByteString SOUND = ByteString.EMPTY;
+    private static final ByteString SLOW = ByteString.copyFromUtf8("slow");
+
+    private final PeerMessenger messenger;
+    private final Duration timeout;
+
+    /** The members with a question in flight. Added by the watchdog, removed by event loops. */
+    private final Set<Long> asked = ConcurrentHashMap.newKeySet();
+
+    /** The latest answers, by member id. Written by event loops; read and replaced by the watchdog. */
+    private Map<Long, Boolean> answers = new ConcurrentHashMap<>();
+
+    /** Written by the watchdog, read by event loops. */
+    private volatile boolean selfIsSound;
+
+    SoundPeers(PeerMessenger messenger, Duration timeout) {
+        this.messenger = messenger;
+        this.timeout = timeout;
+    }
+
+    CompletableFuture<ByteString> answer() {
+        return CompletableFuture.completedFuture(selfIsSound ? SOUND : SLOW);
+    }
+
+    /** Notes that this member is sound. It asks nobody then, so the answers that it has would become outdated. */
+    void selfIsSound() {
+        if (!selfIsSound) {
+            selfIsSound = true;
+            answers = new ConcurrentHashMap<>();
+        }
+    }
+
+    /** Notes that this member is slow, and asks the others again. Returns those whose latest answer was "sound". */
+    List<Long> selfIsSlow(List<Long> others) {
+        selfIsSound = false;
+        Map<Long, Boolean> latest = answers;
+        for (long member : others) {
+            if (asked.add(member)) {
+                var unused = messenger
+                        .call(member, KIND, ByteString.EMPTY, timeout)
+                        .whenComplete((answer, failure) -> {
+                            latest.put(member, failure == null ? answer.equals(SOUND) : isOfAnOlderRelease(failure));
+                            asked.remove(member);
+                        });
+            }
+        }
+        return others.stream()
+                .filter(member -> latest.getOrDefault(member, false))
+                .toList();
+    }
+
+    /** Releases before 0.3.0 answer that they have no handler. Such a member at least responds, so it counts as sound. */
+    private static boolean isOfAnOlderRelease(@Nullable Throwable failure) {
+        return failure instanceof KvException.Failed failed && failed.error() == KvError.STOPPED;
+    }
+}

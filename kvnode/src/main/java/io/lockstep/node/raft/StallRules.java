@@ -1,0 +1,89 @@
+package io.lockstep.node.raft;
+
+import io.lockstep.node.raft.Pace.Level;
+import java.time.Duration;
+import java.util.Map;
+
+/**
+ * Decides whether this member can do its work, and what it does if it can't.
+ *
+ * <p><b>Problem.</b> Heartbeats need neither the disk nor the apply thread. A leader on which one of them hangs keeps
+ * leading, and the whole cluster waits for it: no write is answered, and no lease expires.
+ *
+ * <p><b>Rule.</b> A member is <i>stalled</i> if some work is overdue while the other voters could do better, or if some
+ * work hangs ({@link Pace}). A stalled leader hands over to a sound voter. If the sound voters are a majority, a stalled
+ * member also <i>stands aside</i>: it sends no heartbeats and asks for no votes, and its clients hear that it has no
+ * leader. That needs neither its disk nor its apply thread. It takes part again once its work progresses.
+ *
+ * <p><b>Why it does no harm.</b> To Raft, all this is a transfer of leadership and lost messages. A member only gives
+ * way to members that have just said that they are sound. So nothing changes if it is alone, if the others need it for a
+ * majority, or if all disks are slow.
+ *
+ * <p>This class has no clock or I/O.
+ */
+final class StallRules {
+    private static final long MIN_TIMEOUT_MILLIS = 2_000;
+
+    /** What a member must be able to do. Causes come before their effects: the apply thread waits for the log. */
+    enum Work {
+        LOG(1, "writes to the Raft log hang or are very slow"),
+        VOTE(1, "the write of term and vote hangs"),
+        /** A flush writes many megabytes, and nobody waits for it until the memtables are full. */
+        FLUSH(10, "writes of the state to its disk hang or are very slow"),
+        APPLY(2, "the apply thread is stuck, or waits for the disk of the state");
+
+        private final int timeouts;
+        final String trouble;
+
+        Work(int timeouts, String trouble) {
+            this.timeouts = timeouts;
+            this.trouble = trouble;
+        }
+
+        long timeoutMillis(Duration electionTimeout) {
+            return timeouts * Math.max(MIN_TIMEOUT_MILLIS, electionTimeout.toMillis());
+        }
+    }
+
+    /**
+     * @param count the number of voters, including this member if it votes
+     * @param sound how many other voters have just said that they are sound
+     */
+    record Voters(int count, int sound) {}
+
+    /** @param trouble why this member is stalled; empty if it is not */
+    record Verdict(String trouble, boolean handsOver, boolean standsAside) {
+        static final Verdict SOUND = new Verdict("", false, false);
+
+        boolean isStalled() {
+            return !trouble.isEmpty();
+        }
+    }
+
+    private StallRules() {}
+
+    /** @param before the previous verdict: a member stays stalled, for the same reason, until nothing is overdue */
+    static Verdict judge(Verdict before, Map<Work, Level> levels, Voters voters) {
+        Work overdue = null;
+        for (Work work : Work.values()) {
+            if (overdue == null && isOverdue(levels, work)) {
+                overdue = work;
+            }
+        }
+        if (overdue == null) {
+            return Verdict.SOUND;
+        }
+        int majority = voters.count() / 2 + 1;
+        int ownVote = isOverdue(levels, Work.LOG) || isOverdue(levels, Work.VOTE) ? 0 : 1;
+        boolean hasHeir = voters.sound() > 0 && voters.sound() + ownVote >= majority;
+        if (!hasHeir && !before.isStalled() && !levels.containsValue(Level.HUNG)) {
+            return Verdict.SOUND;
+        }
+        return new Verdict(
+                before.isStalled() ? before.trouble() : overdue.trouble, hasHeir, voters.sound() >= majority);
+    }
+
+    private static boolean isOverdue(Map<Work, Level> levels, Work work) {
+        return levels.getOrDefault(work, Level.SOUND).compareTo(Level.OVERDUE) >= 0;
+    }
+}

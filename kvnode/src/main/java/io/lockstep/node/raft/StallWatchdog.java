@@ -1,0 +1,152 @@
+package io.lockstep.node.raft;
+
+import io.lockstep.node.loops.DaemonThreads;
+import io.lockstep.node.raft.Pace.Level;
+import io.lockstep.node.raft.StallRules.Verdict;
+import io.lockstep.node.raft.StallRules.Voters;
+import io.lockstep.node.raft.StallRules.Work;
+import io.lockstep.node.raft.transport.PeerTransport;
+import java.lang.management.ManagementFactory;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Looks at this member's work on each tick, and acts on the verdict of {@link StallRules}. Its thread never takes
+ * JRaft's lock, which is held while a vote is written.
+ */
+final class StallWatchdog {
+    private static final Logger LOG = LoggerFactory.getLogger(StallWatchdog.class);
+
+    /** A thread that uses less CPU time in a tick only polls for something. */
+    private static final long COMPUTING_NANOS = 1_000_000;
+
+    private final GroupContext context;
+    private final PeerTransport transport;
+    private final Consumer<List<Long>> handOver;
+    private final SoundPeers peers;
+    private final Map<Work, Pace> paces = new EnumMap<>(Work.class);
+    private final long electionTicks;
+
+    /** Written once a second by the thread that may wait for JRaft's lock, read by the watchdog. */
+    private volatile Set<PeerAddress> voters = Set.of();
+
+    private Verdict verdict = Verdict.SOUND;
+    /** For how many ticks this member has known that another one should lead. */
+    private long yieldingTicks;
+
+    private long applyMark;
+    private long applyCpuNanos;
+
+    /** @param handOver transfers leadership to one of the given members, on another thread */
+    StallWatchdog(GroupContext context, PeerTransport transport, Consumer<List<Long>> handOver) {
+        this.context = context;
+        this.transport = transport;
+        this.handOver = handOver;
+        // Not on the peer port's event loops: they wait for JRaft's lock.
+        this.peers = new SoundPeers(transport.clientCalls(), context.config().deadPeerTimeout());
+        this.electionTicks = Math.max(1, context.config().electionTimeout().toMillis() / Pace.TICK_MILLIS);
+        for (Work work : Work.values()) {
+            paces.put(work, new Pace(work.timeoutMillis(context.config().electionTimeout())));
+        }
+        transport.calls().handle(SoundPeers.KIND, (from, payload) -> peers.answer());
+    }
+
+    void voters(Set<PeerAddress> current) {
+        voters = current;
+    }
+
+    void tick() {
+        RaftNode node = context.life().running();
+        if (node == null) {
+            return;
+        }
+        Map<Work, Level> levels = new EnumMap<>(Work.class);
+        paces.forEach((work, pace) -> {
+            long mark = mark(node, work);
+            levels.put(work, pace.tick(mark, work == Work.APPLY && applyComputes(mark)));
+        });
+        List<Long> sound = List.of();
+        if (levels.values().stream().allMatch(level -> level == Level.SOUND)) {
+            peers.selfIsSound();
+        } else {
+            sound = peers.selfIsSlow(otherVoters());
+        }
+        Verdict next = StallRules.judge(verdict, levels, new Voters(voters.size(), sound.size()));
+        giveWay(node, next, sound);
+        report(next);
+    }
+
+    private long mark(RaftNode node, Work work) {
+        return switch (work) {
+            case LOG -> node.logWrites().mark();
+            case VOTE -> node.voteWrites().mark();
+            case FLUSH -> context.state().flushMark();
+            case APPLY -> context.view().applying().mark();
+        };
+    }
+
+    /** Whether the apply thread has used the CPU for a step that lasts. Without a CPU clock, it is assumed to. */
+    private boolean applyComputes(long mark) {
+        long before = applyCpuNanos;
+        boolean lasts = mark == applyMark && Activity.isBusy(mark);
+        applyMark = mark;
+        if (!lasts) {
+            return false;
+        }
+        applyCpuNanos = ManagementFactory.getThreadMXBean()
+                .getThreadCpuTime(context.view().applying().threadId());
+        return applyCpuNanos < 0 || applyCpuNanos - before >= COMPUTING_NANOS;
+    }
+
+    private List<Long> otherVoters() {
+        return context.view().members().members().stream()
+                .filter(member -> !member.equals(context.config().me()) && voters.contains(member.address()))
+                .map(PeerMember::memberId)
+                .toList();
+    }
+
+    /**
+     * A transfer is the quickest way, but JRaft refuses it while a configuration waits to be applied, as after each
+     * election. So a leader falls silent after one election timeout, and the others elect another one.
+     */
+    private void giveWay(RaftNode node, Verdict next, List<Long> sound) {
+        if (next.handsOver() && node.jraft().isLeader(false) && yieldingTicks % (3 * electionTicks) == 0) {
+            handOver.accept(sound);
+        }
+        yieldingTicks = next.handsOver() ? yieldingTicks + 1 : 0;
+        transport.abstention().set(next.standsAside(), next.standsAside() && yieldingTicks > electionTicks);
+    }
+
+    private void report(Verdict next) {
+        if (next.equals(verdict)) {
+            return;
+        }
+        context.view().stall(next.trouble(), next.standsAside());
+        if (next.isStalled() != verdict.isStalled()) {
+            // The log file may be on the disk that hangs.
+            DaemonThreads.newThread(() -> log(next), "raft-stall-report").start();
+        }
+        verdict = next;
+    }
+
+    private void log(Verdict changed) {
+        RaftConfig config = context.config();
+        if (!changed.isStalled()) {
+            LOG.info("{} is no longer stalled", config.title());
+            return;
+        }
+        LOG.error(
+                "{} is stalled: {}; check the disk of {}. {}",
+                config.title(),
+                changed.trouble(),
+                config.directory(),
+                changed.handsOver()
+                        ? "It does not lead until that is over"
+                        : "It keeps its role, because no majority of sound members can take over");
+    }
+}

@@ -1,0 +1,31 @@
+package io.lockstep.node.raft.transport;
+
+import com.alipay.sofa.jraft.rpc.RpcRequests;
+import com.google.protobuf.Message;
+
+/** The messages of JRaft that are held back while this member is stalled, so that it does not lead. */
+public final class Abstention {
+    /** Written by the watchdog, read by the threads that send and receive JRaft's messages, like the next field. */
+    private volatile boolean fromElections;
+
+    private volatile boolean fromLeading;
+
+    /**
+     * @param fromElections this member asks for no votes, and accepts no transfer of leadership
+     * @param fromLeading this member sends no entries and no heartbeats
+     */
+    public void set(boolean fromElections, boolean fromLeading) {
+        this.fromElections = fromElections;
+        this.fromLeading = fromLeading;
+    }
+
+    boolean withholds(Message request) {
+        return request instanceof RpcRequests.AppendEntriesRequest
+                ? fromLeading
+                : fromElections && request instanceof RpcRequests.RequestVoteRequest;
+    }
+
+    boolean refuses(Message request) {
+        return request instanceof RpcRequests.TimeoutNowRequest && fromElections;
+    }
+}

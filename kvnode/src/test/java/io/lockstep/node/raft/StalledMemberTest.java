@@ -1,0 +1,171 @@
+package io.lockstep.node.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.lockstep.node.loops.TestLoops;
+import io.lockstep.node.raft.StallRules.Work;
+import io.lockstep.node.raft.TestCluster.Member;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Three members, whose writes to the log or whose apply threads hang until the test releases them. */
+@Tag("cluster")
+class StalledMemberTest {
+    private static final Duration PATIENCE = Duration.ofSeconds(90);
+
+    private final CompletableFuture<Void> release = new CompletableFuture<>();
+    private final Map<Member, CompletableFuture<Void>> hungLogs = new ConcurrentHashMap<>();
+    private final Map<Member, String> stalls = new ConcurrentHashMap<>();
+    private TestCluster cluster;
+
+    @BeforeEach
+    void start(@TempDir Path directory) throws Exception {
+        cluster = new TestCluster(directory, 3, 0x57a11);
+        for (Member member : cluster.nodes) {
+            member.state = new FileState(member.directory.resolve("state"));
+            RaftOwner plain = member.owner();
+            RaftMetrics disk = new RaftMetrics() {
+                @Override
+                public void logWrite(long nanos, int entries) {
+                    hungLogs.getOrDefault(member, CompletableFuture.completedFuture(null))
+                            .join();
+                }
+            };
+            RaftOwner owner = new RaftOwner(plain.state(), new Stalls(member, plain.listener()), plain.fatal(), disk);
+            member.group = RaftGroup.start(member.config(), TestLoops.CLIENTS, owner);
+        }
+        cluster.commit("before");
+    }
+
+    @AfterEach
+    void stop() {
+        release.complete(null);
+        cluster.close();
+    }
+
+    @Test
+    void leader_whoseLogHangs_isReplacedAndRecovers() {
+        Member stuck = cluster.leader();
+        hungLogs.put(stuck, release);
+        var unused = stuck.propose("hangs");
+        commitWithout(stuck);
+        until(() -> Work.LOG.trouble.equals(stalls.get(stuck)));
+        assertThat(stuck.group.leadership().isKnown()).isFalse();
+        assertRecovers(stuck);
+    }
+
+    @Test
+    void leader_whoseApplyThreadIsStuck_isReplacedAndNotElectedAgain() throws Exception {
+        Member stuck = cluster.leader();
+        stuck.state.onApply = value -> release.join();
+        var unused = stuck.propose("hangs");
+        Member heir = commitWithout(stuck);
+        until(() -> Work.APPLY.trouble.equals(stalls.get(stuck)));
+
+        // Its log is complete, so it would win the election that a transfer starts.
+        until(() -> stuck.group.status().lastLogIndex() == heir.group.status().lastLogIndex());
+        int before = heir.events.size();
+        heir.group.membership().transferLeadership(stuck.id()).get(1, TimeUnit.MINUTES);
+        until(() -> heir.events.size() > before);
+        until(() -> others(stuck).stream().anyMatch(member -> member.leaderTerm > 0));
+        assertThat(List.copyOf(heir.events).subList(before, heir.events.size()))
+                .noneMatch(event -> event.startsWith("leader " + Long.toHexString(stuck.id())));
+        assertRecovers(stuck);
+    }
+
+    @Test
+    void leader_thatCannotHandOver_fallsSilent() {
+        Member stuck = cluster.leader();
+        stuck.state.onApply = value -> release.join();
+        var unused = stuck.propose("hangs");
+        // JRaft refuses transfers until this change is applied.
+        var unusedToo = stuck.group.membership().change(MemberChange.ADD_LEARNER, new PeerAddress("127.0.0.1", 1, 0));
+        commitWithout(stuck);
+        assertRecovers(stuck);
+    }
+
+    @Test
+    void leader_whenAllLogsHang_keepsLeading() throws Exception {
+        Member leader = cluster.leader();
+        cluster.nodes.forEach(member -> hungLogs.put(member, release));
+        CompletableFuture<Void> write = leader.propose("waits");
+        until(() -> Work.LOG.trouble.equals(stalls.get(leader)));
+        release.complete(null);
+        write.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+    }
+
+    private List<Member> others(Member stuck) {
+        return cluster.nodes.stream().filter(member -> member != stuck).toList();
+    }
+
+    /** Returns the member that leads in place of the stuck one. */
+    private Member commitWithout(Member stuck) {
+        return await().atMost(PATIENCE)
+                .ignoreExceptions()
+                .until(
+                        () -> {
+                            Member heir = others(stuck).stream()
+                                    .filter(member -> member.leaderTerm > 0)
+                                    .findAny()
+                                    .orElseThrow();
+                            heir.propose("during").get(10, TimeUnit.SECONDS);
+                            return heir;
+                        },
+                        heir -> true);
+    }
+
+    private void assertRecovers(Member stuck) {
+        release.complete(null);
+        until(() -> "".equals(stalls.get(stuck)) && stuck.group.leadership().isKnown());
+        cluster.commit("after");
+        cluster.awaitSame();
+        assertThat(cluster.nodes).allMatch(member -> member.fatals.isEmpty());
+    }
+
+    private static void until(Callable<Boolean> condition) {
+        await().atMost(PATIENCE).until(condition);
+    }
+
+    /** Notes why a member is stalled. */
+    private final class Stalls implements RaftListener {
+        private final Member member;
+        private final RaftListener rest;
+
+        Stalls(Member member, RaftListener rest) {
+            this.member = member;
+            this.rest = rest;
+        }
+
+        @Override
+        public void onStall(String trouble) {
+            stalls.put(member, trouble);
+        }
+
+        @Override
+        public void onLeaderStart(long term) {
+            rest.onLeaderStart(term);
+        }
+
+        @Override
+        public void onLeaderStop() {
+            rest.onLeaderStop();
+        }
+
+        @Override
+        public void onLeaderChanged(long leaderMemberId, long term) {
+            rest.onLeaderChanged(leaderMemberId, term);
+        }
+    }
+}
