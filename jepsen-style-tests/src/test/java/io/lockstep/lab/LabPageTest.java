@@ -3,6 +3,7 @@ package io.lockstep.lab;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lockstep.jepsen.cluster.Capability;
+import io.lockstep.jepsen.run.Machine;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -43,9 +44,7 @@ final class LabPageTest {
 
     @Test
     void run_withHosts_keepsEveryPromiseAndDrawsAll() throws IOException, InterruptedException {
-        boolean hosts =
-                Capability.probe().stream().anyMatch(each -> each.name().equals(Capability.HOSTS) && each.present());
-        Assumptions.assumeTrue(hosts, "no network namespaces: this needs root, iproute2 and nftables");
+        Machine.require(Capability.HOSTS, Capability.LINKS);
         Path page = folder.resolve("lab.html");
 
         LabRun run = run(page, false);

@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 
 /**
@@ -21,7 +22,7 @@ public record Capability(String name, boolean present, String detail) {
     /** Builds two hosts and cuts them, makes a disk that loses power, fills up, stands still and breaks, and sets a clock; a few seconds. */
     public static List<Capability> probe() {
         List<Capability> found = new ArrayList<>();
-        for (Tool tool : Tool.values()) {
+        for (Tool tool : Tool.of(EnumSet.complementOf(EnumSet.of(Gear.RELAYS)))) {
             found.add(
                     new Capability(tool.program(), !tool.isMissing(), tool.isMissing() ? tool.advice() : "installed"));
         }
@@ -74,6 +75,7 @@ public record Capability(String name, boolean present, String detail) {
 
     /** On the hosts that were built. */
     private static String probeLinks(RunFolder run) throws IOException {
+        Tool.require(Tool.of(List.of(Gear.LINKS)));
         Links links = new Links(run);
         links.insert(1);
         return links.trouble(1, Links.Trouble.DELAY);
@@ -81,6 +83,7 @@ public record Capability(String name, boolean present, String detail) {
 
     /** With a process that looks at the clock on the wall again and again. */
     private static String probeClocks(RunFolder run) throws IOException {
+        Tool.require(Tool.of(List.of(Gear.RELAYS, Gear.CLOCKS)));
         Clocks clocks = new Clocks(run.path());
         ProcessBuilder looks = new ProcessBuilder("sh", "-c", "while date; do sleep 0.05; done")
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD);
@@ -94,6 +97,7 @@ public record Capability(String name, boolean present, String detail) {
     }
 
     private static String probeDisks(RunFolder run) throws IOException {
+        Tool.require(Tool.of(List.of(Gear.RELAYS, Gear.DISKS)));
         LoopDisk disk = new LoopDisk(run.path(), "probe");
         disk.create();
         Path data = Files.createDirectories(disk.dataFolder());

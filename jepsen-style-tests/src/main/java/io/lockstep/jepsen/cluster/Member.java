@@ -174,7 +174,8 @@ final class Member {
     }
 
     private boolean signal(String name) {
-        List<String> signal = new ArrayList<>(List.of("kill", "-" + name));
+        // The shell's own kill: the program of that name is not installed everywhere.
+        List<String> signal = new ArrayList<>(List.of("sh", "-c", "kill -" + name + " \"$@\"", "kill"));
         pids().forEach(pid -> signal.add(String.valueOf(pid)));
         return Shell.attempt(signal.toArray(String[]::new)).ok();
     }

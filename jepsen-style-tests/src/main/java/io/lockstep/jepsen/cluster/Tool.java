@@ -1,45 +1,42 @@
 package io.lockstep.jepsen.cluster;
 
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Collection;
-import java.util.EnumSet;
 import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** A program that a test runs, and the Debian packages that have it. */
-enum Tool {
-    IP("ip", "iproute2"),
-    NFT("nft", "nftables"),
-    NSENTER("nsenter", "util-linux"),
-    MKFS("mkfs.ext4", "e2fsprogs"),
-    XFS_IO("xfs_io", "xfsprogs"),
-    GCC("gcc", "gcc libc6-dev"),
-    VDE_SWITCH("vde_switch", "vde-switch"),
-    WIREFILTER("wirefilter", "vde-wirefilter");
-
+/** A program that a test runs: a line of {@code programs.txt}, which explains the columns. */
+record Tool(String program, Set<String> neededBy, List<String> packages) {
     /** Debian has many of them where only root's PATH leads. */
     static final String PATH =
             Optional.ofNullable(System.getenv("PATH")).orElse("/usr/bin:/bin") + ":/usr/local/sbin:/usr/sbin:/sbin";
 
-    private static final Set<Tool> OF_HOSTS = EnumSet.of(IP, NFT, NSENTER);
+    static final List<Tool> ALL = read();
 
-    private final String program;
-    private final String packages;
-
-    Tool(String program, String packages) {
-        this.program = program;
-        this.packages = packages;
-    }
-
-    String program() {
-        return program;
+    private static List<Tool> read() {
+        try (InputStream list = Objects.requireNonNull(Tool.class.getResourceAsStream("programs.txt"))) {
+            return new String(list.readAllBytes(), StandardCharsets.UTF_8)
+                    .lines()
+                    .filter(line -> !line.isBlank() && !line.startsWith("#"))
+                    .map(line -> List.of(line.split(" +")))
+                    .map(words ->
+                            new Tool(words.get(0), Set.of(words.get(1).split(",")), words.subList(2, words.size())))
+                    .toList();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     boolean isMissing() {
@@ -48,7 +45,7 @@ enum Tool {
 
     /** What a person does about it. */
     String advice() {
-        return "apt install " + packages;
+        return "apt install " + String.join(" ", packages);
     }
 
     /** The program's file, or its name if there is none: the JVM itself looks for programs on its own PATH only. */
@@ -68,15 +65,12 @@ enum Tool {
 
     /** What a cluster with this gear needs. */
     static List<Tool> of(Collection<Gear> gear) {
-        return Stream.concat(
-                        gear.contains(Gear.RELAYS) ? Stream.empty() : OF_HOSTS.stream(),
-                        gear.stream().flatMap(each -> switch (each) {
-                            case DISKS -> Stream.of(MKFS, XFS_IO);
-                            case CLOCKS, SYNCS -> Stream.of(GCC);
-                            case LINKS, STANDBY -> Stream.of(VDE_SWITCH, WIREFILTER);
-                            case STEP_STOPS, RELAYS -> Stream.empty();
-                        }))
-                .distinct()
+        Set<String> needs = Stream.concat(
+                        gear.contains(Gear.RELAYS) ? Stream.empty() : Stream.of("hosts"),
+                        gear.stream().map(each -> each.name().toLowerCase(Locale.ROOT)))
+                .collect(Collectors.toSet());
+        return ALL.stream()
+                .filter(tool -> tool.neededBy.stream().anyMatch(needs::contains))
                 .toList();
     }
 
@@ -91,7 +85,7 @@ enum Tool {
             throw new IOException(missing.stream().map(Tool::program).collect(Collectors.joining(", "))
                     + (missing.size() == 1 ? " is" : " are") + " not installed; on Debian: apt install "
                     + missing.stream()
-                            .flatMap(tool -> Stream.of(tool.packages.split(" ")))
+                            .flatMap(tool -> tool.packages.stream())
                             .distinct()
                             .collect(Collectors.joining(" ")));
         }

@@ -1,8 +1,8 @@
 package io.lockstep.jepsen.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.lockstep.jepsen.run.Machine;
 import java.io.IOException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -12,9 +12,7 @@ import org.junit.jupiter.api.Test;
 final class CableTest {
     @Test
     void cable_cutSlowedDownAndMended_isSeenByItsHosts() throws IOException {
-        boolean canBuildHosts = UserNamespace.isRoot()
-                && Tool.of(java.util.List.of(Gear.STANDBY)).stream().noneMatch(Tool::isMissing);
-        assumeTrue(canBuildHosts || System.getenv("CI") != null, "no root, or programs are missing");
+        Machine.require(Capability.HOSTS, Capability.LINKS);
         RunFolder near = RunFolder.claim();
         RunFolder far = RunFolder.claim();
         try {

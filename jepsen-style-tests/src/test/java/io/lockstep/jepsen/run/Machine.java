@@ -5,18 +5,21 @@ import java.util.List;
 import org.junit.jupiter.api.Assumptions;
 
 /** What the machine must be able to do for tests with real faults. */
-final class Machine {
-    /** Found out once: it takes seconds. */
-    private static final List<Capability> CAPABILITIES = Capability.probe();
+public final class Machine {
+    /** Found out once, by the first test that asks: it takes seconds. */
+    private static final class Probed {
+        static final List<Capability> CAPABILITIES = Capability.probe();
+    }
 
     private Machine() {}
 
     /** Skips the test, loudly, if something is missing; in CI that is a failure. */
-    static void require(String... names) {
-        List<Capability> missing = CAPABILITIES.stream()
+    public static void require(String... names) {
+        List<String> missing = Probed.CAPABILITIES.stream()
                 .filter(each -> List.of(names).contains(each.name()) && !each.present())
+                .map(each -> "no " + each.name() + ": " + each.detail())
                 .toList();
-        require(missing.isEmpty(), missing.toString());
+        require(missing.isEmpty(), String.join("; ", missing));
     }
 
     static void require(boolean present, String otherwise) {
