@@ -17,6 +17,8 @@ import io.lockstep.api.LeaseTimeToLiveResponse;
 import io.lockstep.api.MaintenanceGrpc;
 import io.lockstep.api.PutRequest;
 import io.lockstep.api.RangeRequest;
+import io.lockstep.api.StatusRequest;
+import io.lockstep.api.StatusResponse;
 import io.lockstep.api.mvcc.KeyValue;
 import io.lockstep.node.config.HostPort;
 import io.lockstep.node.config.NodeConfig;
@@ -34,23 +36,36 @@ import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** What the first release has stored opens whole: its own files, as {@link StoredSample} made it write them. */
+/** What a release has stored opens whole: its own files, as {@link StoredSample} made it write them. */
 @Tag("cluster")
+@ParameterizedClass(name = "{0}")
+@CsvSource({"0.1.0, /stored-by-03def75.zip.gz, 1", "0.2.0, /stored-by-75af710.zip.gz, 2"})
 class StoredDataTest {
-    private static final String SAMPLE = "/stored-by-03def75.zip.gz";
     private static final ByteString EVERYTHING = ByteString.copyFrom(new byte[1]);
 
-    /** As the first release answers. */
+    /** As the releases answer. */
     private static final int HASH_BEFORE = 1_199_852_523;
 
     private static final int HASH_AFTER = -1_438_247_102;
+
+    @Parameter(0)
+    String version;
+
+    @Parameter(1)
+    String sample;
+
+    @Parameter(2)
+    int featureLevel;
 
     @TempDir
     Path temp;
 
     private Path sample(String part) throws IOException {
-        try (InputStream file = StoredDataTest.class.getResourceAsStream(SAMPLE);
+        try (InputStream file = StoredDataTest.class.getResourceAsStream(sample);
                 ZipInputStream in = new ZipInputStream(new GZIPInputStream(file))) {
             for (ZipEntry entry = in.getNextEntry(); entry != null; entry = in.getNextEntry()) {
                 Path target = temp.resolve(entry.getName());
@@ -69,6 +84,11 @@ class StoredDataTest {
         try (KvNode node =
                 start(NodeConfig.embedded(sample("stopped")).clientUrls().build())) {
             holdsWhatWasThereBefore(node.channel());
+            StatusResponse status =
+                    MaintenanceGrpc.newBlockingStub(node.channel()).status(StatusRequest.getDefaultInstance());
+            assertThat(status.getFeatureLevel())
+                    .as("members can go back to " + version)
+                    .isEqualTo(featureLevel);
         }
     }
 

@@ -12,31 +12,42 @@ import io.lockstep.api.AuthRoleAddRequest;
 import io.lockstep.api.AuthRoleGrantPermissionRequest;
 import io.lockstep.api.AuthUserAddRequest;
 import io.lockstep.api.AuthUserGrantRoleRequest;
+import io.lockstep.api.DeleteRangeRequest;
 import io.lockstep.api.LeaseGrantRequest;
 import io.lockstep.api.PutRequest;
 import io.lockstep.api.auth.Permission;
+import io.lockstep.api.mvcc.Event;
+import io.lockstep.api.mvcc.KeyValue;
 import io.lockstep.node.storage.Cursor;
 import io.lockstep.node.storage.Database;
 import io.lockstep.node.storage.Family;
 import io.lockstep.node.storage.StorageMemory;
 import io.lockstep.proto.log.AddMember;
 import io.lockstep.proto.log.Command;
+import io.lockstep.proto.log.DeletionBounds;
+import io.lockstep.proto.log.Follow;
+import io.lockstep.proto.log.FollowSource;
+import io.lockstep.proto.log.Lead;
 import io.lockstep.proto.log.PublishMember;
 import io.lockstep.proto.log.RemoveMember;
 import io.lockstep.proto.log.RenewLeases;
+import io.lockstep.proto.log.SetSite;
+import io.lockstep.proto.log.SourceLease;
+import io.lockstep.proto.site.Site;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Locale;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Every row that a few commands leave, byte by byte as the first release leaves them: members of both run side by side, send each other their
- * states, and go back. So while the format's number is 2, {@code state-format-2.txt} does not change. A new layout comes with a new feature level,
- * and with a file of its own here.
+ * Every row that a few commands leave, byte by byte as the releases leave them: members of two versions run side by side, send each other
+ * their states, and go back. So {@code state-format-2.txt} (release 0.1.0) and {@code state-format-3.txt} (0.2.0) do not change. A new layout
+ * comes with a new feature level, and with a file of its own here.
  */
 class StateLayoutTest {
     private static final byte[] FIRST = new byte[0];
@@ -51,6 +62,50 @@ class StateLayoutTest {
             execute(node);
         }
         assertThat(rows(directory.resolve("db-1"))).isEqualTo(read("/state-format-2.txt"));
+    }
+
+    @Test
+    void state_ofCommandsOfTheSecondLevel_isLaidOutAsItsReleaseHasIt() throws IOException {
+        Path directory = temp.resolve("state");
+        try (StateHarness node = new StateHarness(directory)) {
+            for (Command.Builder command : followLeadAndDelete()) {
+                assertThat(node.run(2, command).rejection()).isNull();
+            }
+        }
+        assertThat(rows(directory.resolve("db-1"))).isEqualTo(read("/state-format-3.txt"));
+    }
+
+    private static List<Command.Builder> followLeadAndDelete() {
+        Site.Builder source = Site.newBuilder().setClusterId(9).addEndpoints("a:2379");
+        KeyValue.Builder followed = KeyValue.newBuilder()
+                .setKey(bytes("followed"))
+                .setValue(bytes("v"))
+                .setCreateRevision(2)
+                .setModRevision(2)
+                .setVersion(1)
+                .setLease(7);
+        return List.of(
+                Command.newBuilder()
+                        .setSetSite(SetSite.newBuilder()
+                                .setFollow(FollowSource.newBuilder().setSource(source))),
+                Command.newBuilder()
+                        .setFollow(Follow.newBuilder()
+                                .setPreviousRevision(1)
+                                .addEvents(Event.newBuilder().setKv(followed))
+                                .addLeases(SourceLease.newBuilder().setId(7).setTtl(60))),
+                Command.newBuilder()
+                        .setSetSite(SetSite.newBuilder()
+                                .setLead(Lead.newBuilder().setEpoch(1).setSkippedRevisions(1000))),
+                put("many/1", "v"),
+                put("many/2", "v"),
+                Command.newBuilder()
+                        .setDeleteRange(DeleteRangeRequest.newBuilder()
+                                .setKey(bytes("many/"))
+                                .setRangeEnd(bytes("many0")))
+                        .setDeletionBounds(DeletionBounds.newBuilder()
+                                .setMaxKeys(10)
+                                .setMaxBytes(1000)
+                                .setMaxLeases(1)));
     }
 
     private static void execute(StateHarness node) {
