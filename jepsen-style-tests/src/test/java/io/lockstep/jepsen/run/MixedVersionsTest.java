@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import com.google.protobuf.ByteString;
+import io.lockstep.client.KvClient;
 import io.lockstep.jepsen.check.Certificate;
 import io.lockstep.jepsen.check.CheckResult;
 import io.lockstep.jepsen.check.Evidence;
@@ -33,24 +35,28 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * The way of {@link UpgradeTest} in seconds: members of both versions in one JVM, under less load. Every operation is judged as under faults.
  */
-@Timeout(400)
+@Tag("cluster")
 @Tag("full")
+@Timeout(400)
 final class MixedVersionsTest {
     private static final String HOST = "127.0.0.1";
     private static final String TODAY = "today";
+    private static final String NOT_YET = "needs newer software on every member";
     private static final int MEMBERS = 3;
     private static final Duration PATIENCE = Duration.ofSeconds(90);
     private static final long PAUSE_MICROS = 30_000;
     private static final Duration ELECTION = Duration.ofSeconds(2);
-    /** To add a member at such an address needs the second feature level: the first release knows none. */
+    /** To add a member at such an address needs the second feature level. */
     private static final String IPV6 = "http://[::1]:1";
 
     @TempDir
@@ -70,8 +76,15 @@ final class MixedVersionsTest {
 
     private URLClassLoader released;
 
+    @BeforeEach
+    void nameTheNewestKey() {
+        System.setProperty(Release.NEWEST_KEY_PROPERTY, Release.NEWEST_KEY);
+    }
+
     @AfterEach
     void close() throws Exception {
+        over = true;
+        System.clearProperty(Release.NEWEST_KEY_PROPERTY);
         for (AutoCloseable node : nodes) {
             if (node != null) {
                 node.close();
@@ -82,23 +95,26 @@ final class MixedVersionsTest {
         }
     }
 
-    @Test
-    void members_upgradedAndBackAndAgain_holdTheSameAtEachStep() throws Exception {
-        released = ReleasedNode.classes(Released.classPath());
+    @ParameterizedTest
+    @EnumSource
+    void members_upgradedAndBackAndAgain_holdTheSameAtEachStep(Release release) throws Exception {
+        released = release.classes();
         for (int member = 0; member < MEMBERS; member++) {
             peers.put("m" + member, "http://" + HOST + ":" + freePort());
             clientPorts.add(freePort());
         }
         for (int member = 0; member < MEMBERS; member++) {
-            start(member, Released.COMMIT);
+            start(member, release.version);
         }
+        // The cluster uses all that its release has.
+        until(() -> useNewestLevel(0));
         long originNanos = System.nanoTime();
         List<Thread> clients = startClients();
         compare();
-        for (String version : List.of(TODAY, Released.COMMIT, TODAY)) {
+        for (String version : List.of(TODAY, release.version, TODAY)) {
             for (int member = 0; member < MEMBERS; member++) {
                 if (version.equals(TODAY) && member > 0) {
-                    assertNewKindIsRefused();
+                    assertNewLevelsAreRefused(release);
                 }
                 nodes[member].close();
                 start(member, version);
@@ -106,10 +122,9 @@ final class MixedVersionsTest {
             }
         }
         // The last one may not have said yet what it can execute.
-        until(() -> addNewKind(0));
+        until(() -> useNewestLevel(0));
         nodes[0].close();
-        assertThatThrownBy(() -> start(0, Released.COMMIT))
-                .hasMessageContaining("has format 3, this software reads format 2");
+        assertThatThrownBy(() -> start(0, release.version)).hasMessageContaining(release.refusal);
         start(0, TODAY);
         compare();
         over = true;
@@ -162,7 +177,7 @@ final class MixedVersionsTest {
         String clientUrl = "http://" + HOST + ":" + clientPorts.get(member);
         nodes[member] = version.equals(TODAY)
                 ? KvNode.start(NodeConfig.embedded(directory)
-                        .memberOf(name, peers, "upgrade")
+                        .memberOf(name, peers, ReleasedNode.TOKEN)
                         .clientUrls(clientUrl)
                         .timing(ELECTION.dividedBy(10), ELECTION)
                         .build())
@@ -187,21 +202,33 @@ final class MixedVersionsTest {
     }
 
     /** Returns true, or fails. */
-    private boolean addNewKind(int member) {
-        try (Operator operator = new Operator(HOST, clientPorts.get(member))) {
-            operator.add(IPV6);
+    private boolean useNewestLevel(int member) {
+        try (KvClient client = KvClient.builder()
+                .endpoints(HOST + ":" + clientPorts.get(member))
+                .build()) {
+            client.delete(ByteString.copyFromUtf8(Release.NEWEST_KEY)).join();
             return true;
         }
     }
 
+    /** The first member runs today's version, and another one the release. */
+    private void assertNewLevelsAreRefused(Release release) {
+        assertThatThrownBy(() -> useNewestLevel(0)).hasMessageContaining(NOT_YET);
+        if (release.featureLevel < 2) {
+            assertThat(refusalOfAnIpv6Member()).hasMessageContaining(NOT_YET);
+        }
+    }
+
     /** A member refuses any addition as "unhealthy" until it has connected again to the one that was restarted. */
-    private void assertNewKindIsRefused() {
+    private Throwable refusalOfAnIpv6Member() {
         AtomicReference<Throwable> refusal = new AtomicReference<>();
-        until(() -> {
-            refusal.set(catchThrowable(() -> addNewKind(0)));
-            return !String.valueOf(refusal.get()).contains("unhealthy cluster");
-        });
-        assertThat(refusal.get()).hasMessageContaining("needs newer software on every member");
+        try (Operator operator = new Operator(HOST, clientPorts.get(0))) {
+            until(() -> {
+                refusal.set(catchThrowable(() -> operator.add(IPV6)));
+                return !String.valueOf(refusal.get()).contains("unhealthy cluster");
+            });
+        }
+        return refusal.get();
     }
 
     /** Each member takes a write, and all hold the same at the newest revision that each of them has. */

@@ -1,34 +1,24 @@
 package io.lockstep.jepsen.run;
 
-import java.io.File;
-import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
-import java.net.URL;
-import java.net.URLClassLoader;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 
-/** A node of the first release in this JVM, by classes of its own: nothing but the JDK is shared with today's. */
+/** A node of a release in this JVM, by {@link Release#classes}: nothing but the JDK is shared with today's. */
 final class ReleasedNode implements AutoCloseable {
+    static final String TOKEN = "upgrade";
+
     private final AutoCloseable node;
 
     private ReleasedNode(AutoCloseable node) {
         this.node = node;
     }
 
-    /** The classes of the release; the caller closes them after the last node. */
-    static URLClassLoader classes(String classPath) throws IOException {
-        List<URL> jars = new ArrayList<>();
-        for (String jar : classPath.split(File.pathSeparator, -1)) {
-            jars.add(Path.of(jar).toUri().toURL());
-        }
-        return new URLClassLoader("released", jars.toArray(URL[]::new), ClassLoader.getPlatformClassLoader());
-    }
-
-    /** As {@code KvNode.start(NodeConfig.embedded(...)...)}; throws what that throws. */
+    /**
+     * As {@code KvNode.start(NodeConfig.embedded(...)...)}; throws what that throws. The cluster's token is {@link #TOKEN}, so clusters differ
+     * by their peer URLs.
+     */
     static ReleasedNode start(
             ClassLoader classes,
             Path directory,
@@ -47,7 +37,7 @@ final class ReleasedNode implements AutoCloseable {
                     .invoke(null, directory);
             Class<?> settings = config.getClass();
             settings.getMethod("memberOf", String.class, Map.class, String.class)
-                    .invoke(config, name, peers, "upgrade");
+                    .invoke(config, name, peers, TOKEN);
             settings.getMethod("clientUrls", String[].class).invoke(config, (Object) new String[] {clientUrl});
             settings.getMethod("timing", Duration.class, Duration.class)
                     .invoke(config, electionTimeout.dividedBy(10), electionTimeout);

@@ -30,34 +30,35 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * A cluster of the first release is upgraded member by member under load, goes back, and is upgraded again, for good. Every operation is judged
+ * A cluster of a release is upgraded member by member under load, goes back, and is upgraded again, for good. Every operation is judged
  * as under faults, and members of both versions must hold the same at each step.
  */
 @Tag("soak")
 @Timeout(400)
 final class UpgradeTest {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
-    /** To delete it needs the newest feature level: see {@code NodeLevels} of the node. It never exists, so that no checker wonders. */
-    private static final String NEWEST_KEY = "newest";
-
+    private static final List<String> JVM_FLAGS =
+            List.of("-D" + Release.NEWEST_KEY_PROPERTY + "=" + Release.NEWEST_KEY);
     private static final String NOT_YET = "needs newer software on every member";
     private static final long QUIET_MILLIS = 300;
 
     /** Which version each member ran, from a moment on. */
     private final Map<Long, String> stages = new LinkedHashMap<>();
 
-    private final String[] versions = {Released.COMMIT, Released.COMMIT, Released.COMMIT};
+    private final String[] versions = new String[3];
 
-    @Test
-    void cluster_upgradedUnderLoadAndBackAndAgain_keepsItsPromises() throws IOException {
-        ServerKind released = Released.server();
+    @ParameterizedTest
+    @EnumSource
+    void cluster_upgradedUnderLoadAndBackAndAgain_keepsItsPromises(Release release) throws IOException {
+        Arrays.fill(versions, release.version);
+        ServerKind released = release.server(JVM_FLAGS);
         Machine.require(Capability.HOSTS);
-        ServerKind today = LockstepServer.onClassPath(
-                LockstepServer.classPath(), List.of("-Dlockstep.test.newest-level-key=" + NEWEST_KEY), List.of());
+        ServerKind today = LockstepServer.onClassPath(LockstepServer.classPath(), JVM_FLAGS, List.of());
         TestOptions options = new TestOptions(
                 System.getProperty("upgrade.workload", "append"),
                 List.of(),
@@ -72,9 +73,10 @@ final class UpgradeTest {
         Outcomes outcomes = TestRun.run(
                 options,
                 cluster -> {
+                    useNewest(cluster, 1);
                     note(cluster);
                     cluster.nodes().forEach(node -> change(cluster, node, "today", today));
-                    cluster.nodes().forEach(node -> change(cluster, node, Released.COMMIT, released));
+                    cluster.nodes().forEach(node -> change(cluster, node, release.version, released));
                     for (int node : cluster.nodes()) {
                         change(cluster, node, "today", today);
                         if (node < cluster.size()) {
@@ -82,7 +84,7 @@ final class UpgradeTest {
                         }
                     }
                     useNewest(cluster, 1);
-                    refusesToGoBack(cluster, released, today);
+                    refusesToGoBack(cluster, released, release.refusal, today);
                 },
                 System.out::println);
         System.out.println(table(stages, outcomes.history()) + Report.of(outcomes));
@@ -92,7 +94,7 @@ final class UpgradeTest {
     private static void useNewest(Cluster cluster, int node) {
         try (KvClient client =
                 KvClient.builder().endpoints(cluster.clientTarget(node)).build()) {
-            client.delete(ByteString.copyFromUtf8(NEWEST_KEY)).join();
+            client.delete(ByteString.copyFromUtf8(Release.NEWEST_KEY)).join();
         }
     }
 
@@ -143,7 +145,7 @@ final class UpgradeTest {
         }
     }
 
-    private void refusesToGoBack(Cluster cluster, ServerKind released, ServerKind today) {
+    private void refusesToGoBack(Cluster cluster, ServerKind released, String refusal, ServerKind today) {
         int node = 1;
         assertThat(cluster.stop(List.of(node))).isEmpty();
         cluster.runBy(node, released);
@@ -156,7 +158,7 @@ final class UpgradeTest {
             }
             assertThat(cluster.isAlive(node)).isFalse();
             List<String> lines = Files.readAllLines(cluster.log(node), StandardCharsets.ISO_8859_1);
-            assertThat(lines.get(lines.size() - 1)).contains("has format 3, this software reads format 2");
+            assertThat(lines.get(lines.size() - 1)).contains(refusal);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -1,0 +1,70 @@
+package io.lockstep.jepsen.run;
+
+import io.lockstep.jepsen.cluster.LockstepServer;
+import java.io.File;
+import java.io.IOException;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * A release, as members run it that have yet to be upgraded. {@code .ci/released} builds it from the git history, which takes a minute the
+ * first time. If it can't be built, the test is skipped, loudly; in CI that is a failure.
+ */
+enum Release {
+    V0_1_0("0.1.0", "03def75", 1, "has format 4, this software reads format 2"),
+    V0_2_0("0.2.0", "75af710", 2, "uses feature level 3; this software reads up to format 3");
+
+    /** Names a key whose deletion needs the newest feature level of the node that gets it: see {@code NodeLevels}. 0.1.0 ignores it. */
+    static final String NEWEST_KEY_PROPERTY = "lockstep.test.newest-level-key";
+    /** It never exists, so that no checker wonders. */
+    static final String NEWEST_KEY = "newest";
+
+    final String version;
+    final int featureLevel;
+    /** What its node says of data at today's feature level. */
+    final String refusal;
+
+    private final String commit;
+
+    Release(String version, String commit, int featureLevel, String refusal) {
+        this.version = version;
+        this.commit = commit;
+        this.featureLevel = featureLevel;
+        this.refusal = refusal;
+    }
+
+    /** For nodes that are processes. */
+    LockstepServer server(List<String> jvmFlags) throws IOException {
+        return LockstepServer.onClassPath(classPath(), jvmFlags, List.of());
+    }
+
+    /** For nodes in this JVM: see {@link ReleasedNode}. The caller closes them after the last node. */
+    URLClassLoader classes() throws IOException {
+        List<URL> jars = new ArrayList<>();
+        for (String jar : classPath().split(File.pathSeparator, -1)) {
+            jars.add(Path.of(jar).toUri().toURL());
+        }
+        return new URLClassLoader(version, jars.toArray(URL[]::new), ClassLoader.getPlatformClassLoader());
+    }
+
+    private String classPath() throws IOException {
+        Path script = Path.of("..", ".ci", "released").toAbsolutePath().normalize();
+        Machine.require(Files.isExecutable(script), "no " + script);
+        Process build = new ProcessBuilder(script.toString(), commit)
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
+        String classPath = new String(build.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
+        Machine.require(build.onExit().join().exitValue() == 0, "release " + version + " can't be built here");
+        return classPath;
+    }
+
+    @Override
+    public String toString() {
+        return version;
+    }
+}
