@@ -502,6 +502,13 @@
         <excludedGroups>soak</excludedGroups>
       </properties>
     </profile>
+    <!-- All of those, and every workload under every group of faults: some hours. It comes after "full", so it wins. -->
+    <profile>
+      <id>soak</id>
+      <properties>
+        <excludedGroups/>
+      </properties>
+    </profile>
     <!-- One application as a user's project, with Spring Boot 4 and with 3.5. Builds with -Dchecks=off leave it out, and so the
          download of what Spring's parent names. -->
     <profile>

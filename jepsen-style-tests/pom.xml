@@ -92,13 +92,6 @@
   </build>
 
   <profiles>
-    <!-- mvn verify -Psoak: every workload under every group of faults, some hours. -->
-    <profile>
-      <id>soak</id>
-      <properties>
-        <excludedGroups/>
-      </properties>
-    </profile>
     <!-- mvn -Ppit -pl jepsen-style-tests -am process-test-classes: do the checkers' tests notice
          a change of a checker? Without the published histories, which take seconds each and may not be there. -->
     <profile>
