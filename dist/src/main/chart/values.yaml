@@ -14,9 +14,14 @@ settings: {}
 jvmOptions: ""
 
 storage:
+  # To change it later, see docs/install.md.
   size: 20Gi
   # Default: that of the Kubernetes cluster.
   className: null
+
+# Who runs the members. auto: the image's user, but on OpenShift the one that it assigns. platform: always the latter, for tools
+# that only render the chart. Or a number, for both user and group.
+user: auto
 
 # docs/sizing.md has what needs the memory. No limit for the CPU: a member that is throttled misses heartbeats.
 resources:

@@ -3,8 +3,7 @@
 {{- $clients := ternary "https" "http" (ne .Values.tls.client "") }}
 {{- $peers := ternary "https" "http" (ne .Values.tls.peer "") }}
 {{- /* Those who bootstrapped the cluster stay the same, however many members it has later. */}}
-{{- $installed := lookup "apps/v1" "StatefulSet" .Release.Namespace $name }}
-{{- $founders := .Values.founders | default (dig "metadata" "annotations" "founders" .Values.replicas $installed) | int }}
+{{- $founders := include "lockstep.founders" . | int }}
 {{- $cluster := list }}
 {{- range until $founders }}
 {{- $cluster = append $cluster (printf "%s-%d=%s://%s-%d.%s:2380" $name . $peers $name . $domain) }}
@@ -13,6 +12,9 @@
 {{- $service := printf "%s.%s.svc" $name .Release.Namespace }}
 {{- $serves := printf "wget -q -O /dev/null http://%s:2379/readyz" $service }}
 {{- if .Values.tls.client }}{{ $serves = printf "nc %s 2379 -e true" $service }}{{ end }}
+{{- /* "helm upgrade --reuse-values" has no defaults for values that an older chart lacked. */}}
+{{- $user := .Values.user | default "auto" | toJson | trimAll "\"" }}
+{{- if and (eq $user "auto") (.Capabilities.APIVersions.Has "security.openshift.io/v1") }}{{ $user = "platform" }}{{ end }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -24,6 +26,14 @@ spec:
   replicas: {{ .Values.replicas }}
   # A member is ready when a majority is there, so nobody waits for the one before. Updates still go one by one.
   podManagementPolicy: Parallel
+  {{- if not (include "lockstep.awaited" .) }}
+  updateStrategy: {type: RollingUpdate, rollingUpdate: {partition: 0}}
+  {{- else if include "lockstep.fromOldChart" . }}
+  updateStrategy: {type: RollingUpdate, rollingUpdate: {partition: {{ .Values.replicas }}}}
+  {{- else }}
+  # On hold until the next upgrade, since a member is down. Only a pod that is deleted gets the new template.
+  updateStrategy: {type: OnDelete, rollingUpdate: null}
+  {{- end }}
   selector:
     matchLabels: {{- include "lockstep.labels" . | nindent 6 }}
   template:
@@ -36,9 +46,14 @@ spec:
       terminationGracePeriodSeconds: 60
       securityContext:
         runAsNonRoot: true
-        runAsUser: 10001
-        runAsGroup: 10001
+        {{- if eq $user "auto" }}
+        # The image names its user. The disk must be writable for that user's group.
         fsGroup: 10001
+        {{- else if ne $user "platform" }}
+        runAsUser: {{ $user }}
+        runAsGroup: {{ $user }}
+        fsGroup: {{ $user }}
+        {{- end }}
         fsGroupChangePolicy: OnRootMismatch
         seccompProfile: {type: RuntimeDefault}
       affinity:
@@ -94,6 +109,7 @@ spec:
             {{- end }}
           env:
             - {name: LOCKSTEP_NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
+            - {name: LOCKSTEP_DATA_DIR, value: /var/lib/lockstep/data}
             - {name: LOCKSTEP_INITIAL_CLUSTER, value: "{{ join "," $cluster }}"}
             - {name: LOCKSTEP_INITIAL_CLUSTER_TOKEN, value: "{{ .Release.Namespace }}-{{ $name }}"}
             - {name: LOCKSTEP_LISTEN_PEER_URLS, value: "{{ $peers }}://0.0.0.0:2380"}
@@ -168,4 +184,4 @@ spec:
         storageClassName: {{ quote . }}
         {{- end }}
         resources:
-          requests: {storage: {{ .Values.storage.size }}}
+          requests: {storage: {{ include "lockstep.templateSize" . }}}
