@@ -65,6 +65,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} knows no leader"
           description: "If others know one, the network to the peer port of this member is cut, or its certificate is refused."
+      - alert: LockstepMemberStalled
+        expr: max_over_time(lockstep_member_stalled{job=~"lockstep(-.+)?"}[2m]) > 0
+        for: 3m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }}: its disk or its apply thread is stuck"
+          description: "Its log and /livez say which. Check the disk (dmesg, iostat -x 1); if that is sound, restart the node."
       - alert: LockstepLeaderChanges
         expr: max by (job) (increase(etcd_server_leader_changes_seen_total{job=~"lockstep(-.+)?"}[1h])) > 5
         labels: {severity: warning}

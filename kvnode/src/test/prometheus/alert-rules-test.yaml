@@ -26,6 +26,7 @@ tests:
       - {series: 'process_resident_memory_bytes{job="lockstep",instance="n1"}', values: "1500000000x120"}
       - {series: 'process_start_time_seconds{job="lockstep",instance="n1"}', values: "1x40 2x80"}
       - {series: 'lockstep_accepted_writes_lost_total{job="lockstep",instance="n1"}', values: "7x120"}
+      - {series: 'lockstep_member_stalled{job="lockstep",instance="n1"}', values: "0x28 1 0x90"}
       - {series: 'lockstep_members_changing{job="lockstep",instance="n1"}', values: "0x10 1x30 0x80"}
       - {series: 'lockstep_certificate_end_time_seconds{job="lockstep",instance="n1",port="client"}', values: "2000000x120"}
     promql_expr_test:
@@ -89,6 +90,7 @@ tests:
       - {series: 'process_resident_memory_bytes{job="lockstep",instance="n1"}', values: "2000000000x120"}
       - {series: 'process_start_time_seconds{job="lockstep",instance="n1"}', values: "1x40 2x10 3x10 4x60"}
       - {series: 'lockstep_accepted_writes_lost_total{job="lockstep",instance="n1"}', values: "0x80 3x40"}
+      - {series: 'lockstep_member_stalled{job="lockstep",instance="n2"}', values: "1x88 0 1x30"}
       - {series: 'lockstep_members_changing{job="lockstep",instance="n1"}', values: "1x120"}
       - {series: 'lockstep_certificate_end_time_seconds{job="lockstep",instance="n1",port="client"}', values: "1000000x120"}
       - {series: 'lockstep_certificate_end_time_seconds{job="lockstep",instance="n1",port="peer"}', values: "100000x120"}
@@ -101,6 +103,7 @@ tests:
           - {labels: '{alertname="LockstepDiskStalls"}', value: 1}
           - {labels: '{alertname="LockstepCertificateEndsNow"}', value: 1}
           - {labels: '{alertname="LockstepMemberWithoutLeader"}', value: 1}
+          - {labels: '{alertname="LockstepMemberStalled"}', value: 1}
           - {labels: '{alertname="LockstepLeaderChanges"}', value: 1}
           - {labels: '{alertname="LockstepFillsUp"}', value: 2}
           - {labels: '{alertname="LockstepSlowDisk"}', value: 1}
