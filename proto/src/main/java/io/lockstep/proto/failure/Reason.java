@@ -1,0 +1,66 @@
+package io.lockstep.proto.failure;
+
+import java.nio.file.AccessDeniedException;
+import java.nio.file.DirectoryNotEmptyException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
+import java.nio.file.FileSystemLoopException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.NotDirectoryException;
+
+/**
+ * Says why something failed. The message of an exception is often not enough: that of a missing file is only its path,
+ * and that of a wrapper leaves out its cause.
+ */
+public final class Reason {
+    private static final int MAX_CAUSES = 8;
+
+    private Reason() {}
+
+    /** The failure's message, followed by those of its causes that add something. */
+    public static String of(Throwable failure) {
+        StringBuilder text = new StringBuilder();
+        Throwable next = failure;
+        for (int depth = 0; next != null && depth < MAX_CAUSES; depth++, next = next.getCause()) {
+            String own = own(next);
+            // A wrapper often quotes its cause, but without a code in front such as "UNAVAILABLE: ".
+            if (text.indexOf(own.replaceFirst("^[A-Z_]+: ", "")) < 0) {
+                text.append(text.isEmpty() ? "" : ": ").append(own);
+            }
+        }
+        return text.toString();
+    }
+
+    private static String own(Throwable failure) {
+        if (failure instanceof FileSystemException file && file.getReason() == null) {
+            return file.getMessage() + ": " + kind(file);
+        }
+        Throwable cause = failure.getCause();
+        String message = failure.getMessage();
+        if (cause != null && (message == null || message.equals(cause.toString()))) {
+            return "";
+        }
+        return message == null ? failure.getClass().getSimpleName() : message;
+    }
+
+    private static String kind(FileSystemException failure) {
+        if (failure instanceof NoSuchFileException) {
+            return "no such file or folder";
+        }
+        if (failure instanceof AccessDeniedException) {
+            return "permission denied";
+        }
+        if (failure instanceof FileAlreadyExistsException) {
+            return "a file of this name exists";
+        }
+        if (failure instanceof NotDirectoryException) {
+            return "not a folder";
+        }
+        if (failure instanceof DirectoryNotEmptyException) {
+            return "the folder is not empty";
+        }
+        return failure instanceof FileSystemLoopException
+                ? "too many symbolic links"
+                : failure.getClass().getSimpleName();
+    }
+}
