@@ -3,7 +3,7 @@
 # Each line shows a default. To change one, remove the "#" before it. Flags and LOCKSTEP_...
 # variables go before this file.
 
-# This member's name; it must stand in initial-cluster.
+# This member's name; at the first start it must stand in initial-cluster.
 #name: default
 
 # Where the node keeps everything. Default: NAME.lockstep.
@@ -18,19 +18,28 @@
 # Where the other members are served; one URL.
 #listen-peer-urls: http://127.0.0.1:2380
 
-# How the other members reach this node: part of its identity; one URL. Default: listen-peer-urls.
+# How the other members reach this node; one URL. After the first start, only a cluster of one can
+# change it. Default: listen-peer-urls.
 #initial-advertise-peer-urls:
 
 # The members that bootstrap the cluster, the same on each; for a node that joins, itself and
-# members that it can ask. Default: this member alone.
+# members that it can ask. Counts only while the data directory is empty. Default: this member alone.
 #initial-cluster:
 
-# new: bootstrap a cluster if the data directory is empty. existing: join a running one if it is
-# empty, else continue with what is in it.
+# What a node with an empty data directory does. new: bootstrap a cluster. existing: join a running
+# one.
 #initial-cluster-state: new
 
 # Tells apart clusters that are bootstrapped with the same addresses.
 #initial-cluster-token: lockstep-cluster
+
+# When the majority is lost for good: removes all other members, and keeps all that this member's
+# log holds. Acts once, until the node has started without it.
+#force-new-cluster: false
+
+# A member that starts with an empty data directory is replaced by a new one under the same name
+# and address. Give it to all members.
+#replace-lost-members: false
 
 # How often the leader sends a sign of life. 10 to 10000 milliseconds.
 #heartbeat-interval: 100

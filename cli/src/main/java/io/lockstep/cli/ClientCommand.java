@@ -30,7 +30,7 @@ abstract class ClientCommand implements Callable<Integer> {
     abstract int run(KvClient client, Text out);
 
     @Override
-    public final Integer call() throws IOException {
+    public Integer call() throws IOException {
         console.shared().ifPresent(shared -> shared.fill(connection));
         check();
         KvClient client = open();

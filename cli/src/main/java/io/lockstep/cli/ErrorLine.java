@@ -1,6 +1,7 @@
 package io.lockstep.cli;
 
 import io.lockstep.cli.output.NoTable;
+import io.lockstep.proto.failure.Reason;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.concurrent.CancellationException;
@@ -50,23 +51,14 @@ final class ErrorLine implements IParameterExceptionHandler, IExecutionException
             return CommandFailed.USAGE;
         }
         if (error instanceof UncheckedIOException unreadable) {
-            console.error(unreadable.getMessage() + ": " + reason(unreadable.getCause()));
+            console.error(Reason.of(unreadable));
             return CommandFailed.FAILED;
         }
         if (error instanceof IOException unreadable) {
-            console.error(reason(unreadable));
+            console.error(Reason.of(unreadable));
             return CommandFailed.FAILED;
         }
         console.error("this should not happen, please report it: " + error);
         return CommandFailed.FAILED;
-    }
-
-    private static String reason(@Nullable IOException error) {
-        if (error == null) {
-            return "unknown";
-        }
-        String message = error.getMessage();
-        String kind = error.getClass().getSimpleName();
-        return message == null ? kind : kind.equals("IOException") ? message : message + " (" + kind + ")";
     }
 }

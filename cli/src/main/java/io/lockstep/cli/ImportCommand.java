@@ -2,9 +2,8 @@ package io.lockstep.cli;
 
 import io.lockstep.cli.output.Text;
 import io.lockstep.client.KvClient;
+import io.lockstep.proto.failure.Reason;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -31,7 +30,7 @@ final class ImportCommand extends ClientCommand {
     int run(KvClient client, Text out) {
         OutputFile target = OutputFile.named(Bytes.text(file), console());
         try {
-            String done = StoreCopy.save(client, target, workFolder(), console());
+            String done = StoreCopy.save(client, target, target.workFolder(), console());
             if (target.isStandardOutput()) {
                 console().note(done);
             } else {
@@ -39,15 +38,7 @@ final class ImportCommand extends ClientCommand {
             }
             return CommandFailed.DONE;
         } catch (IOException | IllegalArgumentException failed) {
-            throw new CommandFailed("nothing was imported: " + failed.getMessage());
+            throw new CommandFailed("nothing was imported: " + Reason.of(failed));
         }
-    }
-
-    /** The keys need as much room for a moment as the backup will: next to it, if it is a file. */
-    private Path workFolder() {
-        Path target = console().folder().resolve(Bytes.text(file)).toAbsolutePath();
-        Path folder = target.getParent();
-        boolean isFile = !file.equals("-") && (!Files.exists(target) || Files.isRegularFile(target));
-        return isFile && folder != null ? folder : Path.of(System.getProperty("java.io.tmpdir"));
     }
 }

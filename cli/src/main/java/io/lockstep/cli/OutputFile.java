@@ -10,6 +10,7 @@ import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileSystemLoopException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
@@ -56,6 +57,13 @@ final class OutputFile {
         return standard.isPresent();
     }
 
+    /** A folder for as much data as the file will take: the file's own, if it is a file. */
+    Path workFolder() {
+        Path folder = path.toAbsolutePath().getParent();
+        boolean isFile = !isStandardOutput() && (!Files.exists(path) || Files.isRegularFile(path));
+        return isFile && folder != null ? folder : Path.of(System.getProperty("java.io.tmpdir"));
+    }
+
     void write(Content content) throws IOException {
         if (standard.isPresent()) {
             stream(content, new Checked(standard.get()));
@@ -98,6 +106,10 @@ final class OutputFile {
 
     private static void replace(Path target, Content content) throws IOException {
         Path part = target.resolveSibling(target.getFileName() + ".part");
+        Path parent = target.toAbsolutePath().getParent();
+        if (parent != null && Files.notExists(parent)) {
+            throw new NoSuchFileException(parent.toString());
+        }
         try {
             Files.deleteIfExists(part);
             // Nobody else may read it: a backup has all keys, and the users' passwords, if only as hashes.

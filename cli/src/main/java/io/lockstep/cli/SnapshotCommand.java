@@ -1,11 +1,16 @@
 package io.lockstep.cli;
 
 import io.lockstep.cli.output.Text;
+import io.lockstep.client.ClientException;
 import io.lockstep.client.Endpoint;
 import io.lockstep.client.KvClient;
+import io.lockstep.proto.failure.Reason;
 import java.io.IOException;
 import java.util.Map;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(
@@ -15,15 +20,45 @@ import picocli.CommandLine.Parameters;
             "",
             "Examples:",
             "  kv snapshot save backup.db",
+            "  kv snapshot save backup.db --data-dir /var/lib/lockstep",
             "  kv snapshot status backup.db -w table",
             "  kv snapshot save - | ssh elsewhere 'cat > backup.db'"
         })
 final class SnapshotCommand extends ClientCommand {
+    private static final Pattern WITHOUT_MAJORITY = Pattern.compile("no leader|timed out|(?i:deadline)");
+
     @Parameters(index = "0", paramLabel = "FILE", description = "Where the backup goes; \"-\" is standard output.")
     String file = "";
 
+    @Option(
+            names = "--data-dir",
+            paramLabel = "DIR",
+            description = "Read a stopped member's data directory, with all that its log holds. Needs no server and no"
+                    + " user.")
+    @Nullable
+    String dataDirectory;
+
     SnapshotCommand(Console console) {
         super(console);
+    }
+
+    @Override
+    public Integer call() throws IOException {
+        if (dataDirectory == null) {
+            return super.call();
+        }
+        OutputFile target = OutputFile.named(Bytes.text(file), console());
+        try {
+            StoppedCopy.save(console().folder().resolve(Bytes.text(dataDirectory)), target, console());
+        } catch (IOException failed) {
+            throw notSaved(failed);
+        } catch (NoClassDefFoundError inTheShell) {
+            throw CommandFailed.usage("--data-dir needs the server's code: run \"kv snapshot save\" outside the shell");
+        }
+        Text out = console().text();
+        saved(target, out);
+        print(out);
+        return CommandFailed.DONE;
     }
 
     @Override
@@ -37,13 +72,44 @@ final class SnapshotCommand extends ClientCommand {
         try {
             target.write(stream -> client.maintenance().snapshot(from, stream, remaining -> {}));
         } catch (IOException failed) {
-            throw new CommandFailed("no backup was saved: " + failed.getMessage());
+            String why = String.valueOf(failed.getMessage());
+            if (!WITHOUT_MAJORITY.matcher(why).find()) {
+                throw notSaved(failed);
+            }
+            throw new CommandFailed("no backup was saved: " + why
+                    + "; a log-in needs a majority of the members. Without" + " one, " + fromDirectory());
         }
+        saved(target, out);
+        if (!hasLeader(client, from)) {
+            console()
+                    .note("this member knows no leader, so the backup may lack acknowledged writes. For all that it"
+                            + " holds, " + fromDirectory());
+        }
+        return CommandFailed.DONE;
+    }
+
+    private static boolean hasLeader(KvClient client, Endpoint member) {
+        try {
+            return Waiting.on(client.maintenance().status(member)).getLeader() != 0;
+        } catch (ClientException failed) {
+            return false;
+        }
+    }
+
+    private String fromDirectory() {
+        return "stop the member and run \"kv snapshot save " + Bytes.text(file)
+                + " --data-dir DIR\" on its machine (docs/recovery.md)";
+    }
+
+    private static CommandFailed notSaved(IOException why) {
+        return new CommandFailed("no backup was saved: " + Reason.of(why));
+    }
+
+    private void saved(OutputFile target, Text out) {
         if (target.isStandardOutput()) {
             console().note("Snapshot saved");
         } else {
             out.line("Snapshot saved at " + Bytes.text(file));
         }
-        return CommandFailed.DONE;
     }
 }

@@ -4,9 +4,11 @@ import io.lockstep.node.backup.BackupReader;
 import io.lockstep.node.config.ConfigException;
 import io.lockstep.node.config.HostPort;
 import io.lockstep.node.config.SettingFlags;
+import io.lockstep.node.config.SettingSources;
 import io.lockstep.node.config.Settings;
 import io.lockstep.node.storage.StorageException;
 import io.lockstep.proto.backup.BackupManifest;
+import io.lockstep.proto.failure.Reason;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -41,13 +43,27 @@ public final class BackupCommand {
             return USAGE;
         });
         line.setExecutionExceptionHandler((e, command, parsed) -> {
-            System.err.println("kv snapshot: " + OneLine.of(String.valueOf(e.getMessage())));
+            System.err.println("kv snapshot: " + OneLine.of(Reason.of(e)));
             return e instanceof ConfigException ? USAGE : FAILED;
         });
+        if (arguments.length > 0 && arguments[0].equals("restore")) {
+            try {
+                line.setDefaultValueProvider(SettingSources.of(List.of(arguments), System.getenv(), Settings.names()));
+            } catch (ConfigException e) {
+                System.err.println("kv snapshot: " + OneLine.of(String.valueOf(e.getMessage())));
+                return USAGE;
+            }
+        }
         CommandLine.ITypeConverter<Boolean> onOrOff = SettingFlags::truth;
         return line.registerConverter(Boolean.class, onOrOff)
                 .registerConverter(boolean.class, onOrOff)
                 .execute(arguments);
+    }
+
+    private static void warnIfUnconfirmed(BackupManifest manifest) {
+        if (manifest.getUnconfirmed()) {
+            System.err.println("kv snapshot: this backup " + Backups.UNCONFIRMED);
+        }
     }
 
     @Command(
@@ -70,6 +86,7 @@ public final class BackupCommand {
         public Integer call() throws IOException {
             BackupReader.Backup backup = BackupReader.check(Objects.requireNonNull(file), false);
             BackupManifest manifest = backup.manifest();
+            warnIfUnconfirmed(manifest);
             int hash = ByteBuffer.wrap(backup.digest()).getInt();
             List<String> cells = List.of(
                     Integer.toHexString(hash),
@@ -135,7 +152,7 @@ public final class BackupCommand {
             description =
                     "Makes a backup the beginning of one member of a new cluster, in a data directory that is absent"
                             + " or empty. Restore each founder from the same file and with the same options, then start"
-                            + " them as founders.")
+                            + " them. Reads the same variables and settings file as a node.")
     static final class Restored implements Callable<Integer> {
         @Parameters(index = "0", paramLabel = "FILE")
         private @Nullable Path file;
@@ -146,7 +163,9 @@ public final class BackupCommand {
                 Settings.DATA_DIR,
                 Settings.INITIAL_CLUSTER,
                 Settings.INITIAL_ADVERTISE_PEER_URLS,
-                Settings.INITIAL_CLUSTER_TOKEN));
+                Settings.LISTEN_PEER_URLS,
+                Settings.INITIAL_CLUSTER_TOKEN,
+                Settings.CONFIG_FILE));
 
         @Option(
                 names = "--bump-revision",
@@ -188,12 +207,13 @@ public final class BackupCommand {
                     source.stream().map(Restored::clientAddress).toList());
             try {
                 BackupManifest manifest = restore.from(Objects.requireNonNull(file));
+                warnIfUnconfirmed(manifest);
                 System.out.println("restored revision " + (manifest.getRevision() + bump) + " with "
                         + manifest.getKeys() + " keys for member " + name + " in " + target
                         + (source.isEmpty() ? "" : ", to follow " + String.join(",", source)));
                 return 0;
             } catch (UncheckedIOException | StorageException e) {
-                throw new IOException("the backup can't be restored into " + target + ": " + e.getMessage(), e);
+                throw new IOException("the backup can't be restored into " + target, e);
             }
         }
 
@@ -201,9 +221,11 @@ public final class BackupCommand {
             return HostPort.parse("follow", endpoint.contains("://") ? endpoint : "http://" + endpoint);
         }
 
-        /** The peer address for a single-member cluster: the advertised one if set, otherwise the default. */
+        /** The peer address for a single-member cluster: the advertised one, or else the one to listen on. */
         private HostPort ownAddress() {
-            return flags.given(Settings.INITIAL_ADVERTISE_PEER_URLS).orElseGet(Settings.LISTEN_PEER_URLS::standard);
+            return flags.given(Settings.INITIAL_ADVERTISE_PEER_URLS)
+                    .or(() -> flags.given(Settings.LISTEN_PEER_URLS).filter(url -> !url.isAnyAddress()))
+                    .orElseGet(Settings.LISTEN_PEER_URLS::standard);
         }
     }
 }

@@ -5,21 +5,24 @@ import io.lockstep.node.apply.ReplicatedState;
 import io.lockstep.node.backup.BackupSource;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
+import io.lockstep.node.raft.DurableFiles;
 import io.lockstep.node.rpc.Backup;
 import io.lockstep.proto.backup.BackupFile;
 import io.lockstep.proto.backup.BackupManifest;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The backups that clients are reading. Each is a checkpoint next to the state, with hard links to the state's files.
@@ -27,6 +30,12 @@ import org.jspecify.annotations.Nullable;
  * crash are removed at the next start.
  */
 final class Backups {
+    /** What to say about a backup that no majority has confirmed. */
+    static final String UNCONFIRMED =
+            "may lack acknowledged writes, since its member had no majority behind it: for all"
+                    + " that a member holds, stop it and run \"kv snapshot save FILE --data-dir DIR\"";
+
+    private static final Logger LOG = LoggerFactory.getLogger(Backups.class);
     private static final int MAX_OPEN = 2;
 
     private final Path directory;
@@ -43,19 +52,21 @@ final class Backups {
         this.directory = dataDirectory.resolve("backup");
         this.identity = identity;
         this.freeze = freeze;
-        if (Files.exists(directory)) {
-            delete(directory);
-        }
+        DurableFiles.delete(directory);
     }
 
-    /** Makes a checkpoint on a thread of its own, because the state is flushed for it. */
-    CompletableFuture<Backup> open() {
+    /**
+     * Makes a checkpoint on a thread of its own, because the state is flushed for it.
+     *
+     * @param confirmed whether this member is known to have every acknowledged write
+     */
+    CompletableFuture<Backup> open(boolean confirmed) {
         if (open.incrementAndGet() > MAX_OPEN) {
             open.decrementAndGet();
             return CompletableFuture.failedFuture(new KvException.Failed(KvError.TOO_MANY_REQUESTS));
         }
         return CompletableFuture.supplyAsync(
-                        this::make,
+                        () -> make(confirmed),
                         task -> NodeUpkeep.newThread(task, "lockstep-backup").start())
                 .whenComplete((backup, failure) -> {
                     if (failure != null) {
@@ -64,22 +75,17 @@ final class Backups {
                 });
     }
 
-    private Backup make() {
+    private Backup make(boolean confirmed) {
+        if (!confirmed) {
+            LOG.warn("a backup is made that {}", UNCONFIRMED);
+        }
         Path checkpoint = directory.resolve(Integer.toString(made.incrementAndGet()));
         try {
             Files.createDirectories(directory);
-            ReplicatedState.Frozen frozen = freeze.apply(checkpoint);
-            BackupManifest.Builder manifest = BackupManifest.newBuilder()
+            BackupManifest.Builder manifest = manifest(freeze.apply(checkpoint), checkpoint)
                     .setClusterId(identity.clusterId())
                     .setMemberId(identity.memberId())
-                    .setStateFormat(frozen.format())
-                    .setRevision(frozen.revision())
-                    .setCompactRevision(frozen.compactRevision())
-                    .setAppliedIndex(frozen.appliedIndex())
-                    .setTerm(frozen.term())
-                    .setKeys(frozen.keys())
-                    .setProductVersion(ProductVersion.TEXT)
-                    .addAllFiles(filesOf(checkpoint));
+                    .setUnconfirmed(!confirmed);
             return new Open(checkpoint, new BackupSource(checkpoint, manifest.build()));
         } catch (IOException e) {
             throw discard(checkpoint, new UncheckedIOException("no backup can be made in " + directory, e));
@@ -88,12 +94,32 @@ final class Backups {
         }
     }
 
+    /** Describes a checkpoint, except for whose it is. */
+    static BackupManifest.Builder manifest(ReplicatedState.Frozen frozen, Path checkpoint) throws IOException {
+        return BackupManifest.newBuilder()
+                .setStateFormat(frozen.format())
+                .setRevision(frozen.revision())
+                .setCompactRevision(frozen.compactRevision())
+                .setAppliedIndex(frozen.appliedIndex())
+                .setTerm(frozen.term())
+                .setKeys(frozen.keys())
+                .setProductVersion(ProductVersion.TEXT)
+                .addAllFiles(filesOf(checkpoint));
+    }
+
+    /** Writes a checkpoint as a complete backup. */
+    static void write(Path checkpoint, BackupManifest manifest, OutputStream out) throws IOException {
+        try (BackupSource source = new BackupSource(checkpoint, manifest)) {
+            for (ByteString piece = source.next(); piece != null; piece = source.next()) {
+                piece.writeTo(out);
+            }
+        }
+    }
+
     /** Deletes the checkpoint of a backup that failed, since its links would keep old files of the state on disk. */
     private static RuntimeException discard(Path checkpoint, RuntimeException failure) {
         try {
-            if (Files.exists(checkpoint)) {
-                delete(checkpoint);
-            }
+            DurableFiles.delete(checkpoint);
         } catch (IOException e) {
             failure.addSuppressed(e);
         }
@@ -112,14 +138,6 @@ final class Backups {
             }
         }
         return found;
-    }
-
-    static void delete(Path directory) throws IOException {
-        try (Stream<Path> tree = Files.walk(directory)) {
-            for (Path path : tree.sorted(Comparator.reverseOrder()).toList()) {
-                Files.deleteIfExists(path);
-            }
-        }
     }
 
     private final class Open implements Backup {
@@ -147,7 +165,7 @@ final class Backups {
             try {
                 source.close();
             } finally {
-                delete(checkpoint);
+                DurableFiles.delete(checkpoint);
             }
         }
     }

@@ -1,16 +1,22 @@
 package io.lockstep.node;
 
 import io.lockstep.node.config.ConfigException;
+import io.lockstep.proto.failure.Reason;
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * The node's data directory, locked against other nodes while it is open.
@@ -22,6 +28,18 @@ import java.nio.file.attribute.PosixFilePermissions;
 final class DataDirectory implements AutoCloseable {
     /** The directory that a new ext4 file system contains. */
     static final String LOST_AND_FOUND = "lost+found";
+
+    /** The directory of the replicated state. */
+    static final String STATE = "state";
+
+    /** All that a directory may contain whose permissions this class changes. */
+    private static final Pattern OWN_NAME = Pattern.compile(
+            "(LOCK|FORMAT|JOIN|RESTORED|FORCED|NEXT|EMBEDDED|raft|state|backup|answers|native|lost\\+found)(\\.tmp)?");
+
+    private static final int STICKY = 01000;
+    private static final int SET_GROUP = 02000;
+    private static final int OF_GROUP = 070;
+    private static final int OF_OTHERS = 07;
 
     private static final String HELD = "lockstep.data-dir.held.";
 
@@ -37,10 +55,7 @@ final class DataDirectory implements AutoCloseable {
 
     static DataDirectory open(Path path) {
         try {
-            if (!Files.isDirectory(path)) {
-                Files.createDirectories(
-                        path, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-            }
+            create(path);
             String held = HELD + keyOf(path);
             String self = "process " + ProcessHandle.current().pid();
             if (System.getProperties().putIfAbsent(held, self) != null) {
@@ -56,8 +71,78 @@ final class DataDirectory implements AutoCloseable {
                 }
             }
         } catch (IOException e) {
-            throw new ConfigException("--data-dir: \"" + path + "\" can't be used: " + e);
+            throw new ConfigException("--data-dir: \"" + path + "\" can't be used: " + Reason.of(e));
         }
+    }
+
+    /** Creates a data directory that other users can't read, or closes an existing one to them. */
+    static void create(Path path) throws IOException {
+        if (!Files.isDirectory(path)) {
+            Files.createDirectories(
+                    path, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+            return;
+        }
+        int mode = modeOf(path);
+        if ((mode & OF_OTHERS) == 0 || closeToOthers(path, mode)) {
+            return;
+        }
+        // The directory is shared, or is another user's, as a container's volume often is.
+        for (String part : List.of(STATE, "raft")) {
+            Path below = path.resolve(part);
+            if (!Files.isDirectory(below)) {
+                create(below);
+            } else {
+                removePermissions(below, OF_OTHERS);
+            }
+        }
+    }
+
+    private static boolean closeToOthers(Path path, int mode) throws IOException {
+        try (Stream<Path> entries = Files.list(path)) {
+            if ((mode & STICKY) != 0
+                    || !entries.allMatch(entry ->
+                            OWN_NAME.matcher(entry.getFileName().toString()).matches())) {
+                return false;
+            }
+        }
+        // Kubernetes gives a pod its volume through the group.
+        return removePermissions(path, (mode & SET_GROUP) == 0 ? OF_GROUP | OF_OTHERS : OF_OTHERS);
+    }
+
+    private static int modeOf(Path path) throws IOException {
+        return (int) Files.getAttribute(path, "unix:mode") & 07777;
+    }
+
+    /** Returns false if this user may not change the permissions. */
+    private static boolean removePermissions(Path path, int bits) throws IOException {
+        try {
+            Files.setAttribute(path, "unix:mode", modeOf(path) & ~bits);
+            return true;
+        } catch (FileSystemException notTheOwner) {
+            return false;
+        }
+    }
+
+    /**
+     * Keeps nodes out of a directory without writing to it.
+     *
+     * @throws IOException if a node has it open
+     */
+    static Closeable lockToRead(Path path) throws IOException {
+        if (System.getProperty(HELD + keyOf(path)) != null) {
+            throw new IOException(path + " is in use by a node of this process: close it first");
+        }
+        if (!Files.exists(path.resolve("LOCK"))) {
+            return () -> {};
+        }
+        FileChannel file = FileChannel.open(path.resolve("LOCK"), StandardOpenOption.READ);
+        if (file.tryLock(0, Long.MAX_VALUE, true) == null) {
+            try (file) {
+                throw new IOException(path + " is in use by process " + read(file)
+                        + ": stop that node, or save from it with --endpoints");
+            }
+        }
+        return file;
     }
 
     /** Identifies the directory, whatever path or link leads to it. */

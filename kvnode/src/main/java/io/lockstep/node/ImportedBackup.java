@@ -1,10 +1,9 @@
 package io.lockstep.node;
 
-import com.google.protobuf.ByteString;
 import io.lockstep.api.mvcc.Event;
 import io.lockstep.api.mvcc.KeyValue;
 import io.lockstep.node.apply.CopiedState;
-import io.lockstep.node.backup.BackupSource;
+import io.lockstep.node.raft.DurableFiles;
 import io.lockstep.proto.backup.BackupManifest;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -47,7 +46,7 @@ public final class ImportedBackup implements AutoCloseable {
             NativeCode.load(folder);
             return new ImportedBackup(folder, origin, new CopiedState(folder.resolve("state"), origin.revision()));
         } catch (IOException | RuntimeException e) {
-            Backups.delete(folder);
+            DurableFiles.delete(folder);
             throw e;
         }
     }
@@ -85,16 +84,12 @@ public final class ImportedBackup implements AutoCloseable {
                 .setKeys(keys)
                 .setProductVersion(ProductVersion.TEXT)
                 .addAllFiles(Backups.filesOf(checkpoint));
-        try (BackupSource source = new BackupSource(checkpoint, manifest.build())) {
-            for (ByteString piece = source.next(); piece != null; piece = source.next()) {
-                piece.writeTo(out);
-            }
-        }
+        Backups.write(checkpoint, manifest.build(), out);
     }
 
     @Override
     public void close() throws IOException {
         state.close();
-        Backups.delete(folder);
+        DurableFiles.delete(folder);
     }
 }

@@ -1,5 +1,6 @@
 package io.lockstep.node;
 
+import io.lockstep.node.raft.DurableFiles;
 import io.lockstep.node.storage.Database;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -31,9 +32,7 @@ final class NativeCode {
 
     static void load(Path directory, Path temporary) throws IOException {
         Path own = directory.resolve(FOLDER);
-        if (Files.exists(own)) {
-            Backups.delete(own); // left over from an earlier run
-        }
+        DurableFiles.delete(own); // left over from an earlier run
         if (mayExecute(temporary)) {
             return;
         }

@@ -27,10 +27,10 @@ final class NodeBackground {
                 new StateComparison(storage, replication, config.upkeep().corruptCheckInterval()));
         LeaderMoves moves = new LeaderMoves(replication.group);
         Backups backups = new Backups(storage.directory, storage.identity, storage.state::freeze);
-        maintenance = new NodeMaintenance(upkeep, moves, backups, setup.logLevel());
+        maintenance = new NodeMaintenance(upkeep, moves, backups, replication.gate, setup.logLevel());
         members = new NodeMembers(storage, replication, config.limits().maxLearners());
         parts.opened(new MemberKeeper(members)).start();
-        replication.group.answerJoins(new NodeJoins(storage, replication)::answer);
+        replication.group.answerJoins(new NodeJoins(config, storage, replication)::answer);
         Follower follower = parts.opened(new Follower(replication.site, new NodeSource(storage.state, replication)));
         FormerSource formerSource = parts.opened(new FormerSource(replication.thisSite, replication.site));
         sites = new NodeSites(replication, follower, formerSource);

@@ -1,76 +1,104 @@
 package io.lockstep.node;
 
-import io.lockstep.node.apply.FeatureLevel;
+import io.lockstep.node.apply.StoredState;
 import io.lockstep.node.config.ConfigException;
-import io.lockstep.node.config.Founding;
 import io.lockstep.node.config.HostPort;
 import io.lockstep.node.config.NodeConfig;
 import io.lockstep.node.raft.GroupMembers;
+import io.lockstep.node.raft.Identity;
 import io.lockstep.node.raft.Joining;
 import io.lockstep.node.raft.PeerAddress;
 import io.lockstep.node.raft.PeerMember;
 import io.lockstep.node.raft.RaftStartException;
+import io.lockstep.node.raft.log.StartChecks;
 import io.lockstep.proto.log.MemberRecord;
 import io.lockstep.proto.peer.JoinReply;
 import java.io.IOException;
-import java.time.Duration;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * The cluster id and member id of this node. A founder computes them from its settings. A member that joins a running
- * cluster learns them from the other members, and stores them in its data directory.
+ * Who this node is. That is what its data directory says; the settings count only while it is empty (see
+ * {@link FirstIdentity}).
  *
- * @param incarnation 0 for founders
+ * @param address the peer address at which the cluster knows this member
  * @param firstMembers the member list with which an empty state is initialised
- * @param founders the members that bootstrap the cluster; empty if this node does not take part in that
  */
-record NodeIdentity(
-        long clusterId, long memberId, int incarnation, List<MemberRecord> firstMembers, List<PeerMember> founders) {
-    private static final Duration JOIN_PATIENCE = Duration.ofSeconds(30);
+record NodeIdentity(long clusterId, long memberId, PeerAddress address, List<MemberRecord> firstMembers) {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeIdentity.class);
 
     NodeIdentity {
         firstMembers = List.copyOf(firstMembers);
-        founders = List.copyOf(founders);
     }
 
     /** Determines this node's identity. May block to ask the members of a running cluster. */
     static NodeIdentity of(NodeConfig config) throws IOException, RaftStartException {
-        Optional<JoinReply> joined = Joining.welcome(config.dataDirectory());
-        if (joined.isPresent()) {
-            return of(joined.get());
+        Path directory = config.dataDirectory();
+        ClusterOfOne alone = new ClusterOfOne(config);
+        alone.resume();
+        Optional<StoredState> state = StoredState.in(directory.resolve(DataDirectory.STATE));
+        if (!Identity.hasTakenPart(directory)
+                && !RestoreMark.isIn(directory)
+                && state.map(StoredState::isEmpty).orElse(true)) {
+            return FirstIdentity.of(config);
         }
-        if (config.newCluster()) {
-            Founding founders = RestoreMark.founders(config);
-            return new NodeIdentity(
-                    founders.clusterId(),
-                    founders.member(config.name()).memberId(),
-                    0,
-                    Wiring.recordsOf(founders),
-                    founders.members().stream()
-                            .map(founder -> new PeerMember(founder.memberId(), address(founder.peerUrl(), 0)))
-                            .toList());
+        Optional<NodeIdentity> forced = alone.forceIfAsked();
+        if (forced.isPresent()) {
+            return forced.get();
         }
-        Optional<JoinReply> owner = Joining.owner(config.dataDirectory());
-        return owner.isPresent() ? of(owner.get()) : of(join(config));
+        if (state.isEmpty()) {
+            return withoutState(config);
+        }
+        NodeIdentity stored = stored(config, state.get());
+        return alone.moveIfAsked(stored).orElseGet(() -> stored.comparedWith(config));
     }
 
-    private static JoinReply join(NodeConfig config) throws IOException, RaftStartException {
-        Joining.Asker asker = new Joining.Asker(
-                config.advertisePeerUrl().url(),
-                config.initialCluster().values().stream()
-                        .filter(url -> !url.equals(config.advertisePeerUrl()))
-                        .map(url -> address(url, 0))
-                        .toList(),
-                config.peerTls().map(Wiring::peerTls),
-                FeatureLevel.SUPPORTED,
-                ProductVersion.TEXT);
-        return Joining.join(config.dataDirectory(), asker, JOIN_PATIENCE);
+    private static NodeIdentity stored(NodeConfig config, StoredState state) throws IOException, RaftStartException {
+        Optional<Identity.Owner> owner = Identity.owner(config.dataDirectory());
+        if (owner.isEmpty()) {
+            return of(state.clusterId(), RestoreMark.member(config, state.members()), state.members());
+        }
+        // A member that has just joined may not be in its own state's member list yet.
+        List<MemberRecord> welcomed = Joining.welcome(config.dataDirectory())
+                .map(welcome -> of(welcome).firstMembers())
+                .orElse(List.of());
+        long memberId = owner.get().memberId();
+        PeerAddress address = Stream.concat(state.members().stream(), welcomed.stream())
+                .filter(member -> member.getMemberId() == memberId)
+                .findFirst()
+                .map(NodeIdentity::address)
+                // A removed member gets here, and is then told so.
+                .orElseGet(
+                        () -> new PeerAddress("removed.invalid", 1, owner.get().incarnation()));
+        return new NodeIdentity(owner.get().clusterId(), memberId, address, state.members());
     }
 
-    private static NodeIdentity of(JoinReply reply) {
-        List<MemberRecord> members = reply.getMembersList().stream()
+    /** The log can rebuild a lost state, but only from the member list with which that state began. */
+    private static NodeIdentity withoutState(NodeConfig config) throws IOException, RaftStartException {
+        Path directory = config.dataDirectory();
+        Optional<Identity.Owner> owner = Identity.owner(directory);
+        return Joining.welcome(directory)
+                .map(NodeIdentity::of)
+                .or(() -> Optional.of(config)
+                        .filter(settings -> settings.initialCluster().containsKey(settings.name()))
+                        .map(FirstIdentity::founder))
+                .filter(first -> owner.equals(Optional.of(first.owner())))
+                .filter(first -> !RestoreMark.isIn(directory))
+                .orElseThrow(() -> new RaftStartException("the data directory " + directory + " has lost "
+                        + directory.resolve(DataDirectory.STATE) + ": put it back. " + StartChecks.RESTORE));
+    }
+
+    static NodeIdentity of(long clusterId, MemberRecord self, List<MemberRecord> members) {
+        return new NodeIdentity(clusterId, self.getMemberId(), address(self), members);
+    }
+
+    static NodeIdentity of(JoinReply welcome) {
+        List<MemberRecord> members = welcome.getMembersList().stream()
                 .map(member -> MemberRecord.newBuilder()
                         .setMemberId(member.getMemberId())
                         .addPeerUrls(member.getPeerUrl())
@@ -78,7 +106,51 @@ record NodeIdentity(
                         .setLearner(member.getLearner())
                         .build())
                 .toList();
-        return new NodeIdentity(reply.getClusterId(), reply.getMemberId(), reply.getIncarnation(), members, List.of());
+        MemberRecord self = members.stream()
+                .filter(member -> member.getMemberId() == welcome.getMemberId())
+                .findAny()
+                .orElseThrow();
+        return of(welcome.getClusterId(), self, members);
+    }
+
+    Identity.Owner owner() {
+        return new Identity.Owner(clusterId, memberId, address.incarnation());
+    }
+
+    /**
+     * Warns of settings that say something else than the directory.
+     *
+     * @throws ConfigException if they are those of another member of this cluster
+     */
+    private NodeIdentity comparedWith(NodeConfig config) {
+        HostPort advertised = config.advertisePeerUrl();
+        if (firstMembers.stream().noneMatch(member -> member.getMemberId() == memberId)) {
+            return this;
+        }
+        if (firstMembers.stream().anyMatch(member -> member.getMemberId() != memberId && isAt(member, advertised))) {
+            throw new ConfigException(
+                    "--initial-advertise-peer-urls: \"" + advertised + "\" is another member's address;"
+                            + " the data directory " + config.dataDirectory() + " is that of the member at "
+                            + address.hostPort()
+                            + ": correct the address or --data-dir");
+        }
+        if (!advertised.isAnyAddress() && !advertised.authority().equals(address.hostPort())) {
+            LOG.warn(
+                    "--initial-advertise-peer-urls {} is ignored: the cluster knows this member at {}. If the others"
+                            + " can't reach it there, add a member under the new address (docs/members.md)",
+                    advertised,
+                    address.hostPort());
+        }
+        if (firstMembers.size() == 1 && config.initialCluster().size() > 1) {
+            LOG.warn("--initial-cluster is ignored: by its data directory, this member is a cluster of one. Others join"
+                    + " it after \"kv member add\"");
+        }
+        return this;
+    }
+
+    /** Whether the member has this peer address, with either scheme. */
+    static boolean isAt(MemberRecord member, HostPort url) {
+        return address(member).hostPort().equals(url.authority());
     }
 
     static PeerAddress address(HostPort url, int incarnation) {
@@ -96,16 +168,5 @@ record NodeIdentity(
                         .map(member -> new PeerMember(member.getMemberId(), address(member)))
                         .toList(),
                 gone);
-    }
-
-    /** Returns this node's advertised peer address. Throws if the cluster knows this member at a different one. */
-    PeerAddress self(NodeConfig config, GroupMembers members) {
-        PeerAddress own = address(config.advertisePeerUrl(), incarnation);
-        members.find(memberId).filter(known -> !known.address().equals(own)).ifPresent(known -> {
-            throw new ConfigException("--initial-advertise-peer-urls: \"" + config.advertisePeerUrl()
-                    + "\" is not where this member belongs: the cluster knows it at "
-                    + known.address().hostPort());
-        });
-        return own;
     }
 }

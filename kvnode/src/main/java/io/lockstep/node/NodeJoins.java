@@ -2,6 +2,9 @@ package io.lockstep.node;
 
 import io.lockstep.node.apply.CommandResult;
 import io.lockstep.node.apply.FeatureLevel;
+import io.lockstep.node.config.HostPort;
+import io.lockstep.node.config.NodeConfig;
+import io.lockstep.node.members.Replacement;
 import io.lockstep.node.mvcc.ReadView;
 import io.lockstep.proto.log.AdvanceMember;
 import io.lockstep.proto.log.ClaimMember;
@@ -11,15 +14,21 @@ import io.lockstep.proto.log.MemberRecord;
 import io.lockstep.proto.peer.JoinMember;
 import io.lockstep.proto.peer.JoinReply;
 import io.lockstep.proto.peer.JoinRequest;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Answers nodes that ask to join. A node is accepted only if a member was added under its address, and only with the
- * data directory that asked first. The log decides which one was first.
+ * data directory that asked first. The log decides which one was first. If the operator allows it, a member that has
+ * lost its disk is first replaced by a new one: see {@link Replacement}.
  */
 final class NodeJoins {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeJoins.class);
+
     /**
      * The highest feature level, since levels are unsigned. Members that run the first release reject a node's claim to
      * a membership if its level is too low: see {@code apply.MemberCommands}.
@@ -30,10 +39,15 @@ final class NodeJoins {
 
     private final NodeStorage storage;
     private final NodeReplication replication;
+    private final boolean replacesLost;
+    /** Guarded by itself: the threads that complete the wait for the leader call it. */
+    private final Replacement replacement;
 
-    NodeJoins(NodeStorage storage, NodeReplication replication) {
+    NodeJoins(NodeConfig config, NodeStorage storage, NodeReplication replication) {
         this.storage = storage;
         this.replication = replication;
+        this.replacesLost = config.recovery().replaceLostMembers();
+        this.replacement = new Replacement(config.electionTimeout().multipliedBy(2));
     }
 
     CompletableFuture<JoinReply> answer(JoinRequest request) {
@@ -42,11 +56,52 @@ final class NodeJoins {
         return replication
                 .gate
                 .awaitCluster(deadlineNanos)
-                .thenCompose(open -> claim(request, deadlineNanos))
+                .thenCompose(open -> nextStep(request)
+                        .map(step -> make(step, deadlineNanos))
+                        .orElseGet(() -> claim(request, deadlineNanos)))
                 .exceptionally(failure -> refusal("the member that was asked can't say now: "
                                 + (failure.getCause() == null ? failure : failure.getCause()).getMessage())
                         .setTryAgain(true)
+                        .build())
+                .thenApply(reply -> reply.toBuilder()
+                        .setClusterId(storage.identity.clusterId())
+                        .setReplacesLost(replacesLost)
                         .build());
+    }
+
+    private Optional<Replacement.Step> nextStep(JoinRequest request) {
+        if (!replacesLost || !request.getReplace()) {
+            return Optional.empty();
+        }
+        // Every member stops at a member list with an invalid address, so this throws before it can get there.
+        NodeIdentity.address(HostPort.parse("peer-urls", request.getPeerUrl()), 0);
+        try (ReadView view = storage.view()) {
+            Replacement.Sight sight = new Replacement.Sight(
+                    view.members(),
+                    view.goneMembers(),
+                    replication.group.membership()::reaches,
+                    storage.level().inUse());
+            synchronized (replacement) {
+                return replacement.next(request, sight, System.nanoTime());
+            }
+        }
+    }
+
+    private CompletableFuture<JoinReply> make(Replacement.Step step, long deadlineNanos) {
+        Command command = step.command();
+        if (command == null) {
+            return CompletableFuture.completedFuture(step.reply());
+        }
+        return replication.proposer.propose(command.toBuilder(), deadlineNanos).thenApply(result -> {
+            if (result.rejection() != null) {
+                // Another change of the members is under way, or another member has made this step.
+                return refusal(result.rejection().text()).setTryAgain(true).build();
+            }
+            LOG.warn(
+                    "a member that has lost its disk is replaced: {}",
+                    step.reply().getRefusal());
+            return step.reply();
+        });
     }
 
     private CompletableFuture<JoinReply> claim(JoinRequest request, long deadlineNanos) {
@@ -59,7 +114,7 @@ final class NodeJoins {
         if (member.getIncarnation() == 0) {
             return CompletableFuture.completedFuture(refusal("the member at " + request.getPeerUrl()
                             + " is a founder and had data: bring its data directory back, or remove the member"
-                            + " and add it again")
+                            + " and add it again, or give all members --replace-lost-members")
                     .build());
         }
         AdvanceMember claim = AdvanceMember.newBuilder()
@@ -78,11 +133,7 @@ final class NodeJoins {
 
     private @Nullable MemberRecord find(String peerUrl) {
         try (ReadView view = storage.view()) {
-            return view.members().stream()
-                    .filter(member -> member.getPeerUrlsList().contains(peerUrl))
-                    .filter(member -> member.getStage() != MemberRecord.Stage.LEAVING)
-                    .findAny()
-                    .orElse(null);
+            return Replacement.memberAt(view.members(), peerUrl).orElse(null);
         }
     }
 
@@ -94,10 +145,8 @@ final class NodeJoins {
                                     : result.rejection().text())
                     .build();
         }
-        JoinReply.Builder welcome = JoinReply.newBuilder()
-                .setClusterId(storage.identity.clusterId())
-                .setMemberId(member.getMemberId())
-                .setIncarnation(member.getIncarnation());
+        JoinReply.Builder welcome =
+                JoinReply.newBuilder().setMemberId(member.getMemberId()).setIncarnation(member.getIncarnation());
         for (MemberRecord other : list.getMembersList()) {
             welcome.addMembers(JoinMember.newBuilder()
                     .setMemberId(other.getMemberId())

@@ -8,6 +8,7 @@ import io.lockstep.node.backup.BackupReader;
 import io.lockstep.node.config.ConfigException;
 import io.lockstep.node.config.Founding;
 import io.lockstep.node.config.HostPort;
+import io.lockstep.node.raft.DurableFiles;
 import io.lockstep.proto.backup.BackupManifest;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,6 +16,7 @@ import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
@@ -54,6 +56,7 @@ public record Restore(
             throw new ConfigException("--initial-cluster: \"" + String.join(",", cluster.keySet())
                     + "\" does not name this member: --name is \"" + name + "\"");
         }
+        Founding.check(name, Objects.requireNonNull(cluster.get(name)), cluster);
     }
 
     /** Describes the restore of a cluster that follows no other site. */
@@ -85,12 +88,13 @@ public record Restore(
         List<String> sourceUrls = source.stream().map(HostPort::url).toList();
         String origin = HexFormat.of().formatHex(backup.digest()) + "+" + bumpRevisions
                 + (source.isEmpty() ? "" : "+" + String.join(",", sourceUrls));
+        // With the origin in its id, the new cluster refuses sessions of the old one, and founders with other data.
         Founding founders = Founding.of(cluster, clusterToken, origin);
-        Files.createDirectories(directory);
+        DataDirectory.create(directory);
         try {
             NativeCode.load(directory);
             RestoredState.make(
-                    directory.resolve("state"),
+                    directory.resolve(DataDirectory.STATE),
                     database -> BackupReader.unpack(file, database, skipDigest),
                     new RestoredState.Changes(
                             founders.clusterId(),
@@ -113,7 +117,7 @@ public record Restore(
     private void undo(List<Path> before, Exception why) {
         try (Stream<Path> now = Files.list(directory)) {
             for (Path made : now.filter(file -> !before.contains(file)).toList()) {
-                Backups.delete(made);
+                DurableFiles.delete(made);
             }
         } catch (IOException e) {
             why.addSuppressed(e);
@@ -130,7 +134,7 @@ public record Restore(
             for (Path entry : found) {
                 if (!entry.getFileName().toString().equals(DataDirectory.LOST_AND_FOUND)) {
                     throw new ConfigException("--data-dir: \"" + directory + "\" is not empty, it has "
-                            + entry.getFileName() + ": a backup is restored into a new data directory");
+                            + entry.getFileName() + ": move that directory away, or name a new one");
                 }
             }
             return found;

@@ -46,7 +46,7 @@ final class Wiring {
 
     static StateConfig state(NodeIdentity identity, long bootId, Path directory) {
         return new StateConfig(
-                directory.resolve("state"),
+                directory.resolve(DataDirectory.STATE),
                 identity.clusterId(),
                 identity.memberId(),
                 bootId,
@@ -66,7 +66,7 @@ final class Wiring {
     /** @param members the member list from the state on disk */
     static RaftConfig raft(
             NodeConfig config, NodeIdentity identity, GroupMembers members, Path directory, PeerLinkGate gate) {
-        PeerMember self = new PeerMember(identity.memberId(), identity.self(config, members));
+        PeerMember self = new PeerMember(identity.memberId(), identity.address());
         // A member that has just joined may not be in its own state's member list yet.
         List<PeerMember> known = members.find(self.memberId()).isPresent()
                 ? members.members()
@@ -77,8 +77,8 @@ final class Wiring {
                 ProductVersion.TEXT,
                 new RaftConfig.Cluster(
                         identity.clusterId(),
-                        identity.founders().isEmpty() ? known : identity.founders(),
-                        config.newCluster(),
+                        known,
+                        config.recovery().replaceLostMembers(),
                         new GroupMembers(known, members.gone())),
                 directory,
                 new RaftConfig.Port(

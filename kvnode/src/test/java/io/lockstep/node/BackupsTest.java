@@ -3,6 +3,7 @@ package io.lockstep.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.lockstep.node.raft.PeerAddress;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -15,13 +16,14 @@ final class BackupsTest {
 
     @Test
     void open_failsAfterTheCheckpoint_leavesNothingAndFreesItsPlace() throws IOException {
-        Backups backups = new Backups(data, new NodeIdentity(1, 2, 0, List.of(), List.of()), checkpoint -> {
-            assertThat(checkpoint.resolve("files").toFile().mkdirs()).isTrue();
-            throw new IllegalStateException("the keys can't be counted");
-        });
+        Backups backups =
+                new Backups(data, new NodeIdentity(1, 2, new PeerAddress("host", 1, 0), List.of()), checkpoint -> {
+                    assertThat(checkpoint.resolve("files").toFile().mkdirs()).isTrue();
+                    throw new IllegalStateException("the keys can't be counted");
+                });
 
         for (int attempt = 0; attempt < 3; attempt++) {
-            assertThatThrownBy(() -> backups.open().join()).hasRootCauseMessage("the keys can't be counted");
+            assertThatThrownBy(() -> backups.open(true).join()).hasRootCauseMessage("the keys can't be counted");
         }
 
         assertThat(data.resolve("backup")).isEmptyDirectory();

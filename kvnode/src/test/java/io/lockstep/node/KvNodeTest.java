@@ -197,9 +197,13 @@ class KvNodeTest {
     }
 
     @Test
-    void start_dataOfAnotherMember_isRefusedWithOneLine() throws Exception {
+    void start_underAnotherName_isTheSameMember() throws Exception {
         NodeConfig config = config("a", Map.of("a", local(freePort())));
-        KvNode.start(config, NO_FATAL).close();
+        long memberId;
+        try (KvNode node = KvNode.start(config, NO_FATAL)) {
+            put(node, "k", "v");
+            memberId = node.memberId();
+        }
         NodeConfig other = new NodeConfig(
                 "b",
                 config.dataDirectory(),
@@ -218,9 +222,10 @@ class KvNodeTest {
                 config.auth(),
                 Optional.empty(),
                 Optional.empty());
-        assertThatThrownBy(() -> KvNode.start(other, NO_FATAL))
-                .isInstanceOf(NodeStartException.class)
-                .hasMessageNotContaining("\n");
+        try (KvNode node = KvNode.start(other, NO_FATAL)) {
+            assertThat(node.memberId()).isEqualTo(memberId);
+            assertThat(get(node, "k")).isEqualTo("v");
+        }
     }
 
     @Test

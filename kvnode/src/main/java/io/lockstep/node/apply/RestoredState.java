@@ -1,6 +1,5 @@
 package io.lockstep.node.apply;
 
-import io.lockstep.api.AlarmMember;
 import io.lockstep.node.lease.LeaseEvents;
 import io.lockstep.node.mvcc.MvccWriter;
 import io.lockstep.node.mvcc.Revisions;
@@ -17,11 +16,26 @@ import java.util.List;
 /**
  * Makes the state of a backup the first state of a new cluster. Keys, leases and users stay; members, alarms and the position in the log
  * are replaced. Every founder starts with the same state, before the first entry of a new log.
+ *
+ * <p>A member that continues alone passes its own state through here too: see {@link Cause}.
  */
 public final class RestoredState {
     private static final long CACHE_BYTES = 32L << 20;
     /** The first state format that supports following another site. */
     private static final int SITES_FORMAT = StateFormat.of(2);
+
+    /** Why a state begins a new log. */
+    public enum Cause {
+        /** A backup becomes another cluster. */
+        RESTORED,
+        /**
+         * One member continues its cluster without the others. They count as removed, so they stop if they return.
+         * Writes that only they had are lost.
+         */
+        FORCED,
+        /** A cluster of one has another peer address. Nothing else changes. */
+        MOVED
+    }
 
     /**
      * @param bumpRevisions how many revisions to skip, so that no revision that a client saw after the backup is used
@@ -34,10 +48,26 @@ public final class RestoredState {
             List<MemberRecord> founders,
             long bumpRevisions,
             boolean markCompacted,
-            List<String> source) {
+            List<String> source,
+            Cause cause) {
         public Changes {
             founders = List.copyOf(founders);
             source = List.copyOf(source);
+        }
+
+        /** The changes of a restore. */
+        public Changes(
+                long clusterId,
+                List<MemberRecord> founders,
+                long bumpRevisions,
+                boolean markCompacted,
+                List<String> source) {
+            this(clusterId, founders, bumpRevisions, markCompacted, source, Cause.RESTORED);
+        }
+
+        /** The changes for a member that continues its cluster alone. */
+        public static Changes alone(long clusterId, MemberRecord member, Cause cause) {
+            return new Changes(clusterId, List.of(member), 0, false, List.of(), cause);
         }
     }
 
@@ -87,15 +117,12 @@ public final class RestoredState {
         StateFormat.require(found.format(), "the state in the backup");
         undoCopy(database, found.clusterId());
         ApplyBatch batch = new ApplyBatch(database);
-        StateMeta.putSite(batch, site(StateMeta.site(database), found.clusterId(), changes.source()));
+        if (!keepsSite(changes.cause(), StateMeta.site(database))) {
+            StateMeta.putSite(batch, site(StateMeta.site(database), found.clusterId(), changes.source()));
+        }
         int format = changes.source().isEmpty() ? found.format() : Math.max(found.format(), SITES_FORMAT);
         StateMeta.putIdentity(batch, new StateMeta.Identity(format, changes.clusterId()));
-        StateMeta.members(database).forEach(member -> StateMeta.deleteMember(batch, member.getMemberId()));
-        StateMeta.gone(database).forEach(member -> StateMeta.deleteGone(batch, member));
-        changes.founders().forEach(founder -> StateMeta.putMember(batch, founder));
-        for (AlarmMember alarm : StateMeta.alarms(database)) {
-            StateMeta.deleteAlarm(batch, alarm);
-        }
+        replaceMembers(database, batch, changes);
         Revisions before = StateMeta.position(database).revisions();
         long current = before.current() + changes.bumpRevisions();
         StateMeta.putPosition(
@@ -105,6 +132,25 @@ public final class RestoredState {
         batch.write();
         database.flush();
         return format;
+    }
+
+    /** A move changes no history. And a site that takes no writes must not begin to lead because it lost members. */
+    private static boolean keepsSite(Cause cause, SiteRecord site) {
+        return cause == Cause.MOVED || (cause == Cause.FORCED && site.getRole() != SiteRecord.Role.LEADS);
+    }
+
+    private static void replaceMembers(Database database, ApplyBatch batch, Changes changes) {
+        for (MemberRecord member : StateMeta.members(database)) {
+            StateMeta.deleteMember(batch, member.getMemberId());
+            if (changes.cause() == Cause.FORCED) {
+                StateMeta.putGone(batch, member.getMemberId());
+            }
+        }
+        changes.founders().forEach(founder -> StateMeta.putMember(batch, founder));
+        if (changes.cause() == Cause.RESTORED) {
+            StateMeta.gone(database).forEach(member -> StateMeta.deleteGone(batch, member));
+            StateMeta.alarms(database).forEach(alarm -> StateMeta.deleteAlarm(batch, alarm));
+        }
     }
 
     /**

@@ -55,18 +55,24 @@ final class StateDatabases implements AutoCloseable {
         database.flush();
     }
 
-    private void requireIdentity(Database database) {
+    /** @throws StateOpenException if this software can't use the database as a state */
+    static StateMeta.Identity identity(Database database) {
         StateMeta.Identity identity = StateMeta.identity(database);
         if (identity == null) {
             throw new StateOpenException(
                     "the database in " + database.directory() + " is not one of Lockstep's states");
         }
         StateFormat.require(identity.format(), "the state in " + database.directory());
+        return identity;
+    }
+
+    private void requireIdentity(Database database) {
+        StateMeta.Identity identity = identity(database);
         long clusterId = setup.config().clusterId();
         if (identity.clusterId() != clusterId) {
             throw new StateOpenException("the state in " + database.directory() + " belongs to cluster "
-                    + Long.toHexString(identity.clusterId()) + ", this node is configured for cluster "
-                    + Long.toHexString(clusterId) + ": use another data directory");
+                    + Long.toHexString(identity.clusterId()) + ", but this member to cluster "
+                    + Long.toHexString(clusterId) + ": put this member's own state back, or see docs/recovery.md");
         }
     }
 

@@ -1,5 +1,6 @@
 package io.lockstep.node.apply;
 
+import io.lockstep.proto.failure.Reason;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -30,6 +31,8 @@ final class StateDirectory {
     private static final String FORMAT_FILE = "FORMAT";
     private static final String CURRENT_FILE = "CURRENT";
     private static final String FORMAT_PREFIX = "lockstep-state ";
+    private static final String REPAIR =
+            "if the directory has just one db-N, write that name into CURRENT; otherwise see docs/recovery.md";
     private static final Pattern DATABASE_NAME = Pattern.compile("db-(\\d{1,18})");
 
     private final Path directory;
@@ -45,7 +48,7 @@ final class StateDirectory {
             opened.checkFormat();
             return opened;
         } catch (IOException e) {
-            throw new StateOpenException("cannot use the state directory " + directory + ": " + e, e);
+            throw new StateOpenException("cannot use the state directory " + directory + ": " + Reason.of(e), e);
         }
     }
 
@@ -75,18 +78,27 @@ final class StateDirectory {
             Path database = directory.resolve(name);
             if (!DATABASE_NAME.matcher(name).matches() || !Files.isDirectory(database)) {
                 throw new StateOpenException(file + " names '" + firstOf(name)
-                        + "', which is no database here: the state is damaged; wipe this member and add it again");
+                        + "', which is no database here: the state is damaged; " + REPAIR);
             }
             return Optional.of(database);
         } catch (NoSuchFileException absent) {
             if (Files.exists(directory.resolve(FORMAT_FILE))) {
-                throw new StateOpenException("the state in " + directory
-                        + " has lost its CURRENT file: it is damaged; wipe this member and add it again");
+                throw new StateOpenException(
+                        "the state in " + directory + " has lost its CURRENT file: it is damaged; " + REPAIR);
             }
             return Optional.empty();
         } catch (IOException e) {
-            throw new StateOpenException("cannot read " + file + ": " + e, e);
+            throw new StateOpenException("cannot read " + file + ": " + Reason.of(e), e);
         }
+    }
+
+    /** Removes the state, in the reverse order of its creation. */
+    void clear() throws IOException {
+        for (String file : List.of(FORMAT_FILE, CURRENT_FILE)) {
+            Files.deleteIfExists(directory.resolve(file));
+            sync(directory);
+        }
+        sweepAllBut(Optional.empty());
     }
 
     /** Removes every database but this one. */

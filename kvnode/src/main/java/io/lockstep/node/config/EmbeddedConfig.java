@@ -1,10 +1,12 @@
 package io.lockstep.node.config;
 
+import io.lockstep.proto.failure.Reason;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -34,6 +36,7 @@ public final class EmbeddedConfig {
     private Optional<TlsFiles> clientTls = Optional.empty();
     private Optional<TlsFiles> peerTls = Optional.empty();
     private SiteAccess site = SiteAccess.NONE;
+    private Recovery recovery = Recovery.NONE;
 
     EmbeddedConfig(Path dataDirectory) {
         this.dataDirectory = dataDirectory;
@@ -59,7 +62,7 @@ public final class EmbeddedConfig {
 
     /**
      * The cluster of {@link #memberOf} runs already, and this node was added to it (MemberAdd) under its peer URL: it gets
-     * its identity and the data from the others. Also for each later start.
+     * its identity and the data from the others.
      */
     public EmbeddedConfig joining() {
         this.newCluster = false;
@@ -115,6 +118,12 @@ public final class EmbeddedConfig {
         return this;
     }
 
+    /** What this node may do after disks were lost. */
+    public EmbeddedConfig recovery(Recovery recovery) {
+        this.recovery = recovery;
+        return this;
+    }
+
     /** @throws ConfigException if a setting is wrong, or the data directory can't be written */
     public NodeConfig build() {
         boolean alone = cluster.isEmpty();
@@ -140,7 +149,8 @@ public final class EmbeddedConfig {
                 auth,
                 clientTls,
                 peerTls,
-                site);
+                site,
+                recovery);
     }
 
     /**
@@ -152,7 +162,9 @@ public final class EmbeddedConfig {
         Path file = dataDirectory.resolve(IDENTITY_FILE);
         try {
             if (!Files.exists(file)) {
-                Files.createDirectories(dataDirectory);
+                Files.createDirectories(
+                        dataDirectory,
+                        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
                 Path fresh = dataDirectory.resolve(IDENTITY_FILE + ".new");
                 Files.writeString(fresh, Long.toHexString(new SecureRandom().nextLong() | Long.MIN_VALUE));
                 Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE);
@@ -160,7 +172,7 @@ public final class EmbeddedConfig {
             String label = Files.readString(file, StandardCharsets.UTF_8).strip();
             return new HostPort(label + ".invalid", 1, peerTls.isPresent());
         } catch (IOException e) {
-            throw new ConfigException("--data-dir: \"" + dataDirectory + "\" can't be used: " + e);
+            throw new ConfigException("--data-dir: \"" + dataDirectory + "\" can't be used: " + Reason.of(e));
         }
     }
 }

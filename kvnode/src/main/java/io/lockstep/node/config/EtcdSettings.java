@@ -44,8 +44,7 @@ final class EtcdSettings {
             Map.entry("tls-min-version", "TLS 1.2 is accepted too: remove the line, or switch it off in the JVM"),
             Map.entry("discovery", FOUNDERS),
             Map.entry("discovery-srv", FOUNDERS),
-            Map.entry("proxy", "a node is always a member; clients may name several endpoints"),
-            Map.entry("force-new-cluster", "restore a backup into a new cluster with \"kv snapshot restore\""));
+            Map.entry("proxy", "a node is always a member; clients may name several endpoints"));
 
     /** Values with which nothing is missed. */
     private static final Set<String> WITHOUT_EFFECT =

@@ -50,6 +50,43 @@ public record Founding(long clusterId, List<Founder> members) {
         return new Founding(origin.isEmpty() ? emptyId : hash("restored", Long.toHexString(emptyId), origin), members);
     }
 
+    /**
+     * Checks the settings with which a node starts for the first time, as a founder or to join.
+     *
+     * @throws ConfigException if they do not fit together
+     */
+    public static void check(String name, HostPort advertisePeerUrl, Map<String, HostPort> initialCluster) {
+        HostPort own = initialCluster.get(name);
+        if (own == null) {
+            throw ConfigException.of(
+                    "initial-cluster",
+                    initialCluster.keySet(),
+                    "does not name this member: --name is \"" + name + "\"; add " + name + "=" + advertisePeerUrl);
+        }
+        if (!own.equals(advertisePeerUrl)) {
+            throw ConfigException.of(
+                    "initial-cluster",
+                    name + "=" + own,
+                    "differs from --initial-advertise-peer-urls " + advertisePeerUrl + "; both must be the same");
+        }
+        for (HostPort peer : initialCluster.values()) {
+            if (peer.isAnyAddress() || peer.host().contains("%")) {
+                throw ConfigException.of(
+                        "initial-cluster", peer, "must be a host name or an address that the other members can reach");
+            }
+            if (peer.host().contains("_")) {
+                throw ConfigException.of(
+                        "initial-cluster",
+                        peer,
+                        "has an underscore in its host name, which gRPC can't connect to: use the address, or a name"
+                                + " without");
+            }
+        }
+        if (initialCluster.values().stream().distinct().count() != initialCluster.size()) {
+            throw ConfigException.of("initial-cluster", initialCluster, "names one address twice");
+        }
+    }
+
     public Founder member(String name) {
         return members.stream()
                 .filter(m -> m.name().equals(name))

@@ -1,5 +1,6 @@
 package io.lockstep.node.config;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -7,7 +8,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * All that a node is told at start.
+ * All that a node is told at start. {@code initialCluster}, {@code newCluster} and {@code clusterToken} count only while
+ * the data directory is empty.
  *
  * @param name this member's name in {@code initialCluster}
  * @param dataDirectory everything that the node keeps; locked against a second process
@@ -21,6 +23,7 @@ import java.util.Optional;
  * @param auth how clients prove who they are, once auth is on
  * @param peerTls certificates of the peer port, both ways; empty: the peer port is open to anyone who reaches it
  * @param site how this node proves to another site who it is
+ * @param recovery what this node may do after disks were lost
  */
 public record NodeConfig(
         String name,
@@ -40,7 +43,8 @@ public record NodeConfig(
         AuthSettings auth,
         Optional<TlsFiles> clientTls,
         Optional<TlsFiles> peerTls,
-        SiteAccess site) {
+        SiteAccess site,
+        Recovery recovery) {
     public NodeConfig {
         listenClientUrls = List.copyOf(listenClientUrls);
         advertiseClientUrls = List.copyOf(advertiseClientUrls);
@@ -49,34 +53,9 @@ public record NodeConfig(
             throw ConfigException.of("name", name, "must not be empty");
         }
         EtcdData.refuse(dataDirectory);
-        HostPort own = initialCluster.get(name);
-        if (own == null) {
-            throw ConfigException.of(
-                    "initial-cluster",
-                    initialCluster.keySet(),
-                    "does not name this member: --name is \"" + name + "\"; add " + name + "=" + advertisePeerUrl);
-        }
-        if (!own.equals(advertisePeerUrl)) {
-            throw ConfigException.of(
-                    "initial-cluster",
-                    name + "=" + own,
-                    "differs from --initial-advertise-peer-urls " + advertisePeerUrl + "; both must be the same");
-        }
-        for (HostPort peer : initialCluster.values()) {
-            if (peer.isAnyAddress() || peer.host().contains("%")) {
-                throw ConfigException.of(
-                        "initial-cluster", peer, "must be a host name or an address that the other members can reach");
-            }
-            if (peer.host().contains("_")) {
-                throw ConfigException.of(
-                        "initial-cluster",
-                        peer,
-                        "has an underscore in its host name, which gRPC can't connect to: use the address, or a name"
-                                + " without");
-            }
-        }
-        if (initialCluster.values().stream().distinct().count() != initialCluster.size()) {
-            throw ConfigException.of("initial-cluster", initialCluster, "names one address twice");
+        // A node that has data takes its identity from there. It checks again if the data turns out to be empty.
+        if (!Files.exists(dataDirectory.resolve("state/CURRENT"))) {
+            Founding.check(name, advertisePeerUrl, initialCluster);
         }
         long heartbeatMillis = heartbeatInterval.toMillis();
         long electionMillis = electionTimeout.toMillis();
@@ -113,6 +92,48 @@ public record NodeConfig(
                                 : "is https:// and needs --cert-file and --key-file");
             }
         }
+    }
+
+    /** A node that leaves recovery to the operator. */
+    public NodeConfig(
+            String name,
+            Path dataDirectory,
+            List<HostPort> listenClientUrls,
+            List<HostPort> advertiseClientUrls,
+            HostPort listenPeerUrl,
+            HostPort advertisePeerUrl,
+            Map<String, HostPort> initialCluster,
+            boolean newCluster,
+            String clusterToken,
+            Duration heartbeatInterval,
+            Duration electionTimeout,
+            double maxClockDrift,
+            NodeLimits limits,
+            Upkeep upkeep,
+            AuthSettings auth,
+            Optional<TlsFiles> clientTls,
+            Optional<TlsFiles> peerTls,
+            SiteAccess site) {
+        this(
+                name,
+                dataDirectory,
+                listenClientUrls,
+                advertiseClientUrls,
+                listenPeerUrl,
+                advertisePeerUrl,
+                initialCluster,
+                newCluster,
+                clusterToken,
+                heartbeatInterval,
+                electionTimeout,
+                maxClockDrift,
+                limits,
+                upkeep,
+                auth,
+                clientTls,
+                peerTls,
+                site,
+                Recovery.NONE);
     }
 
     /** A node that needs no certificate and no password for another site. */

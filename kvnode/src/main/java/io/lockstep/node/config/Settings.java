@@ -22,8 +22,11 @@ public final class Settings {
     private static final long MAX_STATE_BYTES = 1L << 50;
     private static final long STANDARD_QUOTA_BYTES = 8L << 30;
 
-    public static final Setting<String> NAME =
-            add("name", ValueKind.text("NAME"), "default", "This member's name; it must stand in --initial-cluster.");
+    public static final Setting<String> NAME = add(
+            "name",
+            ValueKind.text("NAME"),
+            "default",
+            "This member's name; at the first start it must stand in --initial-cluster.");
 
     public static final Setting<Path> DATA_DIR =
             addWithout("data-dir", ValueKind.file("DIR"), "NAME.lockstep", "Where the node keeps everything.");
@@ -47,27 +50,40 @@ public final class Settings {
             "initial-advertise-peer-urls",
             ValueKind.url(),
             "--listen-peer-urls",
-            "How the other members reach this node: part of its identity; one URL.");
+            "How the other members reach this node; one URL. After the first start, only a cluster of one can change it.");
 
     public static final Setting<Map<String, HostPort>> INITIAL_CLUSTER = addWithout(
             "initial-cluster",
             ValueKind.members(),
             "this member alone",
             "The members that bootstrap the cluster, the same on each; for a node that joins, itself and members that"
-                    + " it can ask.");
+                    + " it can ask. Counts only while the data directory is empty.");
 
     public static final Setting<String> INITIAL_CLUSTER_STATE = add(
             "initial-cluster-state",
             ValueKind.oneOf("new", "existing"),
             "new",
-            "new: bootstrap a cluster if the data directory is empty. existing: join a running one if it is empty, else"
-                    + " continue with what is in it.");
+            "What a node with an empty data directory does. new: bootstrap a cluster. existing: join a running one.");
 
     public static final Setting<String> INITIAL_CLUSTER_TOKEN = add(
             "initial-cluster-token",
             ValueKind.text("TOKEN"),
             "lockstep-cluster",
             "Tells apart clusters that are bootstrapped with the same addresses.");
+
+    public static final Setting<Boolean> FORCE_NEW_CLUSTER = add(
+            "force-new-cluster",
+            ValueKind.yesOrNo(),
+            "false",
+            "When the majority is lost for good: removes all other members, and keeps all that this member's log holds."
+                    + " Acts once, until the node has started without it.");
+
+    public static final Setting<Boolean> REPLACE_LOST_MEMBERS = add(
+            "replace-lost-members",
+            ValueKind.yesOrNo(),
+            "false",
+            "A member that starts with an empty data directory is replaced by a new one under the same name and"
+                    + " address. Give it to all members.");
 
     public static final Setting<Long> HEARTBEAT_INTERVAL = add(
             "heartbeat-interval",

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
@@ -47,7 +48,8 @@ final class Bootstrap {
     static final String KIND = "founding";
 
     /** The advice in error messages about a member that has lost its disk. */
-    static final String REMEDY = "bring its data directory back, or remove the member and add it again";
+    static final String REMEDY =
+            "bring its data directory back, or remove the member and add it again (docs/recovery.md)";
 
     private static final Logger LOG = LoggerFactory.getLogger(Bootstrap.class);
     private static final String FILE = "founding";
@@ -70,21 +72,42 @@ final class Bootstrap {
     static Bootstrap open(RaftConfig config) throws IOException, RaftStartException {
         Path file = config.raftDirectory().resolve(FILE);
         Files.createDirectories(config.raftDirectory());
-        if (Files.exists(file)) {
-            FoundingRecord record = FoundingRecord.parseFrom(Files.readAllBytes(file));
-            if (record.getFormat() != FORMAT) {
-                throw new RaftStartException(file + " has format " + record.getFormat() + ", this version reads "
-                        + FORMAT + ": start the version that wrote it");
-            }
-            return new Bootstrap(config, file, record);
+        Optional<FoundingRecord> stored = stored(config.raftDirectory());
+        Bootstrap bootstrap =
+                new Bootstrap(config, file, stored.orElseGet(() -> newRecord().build()));
+        if (stored.isEmpty()) {
+            bootstrap.save(bootstrap.record);
         }
-        FoundingRecord empty = FoundingRecord.newBuilder()
-                .setFormat(FORMAT)
-                .setNonce(DurableFiles.newNonce())
-                .build();
-        Bootstrap bootstrap = new Bootstrap(config, file, empty);
-        bootstrap.save(empty);
         return bootstrap;
+    }
+
+    private static FoundingRecord.Builder newRecord() {
+        return FoundingRecord.newBuilder().setFormat(FORMAT).setNonce(DurableFiles.newNonce());
+    }
+
+    static Optional<FoundingRecord> stored(Path raftDirectory) throws IOException, RaftStartException {
+        Path file = raftDirectory.resolve(FILE);
+        if (!Files.exists(file)) {
+            return Optional.empty();
+        }
+        FoundingRecord record = FoundingRecord.parseFrom(Files.readAllBytes(file));
+        if (record.getFormat() != FORMAT) {
+            throw new RaftStartException(file + " has format " + record.getFormat() + ", this version reads " + FORMAT
+                    + ": start the version that wrote it");
+        }
+        return Optional.of(record);
+    }
+
+    /** Records a bootstrap that needs nobody else. */
+    static void foundAlone(Path raftDirectory) throws IOException {
+        Files.createDirectories(raftDirectory);
+        DurableFiles.write(
+                raftDirectory.resolve(FILE),
+                newRecord().setFounded(true).build().toByteArray());
+    }
+
+    static void forget(Path raftDirectory) throws IOException {
+        Files.deleteIfExists(raftDirectory.resolve(FILE));
     }
 
     /** Whether the data directory holds the bootstrap record, which the first start writes. */
@@ -99,6 +122,12 @@ final class Bootstrap {
 
     synchronized boolean isDone() {
         return record.getFounded();
+    }
+
+    /** Whether this member's cluster was bootstrapped, and the disk with this nonce had no part in that. */
+    synchronized boolean isDoneWithout(long nonce) {
+        return (record.getFounded() || config.joined())
+                && !record.getSeenNoncesMap().containsValue(nonce);
     }
 
     /** Answers another founder, before and after this member has bootstrapped. */

@@ -3,6 +3,8 @@ package io.lockstep.node.raft;
 import com.google.protobuf.ByteString;
 import io.lockstep.node.loops.DaemonThreads;
 import io.lockstep.node.raft.transport.PeerTransport;
+import io.lockstep.proto.failure.Reason;
+import io.lockstep.proto.peer.JoinReply;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,10 +19,15 @@ import java.util.concurrent.TimeUnit;
  * <p>Founders start together, so their election timeouts end together too. They would sit out a whole timeout, and then
  * often split the vote. Instead, the founder with the lowest id starts an election as soon as the others can vote. This
  * only saves time: if it fails, the usual timeouts start an election.
+ *
+ * <p>A founder that has lost its disk gets here if no other member answered when it started. If it is to be replaced,
+ * a second thread keeps asking them. The bootstrap alone would not find out, because the settings may give another
+ * cluster id by now, and then the others refuse its calls.
  */
 final class FirstStart implements AutoCloseable {
     private static final String CAN_VOTE = "voting";
     private static final long RETRY_MILLIS = 10;
+    private static final long PROBE_MILLIS = 1_000;
 
     private final GroupContext context;
     private final RaftConfig config;
@@ -28,6 +35,7 @@ final class FirstStart implements AutoCloseable {
     private final PeerMessenger messenger;
     private final Lifecycle.Starter node;
     private final Thread thread;
+    private final Thread probes;
 
     FirstStart(GroupContext context, Bootstrap bootstrap, PeerTransport transport, Lifecycle.Starter node) {
         this.context = context;
@@ -37,10 +45,38 @@ final class FirstStart implements AutoCloseable {
         this.node = node;
         this.thread = DaemonThreads.newThread(
                 this::run, "raft-bootstrap-" + config.me().idText());
+        this.probes = DaemonThreads.newThread(this::probe, thread.getName() + "-probes");
     }
 
     void start() {
         thread.start();
+        if (config.cluster().replacesLost()) {
+            probes.start();
+        }
+    }
+
+    private void probe() {
+        List<PeerAddress> others = config.cluster().initialMembers().stream()
+                .filter(member -> !member.equals(config.me()))
+                .map(PeerMember::address)
+                .toList();
+        Probes members = new Probes(others, config.port().tls());
+        try {
+            for (Thread.sleep(PROBE_MILLIS); !bootstrap.isDone(); Thread.sleep(PROBE_MILLIS)) {
+                if (members.ask(config.directory()).stream().anyMatch(JoinReply::getRunning) && !bootstrap.isDone()) {
+                    refused(config.title() + " has an empty data directory, but its cluster runs");
+                    return;
+                }
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (IOException | RaftStartException e) {
+            context.life().onFatal(Reason.of(e), e);
+        }
+    }
+
+    private void refused(String why) {
+        context.life().onFatal(why, config.cluster().replacesLost() ? new DiskLost() : null);
     }
 
     private void run() {
@@ -50,13 +86,13 @@ final class FirstStart implements AutoCloseable {
                 context.life().start(node);
                 electFirst();
             } else {
-                context.life().onFatal(refusal, null);
+                refused(refusal);
             }
         } catch (InterruptedException e) {
             // The group is being closed.
             Thread.currentThread().interrupt();
         } catch (IOException | RaftStartException | RuntimeException e) {
-            context.life().onFatal(String.valueOf(e.getMessage()), e);
+            context.life().onFatal(e instanceof IOException ? Reason.of(e) : String.valueOf(e.getMessage()), e);
         }
     }
 
@@ -106,6 +142,7 @@ final class FirstStart implements AutoCloseable {
     /** Interrupts the bootstrap thread and waits up to 5 s for it to end. */
     @Override
     public void close() {
+        probes.interrupt();
         thread.interrupt();
         try {
             thread.join(TimeUnit.SECONDS.toMillis(5));

@@ -1,11 +1,14 @@
 package io.lockstep.node.raft;
 
 import io.lockstep.node.raft.log.StartChecks;
+import io.lockstep.proto.failure.Reason;
+import io.lockstep.proto.peer.FoundingRecord;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.stream.Stream;
@@ -23,8 +26,9 @@ import java.util.stream.Stream;
  * file without the record means that the Raft data is lost, and Raft data without the file means that somebody removed
  * it.
  */
-final class Identity {
+public final class Identity {
     private static final String FILE = "FORMAT";
+    private static final String RAFT = "raft";
     private static final int FORMAT = 1;
 
     private Identity() {}
@@ -36,36 +40,71 @@ final class Identity {
             Files.createDirectories(config.directory());
             if (Files.exists(file)) {
                 check(config, file);
-            } else if (holdsRaftData(config)) {
+            } else if (holdsRaftData(config.raftDirectory())) {
                 throw new RaftStartException("the data directory " + config.directory()
-                        + " has Raft data but no FORMAT file: restore the file or use an empty directory");
+                        + " has Raft data but no FORMAT file: put the file back. " + StartChecks.RESTORE);
             } else {
                 Bootstrap.open(config);
-                write(config, file);
+                write(
+                        config.directory(),
+                        new Owner(
+                                config.cluster().id(),
+                                config.me().memberId(),
+                                config.me().address().incarnation()),
+                        config.productVersion());
             }
         } catch (IOException e) {
             throw new RaftStartException(
-                    "the data directory " + config.directory() + " can't be used: " + e
+                    "the data directory " + config.directory() + " can't be used: " + Reason.of(e)
                             + "; check that it exists, is writable and has free space",
                     e);
         }
     }
 
-    private static boolean holdsRaftData(RaftConfig config) throws IOException {
-        if (!Files.isDirectory(config.raftDirectory())) {
+    private static boolean holdsRaftData(Path raft) throws IOException {
+        if (!Files.isDirectory(raft)) {
             return false;
         }
-        try (Stream<Path> files = Files.list(config.raftDirectory())) {
+        try (Stream<Path> files = Files.list(raft)) {
             // The Raft directory may be the mount point of a separate disk, and a new file system has lost+found.
             return files.anyMatch(file -> !Bootstrap.isRecord(file) && !file.endsWith("lost+found"));
         }
     }
 
     /** The member that owns a data directory, according to the FORMAT file. */
-    record Owner(long clusterId, long memberId, int incarnation) {}
+    public record Owner(long clusterId, long memberId, int incarnation) {}
+
+    /** Whether the directory's member may have voted or acknowledged an entry. Until then it has promised nothing. */
+    public static boolean hasTakenPart(Path directory) throws IOException, RaftStartException {
+        return holdsRaftData(directory.resolve(RAFT))
+                || Bootstrap.stored(directory.resolve(RAFT))
+                        .map(FoundingRecord::getFounded)
+                        .orElse(Files.exists(directory.resolve(FILE)));
+    }
+
+    /** Frees a directory for another owner. Its member must not have {@linkplain #hasTakenPart taken part}. */
+    public static void release(Path directory) throws IOException {
+        Files.deleteIfExists(directory.resolve(FILE));
+        DurableFiles.sync(directory);
+        Bootstrap.forget(directory.resolve(RAFT));
+    }
+
+    /**
+     * Makes the directory that of a cluster's only founder, with an empty log. The vote stays, so that the term never
+     * falls: some clients take a member with a lower term for a stale one. May be repeated after a crash.
+     */
+    public static void foundAlone(Path directory, Owner owner, String productVersion) throws IOException {
+        Path raft = directory.resolve(RAFT);
+        for (String part : List.of("log", "log.mark", "snapshot")) {
+            DurableFiles.delete(raft.resolve(part));
+        }
+        Joining.forget(directory);
+        Bootstrap.foundAlone(raft);
+        write(directory, owner, productVersion);
+    }
 
     /** Returns the owner of a data directory; empty if the directory has no FORMAT file. */
-    static Optional<Owner> owner(Path directory) throws IOException, RaftStartException {
+    public static Optional<Owner> owner(Path directory) throws IOException, RaftStartException {
         Path file = directory.resolve(FILE);
         if (!Files.exists(file)) {
             return Optional.empty();
@@ -88,7 +127,7 @@ final class Identity {
     }
 
     private static RaftStartException damaged(Path file) {
-        return new RaftStartException(file + " is damaged: restore it or use an empty data directory");
+        return new RaftStartException(file + " is damaged: put a sound copy back. " + StartChecks.RESTORE);
     }
 
     private static void check(RaftConfig config, Path file) throws IOException, RaftStartException {
@@ -130,16 +169,16 @@ final class Identity {
         if (!has.equals(wanted)) {
             throw new RaftStartException("the data directory " + config.directory() + " belongs to " + key + " " + has
                     + ", but this member has " + key + " " + wanted
-                    + ": check --data-dir, --name, --initial-cluster and --initial-cluster-token");
+                    + ": it mixes files of two members; put this member's own back, or see docs/recovery.md");
         }
     }
 
-    private static void write(RaftConfig config, Path file) throws IOException {
+    private static void write(Path directory, Owner owner, String productVersion) throws IOException {
         String text = "format=" + FORMAT + "\n"
-                + "cluster-id=" + Long.toHexString(config.cluster().id()) + "\n"
-                + "member-id=" + config.me().idText() + "\n"
-                + "incarnation=" + config.me().address().incarnation() + "\n"
-                + "product-version=" + config.productVersion() + "\n";
-        DurableFiles.write(file, text.getBytes(StandardCharsets.UTF_8));
+                + "cluster-id=" + Long.toHexString(owner.clusterId()) + "\n"
+                + "member-id=" + Long.toHexString(owner.memberId()) + "\n"
+                + "incarnation=" + owner.incarnation() + "\n"
+                + "product-version=" + productVersion + "\n";
+        DurableFiles.write(directory.resolve(FILE), text.getBytes(StandardCharsets.UTF_8));
     }
 }

@@ -8,10 +8,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,31 +26,43 @@ import org.slf4j.LoggerFactory;
  * <p><b>Rule.</b> The node draws a nonce, stores it, and sends it to the members that it knows of. The cluster notes
  * the nonce in its log before it answers, and from then on accepts no other nonce for this member. If the answer is
  * lost, the node asks again with the same nonce.
+ *
+ * <p>A node may also ask to replace the member that had its address. The cluster first names that member, and the node
+ * stores it before it asks again: see {@code members.Replacement}.
  */
 public final class Joining {
     private static final Logger LOG = LoggerFactory.getLogger(Joining.class);
     private static final String FILE = "JOIN";
     private static final int FORMAT = 1;
-    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(8);
+    static final Duration CALL_TIMEOUT = Duration.ofSeconds(8);
     private static final long RETRY_MILLIS = 200;
 
-    private Joining() {}
+    private final Path directory;
+    private final Asker asker;
+    private JoinRecord record;
+    /** The latest reason to wait that each member gave, so that it is logged once. */
+    private final Map<PeerAddress, String> reasons = new LinkedHashMap<>();
 
     /**
      * The node that wants to join.
      *
-     * @param peerUrl its peer address, under which it was added
+     * @param request who it is, and whether it asks to replace a lost member
      * @param others addresses of members of the cluster
      */
-    public record Asker(
-            String peerUrl,
-            List<PeerAddress> others,
-            Optional<PeerTls> tls,
-            int maxFeatureLevel,
-            String productVersion) {
+    public record Asker(JoinRequest request, List<PeerAddress> others, Optional<PeerTls> tls) {
         public Asker {
             others = List.copyOf(others);
         }
+    }
+
+    private Joining(Path directory, Asker asker) throws IOException, RaftStartException {
+        this.directory = directory;
+        this.asker = asker;
+        this.record = record(directory)
+                .orElseGet(() -> JoinRecord.newBuilder()
+                        .setFormat(FORMAT)
+                        .setNonce(DurableFiles.newNonce())
+                        .build());
     }
 
     /** Returns the cluster's stored reply to the join request; empty if this directory's member never joined. */
@@ -57,39 +70,32 @@ public final class Joining {
         return record(directory).filter(JoinRecord::hasWelcome).map(JoinRecord::getWelcome);
     }
 
-    /** Returns the cluster id, member id and incarnation of the directory's owner; empty if it has no owner yet. */
-    public static Optional<JoinReply> owner(Path directory) throws IOException, RaftStartException {
-        return Identity.owner(directory)
-                .map(owner -> JoinReply.newBuilder()
-                        .setClusterId(owner.clusterId())
-                        .setMemberId(owner.memberId())
-                        .setIncarnation(owner.incarnation())
-                        .build());
+    static void forget(Path directory) throws IOException {
+        Files.deleteIfExists(directory.resolve(FILE));
     }
 
     /**
      * Asks until the cluster accepts this node, and stores the answer. Blocks.
      *
+     * @param patience how long to ask. A node that asks to replace a member has no limit, since nobody may be there to
+     *     start it again
      * @throws RaftStartException if the cluster refuses, or if no member answers in time
      */
     public static JoinReply join(Path directory, Asker asker, Duration patience)
             throws IOException, RaftStartException {
-        JoinRecord record = record(directory).orElse(null);
-        if (record == null) {
-            record = JoinRecord.newBuilder()
-                    .setFormat(FORMAT)
-                    .setNonce(DurableFiles.newNonce())
-                    .build();
-            save(directory, record);
+        if (asker.others().isEmpty()) {
+            throw notAsked("--initial-cluster names nobody but this node");
         }
-        JoinRequest request = JoinRequest.newBuilder()
-                .setPeerUrl(asker.peerUrl())
-                .setNonce(record.getNonce())
-                .setMaxFeatureLevel(asker.maxFeatureLevel())
-                .setProductVersion(asker.productVersion())
-                .build();
-        JoinReply welcome = ask(asker, request, System.nanoTime() + patience.toNanos());
-        save(directory, record.toBuilder().setWelcome(welcome).build());
+        Joining joining = new Joining(directory, asker);
+        joining.save(joining.record);
+        long deadlineNanos = System.nanoTime() + patience.toNanos();
+        while (!joining.askEach()) {
+            if (!asker.request().getReplace() && System.nanoTime() - deadlineNanos >= 0) {
+                throw notAsked(String.join("; ", joining.reasons.values()));
+            }
+            pause();
+        }
+        JoinReply welcome = joining.record.getWelcome();
         LOG.info(
                 "joins cluster {} as member {}",
                 Long.toHexString(welcome.getClusterId()),
@@ -97,31 +103,48 @@ public final class Joining {
         return welcome;
     }
 
-    private static JoinReply ask(Asker asker, JoinRequest request, long deadlineNanos) throws RaftStartException {
-        @Nullable String last = null;
-        while (true) {
-            for (PeerAddress member : asker.others()) {
-                JoinReply reply = JoinClient.ask(member, asker.tls().orElse(null), request, CALL_TIMEOUT);
-                if (reply.getRefusal().isEmpty()) {
-                    return reply;
-                }
-                if (!reply.getTryAgain()) {
-                    throw new RaftStartException("the cluster does not take this node in (says " + member.hostPort()
-                            + "): " + reply.getRefusal());
-                }
-                last = reply.getRefusal();
+    /** Asks one member after the other, and returns whether one of them has accepted this node. */
+    private boolean askEach() throws IOException, RaftStartException {
+        int refusals = 0;
+        for (PeerAddress member : asker.others()) {
+            JoinReply reply = JoinClient.ask(member, asker.tls().orElse(null), request(), CALL_TIMEOUT);
+            if (reply.getRefusal().isEmpty()) {
+                save(record.toBuilder().setWelcome(reply).build());
+                return true;
             }
-            if (System.nanoTime() - deadlineNanos >= 0 || asker.others().isEmpty()) {
-                throw new RaftStartException("no member of the running cluster could be asked: "
-                        + (last == null ? "--initial-cluster names nobody but this node" : last)
-                        + "; check --initial-cluster, and that a majority of its members runs");
+            if (reply.hasLost()) {
+                save(record.toBuilder().setLost(reply.getLost()).build());
             }
-            try {
-                TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                throw new RaftStartException("interrupted while joining", e);
+            // A member that replaces nobody, such as an older one, does not speak for those that do.
+            boolean speaksForAll = !asker.request().getReplace() || reply.getReplacesLost();
+            if (!reply.getTryAgain()
+                    && (speaksForAll || ++refusals == asker.others().size())) {
+                throw new RaftStartException("the cluster does not take this node in (says " + member.hostPort() + "): "
+                        + reply.getRefusal());
             }
+            if (!reply.getRefusal().equals(reasons.put(member, reply.getRefusal()))) {
+                LOG.info("waits to join (asked {}): {}", member.hostPort(), reply.getRefusal());
+            }
+        }
+        return false;
+    }
+
+    private JoinRequest request() {
+        JoinRequest.Builder request = asker.request().toBuilder().setNonce(record.getNonce());
+        return (record.hasLost() ? request.setLost(record.getLost()) : request).build();
+    }
+
+    private static RaftStartException notAsked(String why) {
+        return new RaftStartException("no member of the running cluster could be asked: " + why
+                + "; check --initial-cluster, and that a majority of its members runs");
+    }
+
+    private static void pause() throws RaftStartException {
+        try {
+            TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new RaftStartException("interrupted while joining", e);
         }
     }
 
@@ -138,7 +161,8 @@ public final class Joining {
         return Optional.of(record);
     }
 
-    private static void save(Path directory, JoinRecord record) throws IOException {
-        DurableFiles.write(directory.resolve(FILE), record.toByteArray());
+    private void save(JoinRecord next) throws IOException {
+        DurableFiles.write(directory.resolve(FILE), next.toByteArray());
+        record = next;
     }
 }

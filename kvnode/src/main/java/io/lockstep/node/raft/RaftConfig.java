@@ -28,12 +28,12 @@ public record RaftConfig(
      * The cluster that this member belongs to.
      *
      * @param id the cluster id; clusters with different ids never talk to each other
-     * @param initialMembers the founders or, if this member joined later, the members at that time; always includes
-     *     this member
-     * @param isNew whether a founder with an empty data directory bootstraps the cluster together with the others
+     * @param initialMembers the members that this one knows at its start, itself included. While a founder's log is
+     *     empty, these are the founders
+     * @param replacesLost whether a founder that turns out to have lost its disk is to be replaced: see {@link DiskLost}
      * @param members the member list stored in this member's state
      */
-    public record Cluster(long id, List<PeerMember> initialMembers, boolean isNew, GroupMembers members) {
+    public record Cluster(long id, List<PeerMember> initialMembers, boolean replacesLost, GroupMembers members) {
         public Cluster {
             initialMembers = List.copyOf(initialMembers);
             int count = initialMembers.size();
@@ -49,7 +49,7 @@ public record RaftConfig(
 
         /** A cluster that is being bootstrapped. */
         public static Cluster of(long id, List<PeerMember> founders) {
-            return new Cluster(id, founders, true, new GroupMembers(founders, Set.of()));
+            return new Cluster(id, founders, false, new GroupMembers(founders, Set.of()));
         }
     }
 
@@ -106,7 +106,8 @@ public record RaftConfig(
     /** The error message with which a removed member stops, or refuses to start. */
     String removal() {
         return title() + " was removed from the cluster " + Long.toHexString(cluster.id())
-                + ": to use it again, add it to the cluster and start it with an empty data directory";
+                + ": to use it again, move its data directory away, add it with \"kv member add\", and start it with"
+                + " the settings that this prints";
     }
 
     Duration electionTimeout() {

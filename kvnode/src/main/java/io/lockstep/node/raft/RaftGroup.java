@@ -9,6 +9,7 @@ import io.lockstep.node.error.KvException;
 import io.lockstep.node.loops.DaemonThreads;
 import io.lockstep.node.loops.EventLoops;
 import io.lockstep.node.raft.transport.PeerTransport;
+import io.lockstep.proto.failure.Reason;
 import io.lockstep.proto.peer.JoinReply;
 import io.lockstep.proto.peer.JoinRequest;
 import java.io.IOException;
@@ -110,7 +111,8 @@ public final class RaftGroup implements AutoCloseable {
             return Bootstrap.open(config);
         } catch (IOException e) {
             throw new RaftStartException(
-                    "the founding record below " + config.raftDirectory() + " can't be read: " + e + "; check the disk",
+                    "the founding record below " + config.raftDirectory() + " can't be read: " + Reason.of(e)
+                            + "; check the disk",
                     e);
         }
     }
@@ -123,11 +125,8 @@ public final class RaftGroup implements AutoCloseable {
         watchdog.start();
         if (bootstrap.isDone() || config.joined()) {
             life.start(nodeStart);
-        } else if (config.cluster().isNew()) {
-            firstStart.start();
         } else {
-            throw new RaftStartException("the member with the data directory " + config.directory()
-                    + " has not bootstrapped its cluster yet: start it with --initial-cluster-state new");
+            firstStart.start();
         }
     }
 
@@ -277,9 +276,14 @@ public final class RaftGroup implements AutoCloseable {
         return snapshots;
     }
 
-    /** Sets the handler for requests to join the cluster. */
+    /** Sets the handler for requests to join the cluster. The group answers {@link Probes} itself. */
     public void answerJoins(Function<JoinRequest, CompletableFuture<JoinReply>> handler) {
-        transport.answerJoins(handler);
+        transport.answerJoins(request -> request.getProbe()
+                ? CompletableFuture.completedFuture(JoinReply.newBuilder()
+                        .setTryAgain(true)
+                        .setRunning(bootstrap.isDoneWithout(request.getFoundingNonce()))
+                        .build())
+                : handler.apply(request));
     }
 
     /**

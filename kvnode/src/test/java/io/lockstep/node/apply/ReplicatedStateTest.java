@@ -358,7 +358,7 @@ class ReplicatedStateTest {
         StateConfig other = new StateConfig(state, 5, 1, 1, List.of(), StateHarness.smallLimits());
         assertThatThrownBy(() -> ReplicatedState.open(other, null))
                 .isInstanceOf(StateOpenException.class)
-                .hasMessageContaining("configured for cluster 5");
+                .hasMessageContaining("this member to cluster 5");
         open().close();
     }
 

@@ -137,8 +137,7 @@ class SettingSourcesTest {
                 "peer-transport-security: {allowed-cn: member}",
                 "client-crl-file: /x.crl",
                 "tls-min-version: TLS1.3",
-                "discovery: https://discovery.example/1",
-                "force-new-cluster: true"
+                "discovery: https://discovery.example/1"
             })
     void settingOfEtcd_thatSomebodyReliesOn_isRefusedWithWhatToDo(String line) {
         assertThatThrownBy(() -> file("name: n1", line))

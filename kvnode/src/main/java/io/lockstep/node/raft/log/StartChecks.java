@@ -14,7 +14,8 @@ public final class StartChecks {
     /** The advice in error messages about a member that must not start with its disk. */
     public static final String RESTORE =
             "This member must not start with this disk. While a majority of the others is healthy:"
-                    + " move the data directory away, remove the member from the cluster and add it again";
+                    + " move the data directory away, remove the member from the cluster and add it again."
+                    + " Otherwise keep the directory, and see docs/recovery.md";
 
     private StartChecks() {}
 
@@ -29,6 +30,11 @@ public final class StartChecks {
         }
         checkLength(log, facts);
         checkEntries(log, facts, storedTerm.getAsLong());
+    }
+
+    /** The last entry that the log has, or must have because it was synchronised up to there. */
+    public static long expectedEnd(GuardedLogStorage log) {
+        return Math.max(log.getLastLogIndex(), log.markedIndex());
     }
 
     private static void checkLength(GuardedLogStorage log, StartFacts facts) throws RaftStartException {

@@ -1,0 +1,23 @@
+package io.lockstep.cli;
+
+import io.lockstep.node.StoppedMember;
+import java.io.IOException;
+import java.nio.file.Path;
+
+/**
+ * Saves a backup from a stopped member's data directory. Uses the server's classes, which {@link SnapshotCommand} must
+ * not name: the shell runs that command without them.
+ */
+final class StoppedCopy {
+    private StoppedCopy() {}
+
+    static void save(Path directory, OutputFile target, Console console) throws IOException {
+        try (StoppedMember member = StoppedMember.read(directory, target.workFolder())) {
+            target.write(member::writeTo);
+            console.note("the backup ends at revision " + member.revision()
+                    + (member.hasLog()
+                            ? ", with all that this member's log holds"
+                            : "; this member has no log, so its newest writes may be missing"));
+        }
+    }
+}

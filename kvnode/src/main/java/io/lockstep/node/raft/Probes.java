@@ -1,0 +1,59 @@
+package io.lockstep.node.raft;
+
+import io.lockstep.node.loops.DaemonThreads;
+import io.lockstep.node.raft.transport.JoinClient;
+import io.lockstep.proto.peer.FoundingRecord;
+import io.lockstep.proto.peer.JoinReply;
+import io.lockstep.proto.peer.JoinRequest;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+
+/**
+ * Asks other members how their cluster stands, before this node takes part in it. The questions are requests to join
+ * that name no address, so members of every release answer them, and change nothing. All members are asked at once;
+ * the methods block until the last one has answered or timed out.
+ */
+public record Probes(List<PeerAddress> members, Optional<PeerTls> tls) {
+    public Probes {
+        members = List.copyOf(members);
+    }
+
+    /** Whether a member says that the cluster was bootstrapped without the disk that has this data directory. */
+    public boolean runsWithout(Path directory) throws IOException, RaftStartException {
+        // An older member takes the probe for a request to join, and refuses that for good if its cluster runs.
+        return ask(directory).stream().anyMatch(reply -> reply.getRunning() || !reply.getTryAgain());
+    }
+
+    List<JoinReply> ask(Path directory) throws IOException, RaftStartException {
+        long nonce = Bootstrap.stored(directory.resolve("raft"))
+                .map(FoundingRecord::getNonce)
+                .orElse(0L);
+        return ask(
+                JoinRequest.newBuilder().setProbe(true).setFoundingNonce(nonce).build());
+    }
+
+    /** Returns a member that has a majority of this cluster behind it. Only such a member refuses a join for good. */
+    public Optional<PeerAddress> withMajority(long clusterId) {
+        List<JoinReply> replies = ask(JoinRequest.getDefaultInstance());
+        return IntStream.range(0, members.size())
+                .filter(i -> !replies.get(i).getTryAgain())
+                // An older member does not name its cluster.
+                .filter(i -> replies.get(i).getClusterId() == clusterId
+                        || replies.get(i).getClusterId() == 0)
+                .mapToObj(members::get)
+                .findFirst();
+    }
+
+    private List<JoinReply> ask(JoinRequest request) {
+        List<CompletableFuture<JoinReply>> replies = members.stream()
+                .map(member -> CompletableFuture.supplyAsync(
+                        () -> JoinClient.ask(member, tls.orElse(null), request, Joining.CALL_TIMEOUT),
+                        task -> DaemonThreads.newThread(task, "raft-probe").start()))
+                .toList();
+        return replies.stream().map(CompletableFuture::join).toList();
+    }
+}

@@ -1,0 +1,114 @@
+package io.lockstep.node.raft;
+
+import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
+import com.alipay.sofa.jraft.entity.LogEntry;
+import com.alipay.sofa.jraft.option.RaftOptions;
+import io.lockstep.node.raft.log.GuardedLogStorage;
+import io.lockstep.node.raft.log.StartChecks;
+import io.lockstep.node.raft.snapshot.SnapshotFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Applies all that a stopped member's snapshot and log hold, without a group.
+ *
+ * <p>A member can't know which entries at the end of its log were committed: the leader acknowledges a write before the
+ * followers hear of that. So all of them are applied. An entry that was not committed is a write whose client got no
+ * answer, or was told that the outcome is unknown.
+ */
+public final class StoppedLog {
+    private final Path raft;
+    private final StateMachine state;
+
+    /** @param directory the member's data directory, which is only read */
+    public StoppedLog(Path directory, StateMachine state) {
+        this.raft = directory.resolve("raft");
+        this.state = state;
+    }
+
+    /** Whether the directory has a log at all. */
+    public boolean exists() {
+        return Files.isDirectory(raft.resolve("log"));
+    }
+
+    /** Whether the member has ever opened a log, which leaves a mark next to it. */
+    public boolean wasWritten() {
+        return Files.exists(raft.resolve("log.mark"));
+    }
+
+    /** Installs the newest snapshot if the state is older. Returns the last entry that the state then covers. */
+    public long installSnapshot(long clusterId) throws IOException {
+        Optional<Path> newest = SnapshotFiles.newestIn(raft.resolve("snapshot"));
+        long index = newest.map(SnapshotFiles::indexOf).orElse(0L);
+        if (index > state.appliedIndex()) {
+            new SnapshotFiles(clusterId, 0).verify(newest.orElseThrow());
+            state.install(SnapshotFiles.checkpointIn(newest.orElseThrow()));
+        }
+        return Math.max(index, state.appliedIndex());
+    }
+
+    /**
+     * Applies the entries after {@code covered}.
+     *
+     * @param appliedTerm the term of the state's last entry
+     * @param scratch an empty directory. It gets a copy of the log, because opening a log writes to it
+     * @throws IOException if the log is damaged
+     */
+    public void replay(long covered, long appliedTerm, Path scratch) throws IOException {
+        try {
+            SystemProperties.apply();
+            GuardedLogStorage log = GuardedLogStorage.open(
+                    copyTo(scratch), "stopped", new RaftOptions(), () -> 0, 0, RaftMetrics.NONE, broken -> {});
+            try {
+                if (!isSuperseded(log, appliedTerm)) {
+                    apply(log, covered);
+                }
+            } finally {
+                log.shutdown();
+            }
+        } catch (RaftStartException e) {
+            throw damaged(String.valueOf(e.getMessage()).replace(". " + StartChecks.RESTORE, ""));
+        }
+    }
+
+    /** Whether a snapshot came from a later leader, and the member stopped before it had dropped its own entries. */
+    private boolean isSuperseded(GuardedLogStorage log, long appliedTerm) {
+        LogEntry entry = state.appliedIndex() == 0 ? null : log.getEntry(state.appliedIndex());
+        return entry != null && entry.getId().getTerm() != appliedTerm;
+    }
+
+    private void apply(GuardedLogStorage log, long covered) throws IOException {
+        long last = StartChecks.expectedEnd(log);
+        for (long index = covered + 1; index <= last; index++) {
+            LogEntry entry = log.getEntry(index);
+            if (entry == null || entry.isCorrupted()) {
+                throw damaged("entry " + index + " of " + last + " is missing or unreadable");
+            }
+            if (entry.getType() == EntryType.ENTRY_TYPE_DATA) {
+                state.apply(index, entry.getId().getTerm(), entry.getData());
+            }
+        }
+        state.endOfBatch();
+    }
+
+    private Path copyTo(Path scratch) throws IOException {
+        Path copy = Files.createDirectory(scratch.resolve("log"));
+        try (Stream<Path> files = Files.list(raft.resolve("log"))) {
+            for (Path file : files.toList()) {
+                Files.copy(file, copy.resolve(file.getFileName()));
+            }
+        }
+        if (Files.exists(raft.resolve("log.mark"))) {
+            Files.copy(raft.resolve("log.mark"), scratch.resolve("log.mark"));
+        }
+        return copy;
+    }
+
+    private IOException damaged(String what) {
+        return new IOException("the log in " + raft + " is damaged: " + what + ". Use another member if one is left."
+                + " Otherwise move " + raft.resolve("log") + " away and try again, which loses the newest writes");
+    }
+}

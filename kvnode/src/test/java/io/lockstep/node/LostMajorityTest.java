@@ -1,0 +1,204 @@
+package io.lockstep.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.awaitility.Awaitility.await;
+
+import io.lockstep.api.AuthGrpc;
+import io.lockstep.api.AuthUserAddRequest;
+import io.lockstep.api.AuthUserListRequest;
+import io.lockstep.api.MaintenanceGrpc;
+import io.lockstep.api.StatusRequest;
+import io.lockstep.node.backup.BackupReader;
+import io.lockstep.node.config.EmbeddedConfig;
+import io.lockstep.node.config.HostPort;
+import io.lockstep.node.config.Recovery;
+import io.lockstep.proto.backup.BackupManifest;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The last member of a cluster gives a backup, or a cluster of one, with all that its log holds. */
+@Tag("cluster")
+class LostMajorityTest {
+    private static final Recovery FORCE = new Recovery(true, false);
+
+    @TempDir
+    Path temp;
+
+    private NamedNodes nodes;
+
+    @BeforeEach
+    void open() {
+        nodes = new NamedNodes(temp);
+    }
+
+    @AfterEach
+    void close() {
+        nodes.close();
+    }
+
+    /** Every acknowledged write of two members is in both logs. A crash keeps the newest ones out of the state. */
+    private List<String> writeAndCrash() {
+        nodes.found(Recovery.NONE, "a", "b");
+        List<String> keys = IntStream.range(10, 40).mapToObj(i -> "k" + i).toList();
+        keys.forEach(key -> nodes.put("b", key));
+        nodes.crash("a", "b");
+        return keys;
+    }
+
+    private Path backupOf(String name) throws IOException {
+        Path file = temp.resolve("backup.db");
+        try (StoppedMember member = StoppedMember.read(nodes.directory(name), temp);
+                OutputStream out = Files.newOutputStream(file)) {
+            member.writeTo(out);
+        }
+        return file;
+    }
+
+    private static Map<Path, Long> files(Path directory) throws IOException {
+        try (Stream<Path> tree = Files.walk(directory)) {
+            return tree.collect(
+                    Collectors.toMap(file -> file, file -> file.toFile().lastModified()));
+        }
+    }
+
+    @Test
+    void forcedMember_keepsItsLogStopsThoseThatReturnAndIgnoresTheFlagLater() throws IOException {
+        List<String> keys = writeAndCrash();
+        EmbeddedConfig forced = nodes.settings("a", "a", "b").recovery(FORCE);
+
+        nodes.start(forced);
+
+        assertThat(nodes.keys("a")).isEqualTo(keys);
+        nodes.awaitMembers("a", "a");
+        nodes.start(nodes.settings("b", "a", "b"));
+        await().atMost(NamedNodes.PATIENCE).until(() -> !nodes.fatals.isEmpty());
+        assertThat(nodes.fatals).singleElement().asString().contains("member b", "was removed");
+
+        nodes.wipe("b");
+        nodes.add("a", "b", false);
+        nodes.start(nodes.settings("b", "a", "b").joining());
+        assertThat(nodes.keys("b")).isEqualTo(keys);
+        nodes.awaitMembers("a", "a", "b");
+        nodes.crash("a", "b");
+        nodes.start(forced);
+        nodes.start(nodes.settings("b", "a", "b"));
+        nodes.awaitMembers("a", "a", "b");
+
+        // A member that has joined can be forced too.
+        nodes.crash("a", "b");
+        nodes.start(nodes.settings("b", "a", "b").recovery(FORCE));
+        nodes.awaitMembers("b", "b");
+        assertThat(nodes.keys("b")).isEqualTo(keys);
+    }
+
+    @Test
+    void force_whileTheOthersHaveAMajority_isRefusedAndChangesNothing() {
+        nodes.found(Recovery.NONE, "a", "b", "c");
+        nodes.node("a").close();
+        nodes.put("b", "k");
+
+        assertThatThrownBy(() -> nodes.start(nodes.settings("a", "a", "b", "c").recovery(FORCE)))
+                .hasMessageContaining("the cluster has a majority");
+
+        nodes.start(nodes.settings("a", "a", "b", "c"));
+        assertThat(nodes.keys("a")).containsExactly("k");
+    }
+
+    @Test
+    void force_ofAnEmptyDirectory_isRefused() {
+        assertThatThrownBy(() -> nodes.start(nodes.settings("a", "a").recovery(FORCE)))
+                .hasMessageContaining("has none: check --data-dir");
+    }
+
+    /** A directory in the place of a temporary file stops the change after the state was swapped. */
+    @Test
+    void force_interruptedHalfWay_isCompletedByTheNextStart() throws IOException {
+        List<String> keys = writeAndCrash();
+        Path obstacle = Files.createDirectory(nodes.directory("a").resolve("FORMAT.tmp"));
+        assertThatThrownBy(() -> nodes.start(nodes.settings("a", "a", "b").recovery(FORCE)))
+                .hasMessageContaining("FORMAT.tmp");
+        Files.delete(obstacle);
+        assertThat(BackupReader.check(backupOf("a"), false).manifest().getKeys())
+                .isEqualTo(keys.size());
+
+        nodes.start(nodes.settings("a", "a", "b"));
+
+        assertThat(nodes.keys("a")).isEqualTo(keys);
+        nodes.awaitMembers("a", "a");
+    }
+
+    @Test
+    void backup_ofAStoppedMember_hasUncommittedEntriesAndUsersAndLeavesItsFilesAlone() throws IOException {
+        nodes.found(Recovery.NONE, "a", "b");
+        String leader = nodes.node("a").isLeader() ? "a" : "b";
+        assertThatThrownBy(() -> backupOf(leader)).hasMessageContaining("is in use");
+        AuthUserAddRequest ann = AuthUserAddRequest.newBuilder()
+                .setName("ann")
+                .setPassword("secret")
+                .build();
+        NamedNodes.served(
+                () -> AuthGrpc.newBlockingStub(nodes.node(leader).channel()).userAdd(ann));
+        nodes.put(leader, "acknowledged");
+        nodes.crash(leader.equals("a") ? "b" : "a");
+        Throwable outcome = catchThrowable(() -> {
+            var unused = nodes.kv(leader).withDeadlineAfter(2, TimeUnit.SECONDS).put(NamedNodes.put("unknown"));
+        });
+        long lastIndex = MaintenanceGrpc.newBlockingStub(nodes.node(leader).channel())
+                .status(StatusRequest.getDefaultInstance())
+                .getRaftIndex();
+        BackupManifest served = BackupReader.check(
+                        RestoreTest.save(nodes.node(leader).channel(), temp.resolve("served.db")), false)
+                .manifest();
+        nodes.crash(leader);
+        Map<Path, Long> before = files(nodes.directory(leader));
+
+        Path file = backupOf(leader);
+
+        assertThat(outcome).isNotNull();
+        assertThat(served.getUnconfirmed()).isTrue();
+        assertThat(files(nodes.directory(leader))).isEqualTo(before);
+        assertThat(BackupReader.check(file, false).manifest().getAppliedIndex()).isGreaterThanOrEqualTo(lastIndex);
+        Map<String, HostPort> peers = Map.of("r", HostPort.parse("peers", nodes.url("r")));
+        new Restore("r", nodes.directory("r"), peers, "token", 0, false, false).from(file);
+        nodes.start(nodes.settings("r", "r"));
+        assertThat(nodes.keys("r")).contains("acknowledged");
+        assertThat(AuthGrpc.newBlockingStub(nodes.node("r").channel())
+                        .userList(AuthUserListRequest.getDefaultInstance())
+                        .getUsersList())
+                .containsExactly("ann");
+    }
+
+    @Test
+    void backup_ofALogThatHasLostItsTail_failsAndItsAdviceWorks() throws IOException {
+        writeAndCrash();
+        Path log = nodes.directory("a").resolve("raft/log");
+        try (Stream<Path> files = Files.list(log)) {
+            for (Path wal :
+                    files.filter(file -> file.toString().endsWith(".log")).toList()) {
+                Files.write(wal, new byte[0]);
+            }
+        }
+
+        assertThatThrownBy(() -> backupOf("a")).hasMessageContainingAll("is damaged", "move " + log + " away");
+
+        Files.move(log, temp.resolve("damaged"));
+        try (StoppedMember member = StoppedMember.read(nodes.directory("a"), temp)) {
+            assertThat(member.hasLog()).isFalse();
+        }
+    }
+}

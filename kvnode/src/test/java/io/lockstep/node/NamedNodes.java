@@ -1,0 +1,183 @@
+package io.lockstep.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.google.protobuf.ByteString;
+import io.lockstep.api.ClusterGrpc;
+import io.lockstep.api.KVGrpc;
+import io.lockstep.api.Member;
+import io.lockstep.api.MemberAddRequest;
+import io.lockstep.api.MemberListRequest;
+import io.lockstep.api.PutRequest;
+import io.lockstep.api.RangeRequest;
+import io.lockstep.api.ResponseHeader;
+import io.lockstep.node.config.EmbeddedConfig;
+import io.lockstep.node.config.NodeConfig;
+import io.lockstep.node.config.Recovery;
+import io.lockstep.node.raft.DurableFiles;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Nodes in this JVM that a test starts by name, with settings of its choice, as an operator would. */
+final class NamedNodes implements AutoCloseable {
+    static final Duration PATIENCE = Duration.ofSeconds(90);
+
+    /** Why nodes could not continue. */
+    final Queue<String> fatals = new ConcurrentLinkedQueue<>();
+
+    private final Path folder;
+    private final Map<String, String> urls = new ConcurrentHashMap<>();
+    private final Map<String, KvNode> nodes = new ConcurrentHashMap<>();
+    private final ExecutorService starters = Executors.newCachedThreadPool();
+
+    NamedNodes(Path folder) {
+        this.folder = folder;
+    }
+
+    Path directory(String name) {
+        return folder.resolve(name);
+    }
+
+    String url(String name) {
+        return urls.computeIfAbsent(name, key -> "http://127.0.0.1:" + freePort());
+    }
+
+    /** From below the ports of outgoing connections, since a port stays unused while its node is down. */
+    private int freePort() {
+        while (true) {
+            int port = ThreadLocalRandom.current().nextInt(12_000, 20_000);
+            try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
+                if (!urls.containsValue("http://127.0.0.1:" + port)) {
+                    return socket.getLocalPort();
+                }
+            } catch (IOException taken) {
+                // Try another one.
+            }
+        }
+    }
+
+    Map<String, String> urls(String... names) {
+        return Stream.of(names).collect(Collectors.toMap(name -> name, this::url));
+    }
+
+    /** The settings of a founder of a cluster with these members. */
+    EmbeddedConfig settings(String name, String... cluster) {
+        return NodeConfig.embedded(directory(name))
+                .memberOf(name, urls(cluster), "token")
+                .clientUrls()
+                .timing(Duration.ofMillis(50), Duration.ofMillis(500));
+    }
+
+    KvNode start(EmbeddedConfig settings) {
+        return start(settings.build());
+    }
+
+    KvNode start(NodeConfig config) {
+        KvNode node = KvNode.start(config, (what, cause) -> fatals.add(what));
+        nodes.put(config.name(), node);
+        return node;
+    }
+
+    Future<KvNode> startInBackground(EmbeddedConfig settings) {
+        return starters.submit(() -> start(settings));
+    }
+
+    /** Bootstraps a cluster, and waits until all its members have published their names. */
+    void found(Recovery recovery, String... cluster) {
+        for (String name : cluster) {
+            start(settings(name, cluster).recovery(recovery));
+        }
+        awaitMembers(cluster[0], cluster);
+    }
+
+    KvNode node(String name) {
+        return Objects.requireNonNull(nodes.get(name), name);
+    }
+
+    void crash(String... names) {
+        Stream.of(names).forEach(name -> node(name).crash());
+    }
+
+    void wipe(String name) throws IOException {
+        crash(name);
+        DurableFiles.delete(directory(name));
+    }
+
+    /** Repeats a call until the cluster serves it. */
+    static <T> T served(Callable<T> call) {
+        return await().atMost(PATIENCE)
+                .pollDelay(Duration.ZERO)
+                .ignoreExceptions()
+                .until(call, answer -> true);
+    }
+
+    KVGrpc.KVBlockingStub kv(String name) {
+        return KVGrpc.newBlockingStub(node(name).channel()).withDeadlineAfter(10, TimeUnit.SECONDS);
+    }
+
+    ClusterGrpc.ClusterBlockingStub cluster(String name) {
+        return ClusterGrpc.newBlockingStub(node(name).channel()).withDeadlineAfter(10, TimeUnit.SECONDS);
+    }
+
+    static PutRequest put(String key) {
+        return PutRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).build();
+    }
+
+    ResponseHeader put(String name, String key) {
+        return served(() -> kv(name).put(put(key)).getHeader());
+    }
+
+    List<String> keys(String name) {
+        ByteString zero = ByteString.copyFrom(new byte[1]);
+        RangeRequest all =
+                RangeRequest.newBuilder().setKey(zero).setRangeEnd(zero).build();
+        return served(() -> kv(name).range(all)).getKvsList().stream()
+                .map(found -> found.getKey().toStringUtf8())
+                .toList();
+    }
+
+    List<Member> members(String name) {
+        MemberListRequest request =
+                MemberListRequest.newBuilder().setLinearizable(true).build();
+        return served(() -> cluster(name).memberList(request)).getMembersList();
+    }
+
+    void awaitMembers(String asked, String... names) {
+        await().atMost(PATIENCE)
+                .untilAsserted(() ->
+                        assertThat(members(asked)).extracting(Member::getName).containsExactlyInAnyOrder(names));
+    }
+
+    void add(String asked, String name, boolean learner) {
+        MemberAddRequest request = MemberAddRequest.newBuilder()
+                .addPeerURLs(url(name))
+                .setIsLearner(learner)
+                .build();
+        served(() -> cluster(asked).memberAdd(request));
+    }
+
+    @Override
+    public void close() {
+        starters.shutdownNow();
+        await().atMost(PATIENCE).pollDelay(Duration.ZERO).until(starters::isTerminated);
+        nodes.values().forEach(KvNode::leave);
+    }
+}
