@@ -21,6 +21,7 @@ import picocli.CommandLine.Spec;
             GrowthCommand.class,
             UpkeepCommand.class,
             FailoverCommand.class,
+            HungDiskCommand.class,
             RestartsCommand.class,
             StandbyCommand.class,
             ProfileCommand.class,
@@ -36,7 +37,7 @@ public final class BenchCommand implements Runnable {
     public void run() {
         throw new ParameterException(
                 command.commandLine(),
-                "which? load, compare, overload, watch, leases, growth, upkeep, failover, restarts, standby, profile, micro or null-server");
+                "which? load, compare, overload, watch, leases, growth, upkeep, failover, hung-disk, restarts, standby, profile, micro or null-server");
     }
 
     /** For running the benchmarks without the rest of the command line. */

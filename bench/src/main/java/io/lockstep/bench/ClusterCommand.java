@@ -31,10 +31,20 @@ abstract class ClusterCommand implements Callable<Integer> {
         boolean on(LocalCluster cluster) throws IOException, InterruptedException;
     }
 
+    /** Starts a cluster of the system. */
+    interface Start {
+        LocalCluster cluster() throws IOException, InterruptedException;
+    }
+
     /** Starts the system, has it measured, and removes it. Returns the exit code; what went wrong is one line. */
     final int measure(ServerSystem system, long linkBytesPerSecond, Measurement measurement)
             throws IOException, InterruptedException {
-        try (LocalCluster cluster = LocalCluster.start(system, servers.folder(), linkBytesPerSecond)) {
+        return measure(system, () -> LocalCluster.start(system, servers.folder(), linkBytesPerSecond), measurement);
+    }
+
+    final int measure(ServerSystem system, Start start, Measurement measurement)
+            throws IOException, InterruptedException {
+        try (LocalCluster cluster = start.cluster()) {
             return measurement.on(cluster) ? 0 : 1;
         } catch (LoadFailedException e) {
             return failed(String.valueOf(e.getMessage()));
@@ -43,7 +53,7 @@ abstract class ClusterCommand implements Callable<Integer> {
         }
     }
 
-    private int failed(String why) {
+    final int failed(String why) {
         command.commandLine().getErr().println(why);
         return 1;
     }

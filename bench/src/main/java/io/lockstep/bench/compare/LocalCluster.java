@@ -64,6 +64,17 @@ public final class LocalCluster implements AutoCloseable {
     /** @param linkBytesPerSecond what each member's link to the others carries in each direction; 0: no limit */
     public static LocalCluster start(ServerSystem system, Path parent, long linkBytesPerSecond)
             throws IOException, InterruptedException {
+        return start(system, parent, linkBytesPerSecond, List.of());
+    }
+
+    /** The same with the data of each member in a given folder, and only the logs below the parent. */
+    public static LocalCluster startIn(List<Path> dataFolders, ServerSystem system, Path parent)
+            throws IOException, InterruptedException {
+        return start(system, parent, 0, dataFolders);
+    }
+
+    private static LocalCluster start(ServerSystem system, Path parent, long linkBytesPerSecond, List<Path> dataFolders)
+            throws IOException, InterruptedException {
         LoadFailedException last = new LoadFailedException(system.label() + " was not started");
         for (int attempt = 0; attempt < START_ATTEMPTS; attempt++) {
             Files.createDirectories(parent);
@@ -72,7 +83,7 @@ public final class LocalCluster implements AutoCloseable {
                     Files.createTempDirectory(parent, system.label().replace(' ', '-') + "-"),
                     linkBytesPerSecond == 0 ? null : new SlowLinks(linkBytesPerSecond));
             try {
-                cluster.launch();
+                cluster.launch(dataFolders);
                 cluster.awaitReady();
                 return cluster;
             } catch (LoadFailedException e) {
@@ -86,7 +97,7 @@ public final class LocalCluster implements AutoCloseable {
         throw last;
     }
 
-    private void launch() throws IOException {
+    private void launch(List<Path> dataFolders) throws IOException {
         int members = system.members();
         List<Integer> ports = freePorts(2 * members);
         List<ServerKind.Address> addresses = new ArrayList<>();
@@ -97,7 +108,8 @@ public final class LocalCluster implements AutoCloseable {
                     "n" + (i + 1), "127.0.0.1", ports.get(i), peerPort, "127.0.0.1:" + reachedAt));
         }
         for (ServerKind.Address address : addresses) {
-            Path data = folder.resolve(address.name());
+            Path data = dataFolders.isEmpty() ? folder.resolve(address.name()) : dataFolders.get(servers.size());
+            RunFolder.deleteTree(data); // an earlier attempt may have left a member with other ports
             ServerKind.Launch launch = new ServerKind.Launch(address, addresses, "bench", data, false);
             servers.add(ServerProcess.start(
                     new ProcessBuilder(system.command(launch)).directory(folder.toFile()),

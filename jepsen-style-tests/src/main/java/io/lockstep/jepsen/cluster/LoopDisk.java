@@ -119,10 +119,14 @@ public final class LoopDisk implements Disk {
 
     /** Whoever writes waits, as a process of ours does until {@link #thaw}. Returns what shows otherwise, or an empty text. */
     public String freeze() throws IOException {
-        Shell.must("fsfreeze", "-f", mount.toString());
+        hang();
         waiting = new ProcessBuilder("touch", mount.resolve(WAITED_FOR).toString()).start();
         Pause.millis(FROZEN_MILLIS);
         return waiting.isAlive() ? "" : mount.getFileName() + " can still be written";
+    }
+
+    void hang() {
+        Shell.must("fsfreeze", "-f", mount.toString());
     }
 
     public void thaw() throws IOException {
