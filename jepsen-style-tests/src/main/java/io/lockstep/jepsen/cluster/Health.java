@@ -89,19 +89,38 @@ public final class Health implements AutoCloseable {
         return await(patience, node -> clients.get(node - 1).answersRead(), this::isCorrupt, "without a read");
     }
 
-    /** Waits until some node acknowledges a write. Returns false if none does, or none can: without a majority, or with a corrupt member. */
+    /** Waits until some node acknowledges a write. Returns false if none does. */
     public boolean awaitAnyWrite(Duration patience) {
+        return !awaitWriters(1, patience).isEmpty();
+    }
+
+    /** Waits until each node of some majority has acknowledged a write. Returns why not, or an empty text. */
+    public String awaitWritesOfMajority(Duration patience) {
+        int majority = clients.size() / 2 + 1;
+        Set<Integer> writers = awaitWriters(majority, patience);
+        return writers.size() >= majority
+                ? ""
+                : "only nodes " + writers + " acknowledged a write within " + patience.toSeconds() + " s";
+    }
+
+    /** Returns the nodes that acknowledged a write. Gives up early if none can: without a majority, or with a corrupt member. */
+    private Set<Integer> awaitWriters(int wanted, Duration patience) {
         long deadline = System.nanoTime() + patience.toNanos();
-        while (System.nanoTime() - deadline < 0) {
-            if (nodes().anyMatch(this::acknowledgesWrite)) {
-                return true;
+        Set<Integer> writers = new HashSet<>();
+        while (true) {
+            for (int node = 1; node <= clients.size() && writers.size() < wanted; node++) {
+                if (!writers.contains(node) && acknowledgesWrite(node)) {
+                    writers.add(node);
+                }
             }
-            if (nodes().filter(isAlive).count() <= clients.size() / 2 || nodes().anyMatch(this::isCorrupt)) {
-                return false;
+            if (writers.size() >= wanted
+                    || System.nanoTime() - deadline > 0
+                    || nodes().filter(isAlive).count() <= clients.size() / 2
+                    || nodes().anyMatch(this::isCorrupt)) {
+                return writers;
             }
             Pause.millis(POLL_MILLIS);
         }
-        return false;
     }
 
     private boolean isReady(int node) {

@@ -8,6 +8,9 @@ import java.util.Arrays;
 
 /** What becomes of a member's requests to bring files to disk ({@code sync.c}): they fail, take long, or are its last. */
 public final class Syncs {
+    /** The delay of a disk that hangs. */
+    public static final long UNTIL_RESTORED = -1;
+
     private static final int FAILS = 0;
     private static final int DELAY_MILLIS = 8;
     /** How many were met by any of it. */

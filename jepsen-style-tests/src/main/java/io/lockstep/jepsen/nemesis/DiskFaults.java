@@ -10,7 +10,6 @@ import java.util.List;
 
 /** Disks lose power, fill up, stop responding, break, or fail to synchronise. A node may end because of that; it must not lie. */
 final class DiskFaults {
-    private static final long SLOW_MILLIS = 150;
     private static final int DISARM_ATTEMPTS = 100;
     private static final int DISARM_RETRY_MILLIS = 200;
 
@@ -106,10 +105,10 @@ final class DiskFaults {
                 });
     }
 
-    static Fault slow(Cluster cluster, List<Integer> nodes) {
-        return Fault.of(
+    static FaultKind.Maker slow(long delayMillis) {
+        return (cluster, nodes) -> Fault.of(
                 () -> {
-                    nodes.forEach(node -> cluster.equipment().syncs().delay(cluster.name(node), SLOW_MILLIS));
+                    nodes.forEach(node -> cluster.equipment().syncs().delay(cluster.name(node), delayMillis));
                     return "";
                 },
                 () -> ProcessFaults.restoreSyncs(cluster, nodes));

@@ -1,5 +1,6 @@
 package io.lockstep.jepsen.nemesis;
 
+import io.lockstep.jepsen.cluster.Syncs;
 import io.lockstep.jepsen.cluster.Cluster;
 import io.lockstep.jepsen.cluster.Gear;
 import io.lockstep.jepsen.cluster.Links.Trouble;
@@ -56,10 +57,14 @@ public enum FaultKind {
 
     /** Every member refuses writes then. */
     DISK_FULL(Group.DISK, Aim.ONE, false, DiskFaults::full),
-    /** A leader whose disk stands still goes on leading, and nobody can write. */
-    DISK_FROZEN(Group.DISK, Aim.LEADER_OR_ONE, false, DiskFaults::frozen),
+    /** Every write to the file system waits. */
+    DISK_FROZEN(Group.DISK, Aim.LEADER_OR_ONE, true, DiskFaults::frozen),
+    /** Writes reach the page cache, and every request to synchronise them waits. */
+    DISK_HUNG(Group.DISK, Aim.LEADER, true, DiskFaults.slow(Syncs.UNTIL_RESTORED)),
+    /** Each synchronisation takes longer than a client waits, but not so long that it seems to hang. */
+    DISK_CRAWLS(Group.DISK, Aim.LEADER, true, DiskFaults.slow(1_500)),
     DISK_READ_ONLY(Group.DISK, Aim.LEADER_OR_ONE, true, DiskFaults::readOnly),
-    DISK_SLOW(Group.DISK, Aim.LEADER_OR_ONE, true, DiskFaults::slow),
+    DISK_SLOW(Group.DISK, Aim.LEADER_OR_ONE, true, DiskFaults.slow(150)),
     DISK_SYNC_FAILS(Group.DISK, Aim.LEADER_OR_ONE, true, DiskFaults::failingSyncs),
 
     DAMAGE_LOG(Group.DAMAGE, Aim.MINORITY, true, Damage.flip(Damage.Part.LOG)),
@@ -101,8 +106,8 @@ public enum FaultKind {
 
     KILL_IN_PARTITION(Group.MIXED, Aim.ALL, false, Together.of(PARTITION_LEADER, KILL_ONE)),
     PAUSE_IN_LOSS(Group.MIXED, Aim.ALL, false, Together.of(PACKETS_LOST, PAUSE_ONE)),
-    MOVES_IN_DELAY(Group.MIXED, Aim.ALL, false, Together.of(PACKETS_DELAYED, LEADER_MOVES)),
-    RESTART_IN_DISORDER(Group.MIXED, Aim.ALL, false, Together.of(PACKETS_REORDERED, RESTART_ROLLING)),
+    MOVES_IN_DELAY(Group.MIXED, Aim.ALL, true, Together.of(PACKETS_DELAYED, LEADER_MOVES)),
+    RESTART_IN_DISORDER(Group.MIXED, Aim.ALL, true, Together.of(PACKETS_REORDERED, RESTART_ROLLING)),
     ANY_IN_TROUBLE(
             Group.MIXED,
             Aim.ALL,
@@ -254,7 +259,7 @@ public enum FaultKind {
     public boolean isForAnyServer() {
         return switch (group) {
             case CRASH, DAMAGE, STOPS, WALL, CLOCK, CLOCK_TOO_SLOW, SITES, PROMOTION -> false;
-            case DISK -> this != DISK_SLOW && this != DISK_SYNC_FAILS;
+            case DISK -> this == DISK_FULL || this == DISK_FROZEN || this == DISK_READ_ONLY;
             // etcd takes the second, too.
             case MEMBERS -> this != MEMBERS_AT_ONCE;
             default -> true;

@@ -9,9 +9,9 @@ import java.util.List;
  * @param beganNanos the harness' clock once it was in effect
  * @param endedNanos when undoing it began
  * @param effective it was shown to have taken effect, and to be undone
- * @param recoveryMillis from its end until a write by way of every node was acknowledged; -1 if that never came, or if there
- *     was none while the fault lasted, though it left a majority
+ * @param recoveryMillis from its end until a write by way of every node was acknowledged; -1 if that never came
  * @param detail what was done, or why it was not effective
+ * @param outage why the cluster did not serve while the fault lasted; empty if it did, or did not have to
  */
 public record FaultRecord(
         FaultKind kind,
@@ -20,7 +20,8 @@ public record FaultRecord(
         long endedNanos,
         long recoveryMillis,
         boolean effective,
-        String detail) {
+        String detail,
+        String outage) {
     public FaultRecord {
         nodes = List.copyOf(nodes);
     }

@@ -10,7 +10,7 @@ import java.util.function.LongPredicate;
 
 /** Carries out a plan. One thread; the cluster's faults belong to it until it is done. */
 public final class Nemesis {
-    /** How long a cluster may take to work again once a fault is over. */
+    /** How long a cluster may take to work again: during a fault that leaves a majority sound, and after any fault. */
     public static final Duration RECOVERY = Duration.ofSeconds(60);
 
     /** Between a recovery and the next fault, even if that is late: a fault can only lose what was written. */
@@ -38,13 +38,13 @@ public final class Nemesis {
         this.clientWroteSince = clientWroteSince;
     }
 
-    /** Blocks until the plan is through, or the cluster did not recover: more faults would show nothing. */
+    /** Blocks until the plan is through, or the cluster did not serve or recover: more faults would show nothing. */
     public void run(long originNanos) {
         for (Plan.Step step : plan.steps()) {
             Pause.millis(Math.max(QUIET_MILLIS, step.atMillis() - (System.nanoTime() - originNanos) / 1_000_000));
             FaultRecord fault = carryOut(step);
             done.accept(fault);
-            if (fault.recoveryMillis() < 0) {
+            if (fault.recoveryMillis() < 0 || !fault.outage().isEmpty()) {
                 return;
             }
         }
@@ -73,27 +73,22 @@ public final class Nemesis {
             fault = step.kind().on(cluster, nodes, step.pick());
         } catch (RuntimeException e) {
             String detail = String.valueOf(e.getMessage());
-            return new FaultRecord(step.kind(), List.of(), began, began, awaitRecovery(began), false, detail);
+            return new FaultRecord(step.kind(), List.of(), began, began, awaitRecovery(began), false, detail, "");
         }
         String problems = attempt(fault::begin);
         if (!step.kind().group().isOfSites()) {
             began = System.nanoTime(); // what happens to sites is in effect before it is complete
         }
         problems += attempt(() -> fault.last(step.lastingMillis()));
-        boolean works = !step.kind().leavesQuorum() || cluster.health().awaitAnyWrite(RECOVERY);
-        if (works && step.kind().leavesQuorum() && !hasAwaitedClient) {
+        String outage = step.kind().leavesQuorum() ? cluster.health().awaitWritesOfMajority(RECOVERY) : "";
+        if (outage.isEmpty() && step.kind().leavesQuorum() && !hasAwaitedClient) {
             awaitClientWrite(began);
         }
         long ended = System.nanoTime();
         problems += attempt(fault::end); // also if it did not begin as it should: half of it may be there
         boolean effective = problems.isEmpty();
         String detail = effective ? "nodes " + nodes + fault.detail() : problems;
-        long recoveryMillis = awaitRecovery(ended);
-        if (!works) {
-            recoveryMillis = -1;
-            detail = "a majority was there and took no write, " + detail;
-        }
-        return new FaultRecord(step.kind(), nodes, began, ended, recoveryMillis, effective, detail);
+        return new FaultRecord(step.kind(), nodes, began, ended, awaitRecovery(ended), effective, detail, outage);
     }
 
     /** A run proves nothing unless a client writes during one fault. On a busy machine the election alone can take its planned time. */

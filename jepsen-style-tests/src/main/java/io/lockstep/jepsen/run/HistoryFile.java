@@ -217,6 +217,9 @@ public final class HistoryFile {
         json.addProperty("effective", fault.effective());
         json.addProperty("recoveryMillis", fault.recoveryMillis());
         json.addProperty("detail", fault.detail());
+        if (!fault.outage().isEmpty()) {
+            json.addProperty("outage", fault.outage());
+        }
         return json;
     }
 

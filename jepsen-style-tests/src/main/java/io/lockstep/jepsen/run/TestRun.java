@@ -348,6 +348,7 @@ public final class TestRun {
                 livenessProblems.isEmpty() ? Verdict.VALID : Verdict.INVALID,
                 "writes by way of every node within " + Nemesis.RECOVERY.toSeconds() + " s",
                 livenessProblems));
+        results.add(ServiceChecker.check(faults));
         results.add(Statistics.check(history, faults, plan.steps().size()));
         if (!crashes.isEmpty()) {
             results.add(new CheckResult("harness", Verdict.UNKNOWN, "its own threads", crashes));

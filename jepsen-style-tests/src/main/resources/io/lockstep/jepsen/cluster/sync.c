@@ -25,6 +25,7 @@ enum point { NOWHERE, BEFORE_SYNC, AFTER_SYNC, BEFORE_RENAME, AFTER_RENAME };
 
 struct control {
     volatile int64_t fails;
+    /* Negative: for as long as it stays so. */
     volatile int64_t delay_millis;
     _Atomic int64_t met;
     volatile int64_t crash_at;
@@ -57,6 +58,10 @@ static int met(const char *function, int file) {
         struct timespec delay = {control->delay_millis / 1000, control->delay_millis % 1000 * 1000000};
         atomic_fetch_add(&control->met, 1);
         nanosleep(&delay, NULL);
+    }
+    if (control && control->delay_millis < 0) {
+        atomic_fetch_add(&control->met, 1);
+        while (control->delay_millis < 0) usleep(20000);
     }
     if (control && control->fails) {
         atomic_fetch_add(&control->met, 1);
