@@ -16,8 +16,8 @@ import org.slf4j.LoggerFactory;
  * the alarm is raised while there is still some.
  *
  * <p>Sizes are looked up twice a second, not for every write. What this member has admitted since then is added, so that no burst slips
- * through. The quota is checked when a write arrives, as in etcd. A disk that fills up raises the alarm without a write, since other
- * members' writes, the log and foreign files fill it as well.
+ * through. A lookup raises the alarm too, without a write: what comes through other members or from another site fills the state, and
+ * the log and foreign files fill the disk.
  */
 public final class SpaceGuard {
     private static final Logger LOG = LoggerFactory.getLogger(SpaceGuard.class);
@@ -84,7 +84,7 @@ public final class SpaceGuard {
         if (isDiskFull()) {
             return false;
         }
-        if (limits.quotaBytes() > 0 && baseBytes + admittedBytes.sum() + costBytes >= limits.quotaBytes()) {
+        if (reachesQuota(baseBytes + admittedBytes.sum() + costBytes)) {
             return false;
         }
         admittedBytes.add(costBytes);
@@ -94,6 +94,10 @@ public final class SpaceGuard {
     /** Whether a deletion may use this much of the disk. It may take half of what must stay free for writes. Any thread. */
     public boolean isDiskFreeFor(long bytes) {
         return freeBytes - bytes >= limits.minFreeBytes() / 2;
+    }
+
+    private boolean reachesQuota(long stateBytes) {
+        return limits.quotaBytes() > 0 && stateBytes >= limits.quotaBytes();
     }
 
     private boolean isDiskFull() {
@@ -139,9 +143,10 @@ public final class SpaceGuard {
     /** Looks up the sizes. */
     public void look() {
         long admittedBefore = admittedBytes.sum();
-        baseBytes = gauges.stateBytes().getAsLong() - admittedBefore;
+        long stateBytes = gauges.stateBytes().getAsLong();
+        baseBytes = stateBytes - admittedBefore;
         freeBytes = gauges.freeBytes().getAsLong();
-        if (isDiskFull()) {
+        if (isDiskFull() || reachesQuota(stateBytes)) {
             var unused = raiseAlarm(System.nanoTime() + RAISE_NANOS);
         }
     }

@@ -80,10 +80,11 @@ class QuotaTest {
             int written = fill(cluster.channel(0));
             assertThat(written).isGreaterThan(10);
 
+            // Every member watches its own state, so any of them may have been the first.
             AlarmResponse raised = alarm(cluster.channel(1), AlarmRequest.AlarmAction.GET, 0, AlarmType.NONE);
-            assertThat(raised.getAlarmsList()).hasSize(1);
-            long member = cluster.node(0).memberId();
-            assertThat(raised.getAlarms(0).getMemberID()).isEqualTo(member);
+            assertThat(raised.getAlarmsList())
+                    .isNotEmpty()
+                    .allMatch(alarm -> alarm.getAlarm() == AlarmType.NOSPACE && alarm.getMemberID() != 0);
             for (int node = 0; node < 3; node++) {
                 Channel channel = cluster.channel(node);
                 assertThatThrownBy(() -> put(channel, "small", 1)).hasMessage(NO_SPACE);

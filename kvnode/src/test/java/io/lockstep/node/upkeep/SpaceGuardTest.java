@@ -52,6 +52,19 @@ class SpaceGuardTest {
     }
 
     @Test
+    void look_stateFilledThroughOtherMembers_raisesTheAlarm() {
+        SpaceGuard guard = guard(1_000, 0);
+        stateBytes.set(999);
+        guard.look();
+        assertThat(proposals).isEmpty();
+
+        stateBytes.set(1_000);
+        guard.look();
+
+        assertThat(proposals).hasSize(1);
+    }
+
+    @Test
     void hasRoomFor_noQuota_isAlwaysTrue() {
         stateBytes.set(Long.MAX_VALUE / 2);
 
