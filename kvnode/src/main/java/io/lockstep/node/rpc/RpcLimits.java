@@ -41,9 +41,6 @@ public record RpcLimits(Requests requests, Reads reads, Calls calls, Streams str
      */
     public record Streams(int maxOpen, Duration leaderlessPatience, Duration unreadPatience) {}
 
-    /** Waiting answers may take as many bytes as this fraction of the heap has: a quarter. */
-    private static final int MEMORY_SHARE = 4;
-
     /** How much larger than its request a gRPC message may be; the same as in etcd. */
     private static final int MESSAGE_OVERHEAD_BYTES = 512 * 1024;
 
@@ -52,7 +49,7 @@ public record RpcLimits(Requests requests, Reads reads, Calls calls, Streams str
         return new RpcLimits(
                 new Requests(1536 * 1024, 128, Duration.ofSeconds(7)),
                 new Reads(Math.max(2, jvm.availableProcessors()), 4096, Duration.ofSeconds(1)),
-                new Calls(8192, 32_768, Math.min(256L << 20, jvm.maxMemory() / MEMORY_SHARE)),
+                new Calls(8192, 32_768, NetworkMemory.ofThisProcess().answerBytes()),
                 new Streams(65_536, Duration.ofSeconds(3), Duration.ofMinutes(5)));
     }
 

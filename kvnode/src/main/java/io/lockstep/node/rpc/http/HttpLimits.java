@@ -1,5 +1,6 @@
 package io.lockstep.node.rpc.http;
 
+import io.lockstep.node.rpc.NetworkMemory;
 import io.lockstep.node.rpc.RpcLimits;
 import java.time.Duration;
 
@@ -22,11 +23,6 @@ public record HttpLimits(
         int maxHeaderBytes,
         int maxBodyBytes,
         long maxHeldBytes) {
-    private static final long MAX_HELD_BYTES = 128L << 20;
-
-    /** Of the heap's size, which is also that of the memory outside of it, where most of this is. */
-    private static final int HELD_SHARE = 8;
-
     private static final int JSON_OVERHEAD_BYTES = 64 * 1024;
 
     /** A body may hold the largest message: base64 makes four bytes of three. */
@@ -38,6 +34,6 @@ public record HttpLimits(
                 8 * 1024,
                 32 * 1024,
                 limits.maxMessageBytes() / 3 * 4 + JSON_OVERHEAD_BYTES,
-                Math.min(MAX_HELD_BYTES, Runtime.getRuntime().maxMemory() / HELD_SHARE));
+                NetworkMemory.ofThisProcess().httpBytes());
     }
 }

@@ -17,7 +17,6 @@ import io.netty.handler.codec.http.HttpServerKeepAliveHandler;
 import io.netty.handler.codec.http.cookie.Cookie;
 import io.netty.handler.codec.http.cookie.ServerCookieDecoder;
 import io.netty.handler.codec.http.websocketx.CloseWebSocketFrame;
-import io.netty.handler.codec.http.websocketx.PingWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.PongWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.WebSocketDecoderConfig;
 import io.netty.handler.codec.http.websocketx.WebSocketFrame;
@@ -85,6 +84,7 @@ final class WebSocketStream extends SimpleChannelInboundHandler<WebSocketFrame> 
         ctx.pipeline().remove(HttpServerKeepAliveHandler.class);
         WebSocketStream stream = new WebSocketStream(timer);
         ctx.pipeline().addAfter(ctx.name(), null, stream);
+        ctx.pipeline().addAfter(ctx.name(), null, new Pongs());
         handshaker
                 .handshake(
                         ctx.channel(),
@@ -134,9 +134,7 @@ final class WebSocketStream extends SimpleChannelInboundHandler<WebSocketFrame> 
 
     @Override
     protected void channelRead0(ChannelHandlerContext ctx, WebSocketFrame frame) {
-        if (frame instanceof PingWebSocketFrame) {
-            ctx.writeAndFlush(new PongWebSocketFrame(frame.content().retain()));
-        } else if (frame instanceof CloseWebSocketFrame) {
+        if (frame instanceof CloseWebSocketFrame) {
             ctx.writeAndFlush(frame.retain()).addListener(ChannelFutureListener.CLOSE);
         } else if (exchange != null && !(frame instanceof PongWebSocketFrame)) {
             exchange.onBody(new DefaultHttpContent(frame.content().retain()));
