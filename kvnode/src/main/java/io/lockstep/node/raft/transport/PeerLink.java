@@ -28,6 +28,8 @@ final class PeerLink implements LaneStream.Owner {
     private static final long RETRY_MILLIS = 200;
     private static final long FIRST_REFUSED_RETRY_MILLIS = 5_000;
     private static final long MAX_REFUSED_RETRY_MILLIS = 60_000;
+    /** How often the timeout of a handshake doubles, at most. */
+    private static final int MAX_DOUBLINGS = 4;
 
     private final PeerMember peer;
     private final Greeting greeting;
@@ -141,7 +143,7 @@ final class PeerLink implements LaneStream.Owner {
             // A partition during the handshake leaves a TCP connection without HTTP/2 or a greeting, and neither side
             // has anything to resend. Each connection is checked separately, so that busy client event loops can't
             // cause Raft's connection to be dropped.
-            if (isStuck(connection, nowNanos)) {
+            if (givesUpHandshake(connection, nowNanos)) {
                 drop(List.of(connection), "no handshake");
             }
         }
@@ -161,14 +163,25 @@ final class PeerLink implements LaneStream.Owner {
         return !config.port().gate().isOpen(peer.memberId());
     }
 
-    private synchronized boolean isStuck(Connection connection, long nowNanos) {
+    /** On a starved machine every attempt would be too slow, so the next one gets twice the time. */
+    private synchronized boolean givesUpHandshake(Connection connection, long nowNanos) {
+        if (isStuck(connection, nowNanos)) {
+            connection.doublings = Math.min(MAX_DOUBLINGS, connection.doublings + 1);
+            return true;
+        }
+        if (connection.lanes.stream().allMatch(this::isOpen)) {
+            connection.doublings = 0;
+        }
+        return false;
+    }
+
+    private boolean isStuck(Connection connection, long nowNanos) {
         return connection.isStuckConnecting(nowNanos)
                 || connection.lanes.stream()
                         .map(streams::get)
                         .anyMatch(stream -> stream != null
                                 && stream.isGreeting()
-                                && nowNanos - stream.openedNanos()
-                                        > config.deadPeerTimeout().toNanos());
+                                && nowNanos - stream.openedNanos() > connection.timeoutNanos());
     }
 
     private synchronized void openMissing(long nowNanos) {
@@ -320,6 +333,8 @@ final class PeerLink implements LaneStream.Owner {
         private @Nullable ManagedChannel channel;
         /** When the channel was first seen connecting; 0 if it is not connecting. */
         private long connectingSinceNanos;
+        /** How many handshakes in a row have timed out, up to {@link #MAX_DOUBLINGS}. */
+        private int doublings;
 
         Connection(Supplier<ManagedChannel> open, List<Lane> lanes) {
             this.open = open;
@@ -335,7 +350,11 @@ final class PeerLink implements LaneStream.Owner {
                 connectingSinceNanos = nowNanos == 0 ? 1 : nowNanos;
             }
             return nowNanos - connectingSinceNanos
-                    > 2 * config.deadPeerTimeout().toNanos();
+                    > 2 * timeoutNanos();
+        }
+
+        long timeoutNanos() {
+            return config.deadPeerTimeout().toNanos() << doublings;
         }
 
         @Nullable
