@@ -1,5 +1,10 @@
 package io.lockstep.node.tls;
 
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslContext;
+import javax.security.auth.x500.X500Principal;
+import javax.net.ssl.SSLException;
+import java.util.Objects;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -16,6 +21,7 @@ record KeyMaterial(PrivateKey key, List<X509Certificate> chain, Optional<List<X5
     /** @throws IOException with a one-line message that names the file and what is wrong with it */
     static KeyMaterial load(PemFiles files) throws IOException {
         List<X509Certificate> chain = certificates(files.certificate());
+        requireOrder(files.certificate(), chain);
         PrivateKey key = PrivateKeys.read(files.key());
         if (!PublicKeys.isPair(key, chain.get(0).getPublicKey())) {
             // Also what a look between two writes sees, one file new and the other not yet.
@@ -25,6 +31,39 @@ record KeyMaterial(PrivateKey key, List<X509Certificate> chain, Optional<List<X5
                 ? Optional.of(certificates(files.authorities().get()))
                 : Optional.empty();
         return new KeyMaterial(key, chain, authorities);
+    }
+
+    /** The JDK refuses such a chain too, but names neither the file nor the certificate. */
+    private static void requireOrder(Path file, List<X509Certificate> chain) throws IOException {
+        for (int i = 1; i < chain.size(); i++) {
+            X509Certificate next = chain.get(i);
+            X500Principal issuer = chain.get(i - 1).getIssuerX500Principal();
+            String problem = chain.indexOf(next) < i
+                    ? "is there twice"
+                    : issuer.equals(next.getSubjectX500Principal()) ? "" : "stands where that of " + issuer + " belongs";
+            if (!problem.isEmpty()) {
+                throw new IOException("in \"" + file + "\" the certificate of " + next.getSubjectX500Principal() + " "
+                        + problem + ": put the port's own certificate first, and after each one that of its issuer");
+            }
+        }
+    }
+
+    /**
+     * Builds a context from the given files.
+     *
+     * @throws IOException with a one-line message that names them and the first cause; netty's own names neither
+     */
+    static SslContext build(SslContextBuilder builder, List<Path> files) throws IOException {
+        try {
+            return builder.build();
+        } catch (SSLException e) {
+            throw new IOException("TLS can't be set up with " + files + ": " + firstCause(e), e);
+        }
+    }
+
+    private static String firstCause(Throwable failure) {
+        Throwable cause = failure.getCause();
+        return cause == null ? Objects.requireNonNullElse(failure.getMessage(), failure.toString()) : firstCause(cause);
     }
 
     static List<X509Certificate> certificates(Path file) throws IOException {
@@ -45,7 +84,7 @@ record KeyMaterial(PrivateKey key, List<X509Certificate> chain, Optional<List<X5
             return (X509Certificate)
                     CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(der));
         } catch (CertificateException e) {
-            throw new IOException("\"" + file + "\" holds a damaged certificate", e);
+            throw new IOException("\"" + file + "\" holds a damaged certificate: " + firstCause(e), e);
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.lockstep.node.tls;
 
+import java.util.stream.Stream;
 import io.netty.handler.codec.http2.Http2SecurityUtil;
 import io.netty.handler.ssl.ApplicationProtocolConfig;
 import io.netty.handler.ssl.ApplicationProtocolNames;
@@ -41,6 +42,6 @@ public final class OutgoingTls {
         if (authorities.isPresent()) {
             builder.trustManager(KeyMaterial.certificates(authorities.get()).toArray(X509Certificate[]::new));
         }
-        return builder.build();
+        return KeyMaterial.build(builder, Stream.of(certificate, key, authorities).flatMap(Optional::stream).toList());
     }
 }

@@ -145,7 +145,7 @@ public final class PortTls {
                     .clientAuth(ClientAuth.REQUIRE);
             forClient.trustManager(trusted);
         }
-        return new Contexts(forServer.build(), forClient.build());
+        return new Contexts(KeyMaterial.build(forServer, files.all()), KeyMaterial.build(forClient, files.all()));
     }
 
     private SslContextBuilder common(SslContextBuilder builder) {

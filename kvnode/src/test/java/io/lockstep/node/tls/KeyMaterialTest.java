@@ -3,6 +3,8 @@ package io.lockstep.node.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.netty.handler.ssl.SslContextBuilder;
+import java.util.List;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.Files;
@@ -61,6 +63,32 @@ class KeyMaterialTest {
         KeyPairGenerator generator = KeyPairGenerator.getInstance(algorithm);
         generator.initialize(bits);
         return generator.generateKeyPair();
+    }
+
+    @Test
+    void chain_thatIsOutOfOrder_namesTheFileAndTheCertificate() throws Exception {
+        TestCa root = new TestCa("root");
+        TestCa middle = root.authority("middle");
+        String own = TestCa.pem(middle.issue("port").writeTo(certificate, key).certificate());
+        PemFiles files = new PemFiles(certificate, key, Optional.empty());
+
+        Files.writeString(certificate, own + TestCa.pem(root.certificate()) + TestCa.pem(middle.certificate()));
+        assertThatThrownBy(() -> PortTls.ofMembers(files))
+                .hasMessageContaining(
+                        "in \"" + certificate + "\" the certificate of CN=root stands where that of CN=middle belongs");
+
+        Files.writeString(certificate, own + own);
+        assertThatThrownBy(() -> PortTls.ofMembers(files)).hasMessageContaining("CN=port is there twice");
+    }
+
+    @Test
+    void context_thatTheJdkRefuses_namesTheFilesAndTheFirstCause() throws Exception {
+        TestCa.Issued own = new TestCa("root").issue("port");
+        SslContextBuilder twice = SslContextBuilder.forServer(own.key(), own.certificate(), own.certificate());
+
+        assertThatThrownBy(() -> KeyMaterial.build(twice, List.of(certificate)))
+                .hasMessageContaining(certificate.toString())
+                .hasMessageContaining("chain is not valid");
     }
 
     /** As {@code openssl genrsa -traditional}, cfssl and kubeadm write it. */
