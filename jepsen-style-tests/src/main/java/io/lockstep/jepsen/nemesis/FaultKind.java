@@ -1,10 +1,10 @@
 package io.lockstep.jepsen.nemesis;
 
-import io.lockstep.jepsen.cluster.Syncs;
 import io.lockstep.jepsen.cluster.Cluster;
 import io.lockstep.jepsen.cluster.Gear;
 import io.lockstep.jepsen.cluster.Links.Trouble;
 import io.lockstep.jepsen.cluster.ServerKind;
+import io.lockstep.jepsen.cluster.Syncs;
 import io.lockstep.jepsen.cluster.Syncs.Point;
 import java.time.Duration;
 import java.util.ArrayList;

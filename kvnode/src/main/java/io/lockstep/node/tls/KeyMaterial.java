@@ -1,10 +1,7 @@
 package io.lockstep.node.tls;
 
-import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslContext;
-import javax.security.auth.x500.X500Principal;
-import javax.net.ssl.SSLException;
-import java.util.Objects;
+import io.netty.handler.ssl.SslContextBuilder;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -14,7 +11,10 @@ import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import javax.net.ssl.SSLException;
+import javax.security.auth.x500.X500Principal;
 
 /** What the files of a port hold, found to be usable and to belong together. */
 record KeyMaterial(PrivateKey key, List<X509Certificate> chain, Optional<List<X509Certificate>> authorities) {
@@ -40,7 +40,9 @@ record KeyMaterial(PrivateKey key, List<X509Certificate> chain, Optional<List<X5
             X500Principal issuer = chain.get(i - 1).getIssuerX500Principal();
             String problem = chain.indexOf(next) < i
                     ? "is there twice"
-                    : issuer.equals(next.getSubjectX500Principal()) ? "" : "stands where that of " + issuer + " belongs";
+                    : issuer.equals(next.getSubjectX500Principal())
+                            ? ""
+                            : "stands where that of " + issuer + " belongs";
             if (!problem.isEmpty()) {
                 throw new IOException("in \"" + file + "\" the certificate of " + next.getSubjectX500Principal() + " "
                         + problem + ": put the port's own certificate first, and after each one that of its issuer");

@@ -1,6 +1,5 @@
 package io.lockstep.node.tls;
 
-import java.util.stream.Stream;
 import io.netty.handler.codec.http2.Http2SecurityUtil;
 import io.netty.handler.ssl.ApplicationProtocolConfig;
 import io.netty.handler.ssl.ApplicationProtocolNames;
@@ -12,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** TLS of a connection from this node to a server outside of its cluster. */
 public final class OutgoingTls {
@@ -42,6 +42,10 @@ public final class OutgoingTls {
         if (authorities.isPresent()) {
             builder.trustManager(KeyMaterial.certificates(authorities.get()).toArray(X509Certificate[]::new));
         }
-        return KeyMaterial.build(builder, Stream.of(certificate, key, authorities).flatMap(Optional::stream).toList());
+        return KeyMaterial.build(
+                builder,
+                Stream.of(certificate, key, authorities)
+                        .flatMap(Optional::stream)
+                        .toList());
     }
 }

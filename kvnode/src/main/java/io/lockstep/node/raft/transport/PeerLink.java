@@ -349,8 +349,7 @@ final class PeerLink implements LaneStream.Owner {
             if (connectingSinceNanos == 0) {
                 connectingSinceNanos = nowNanos == 0 ? 1 : nowNanos;
             }
-            return nowNanos - connectingSinceNanos
-                    > 2 * timeoutNanos();
+            return nowNanos - connectingSinceNanos > 2 * timeoutNanos();
         }
 
         long timeoutNanos() {

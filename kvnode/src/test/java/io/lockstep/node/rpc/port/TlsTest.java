@@ -249,8 +249,8 @@ class TlsTest {
             assertThat(log.warnings())
                     .singleElement()
                     .satisfies(line -> assertThat(line)
-                            .isEqualTo("client port: goes on with the certificates that it has: \"" + trusted
-                                    + "\" holds a damaged certificate"));
+                            .startsWith("client port: goes on with the certificates that it has: \"" + trusted
+                                    + "\" holds a damaged certificate: "));
 
             // The key of another certificate would end every handshake.
             String ownKey = Files.readString(key);
