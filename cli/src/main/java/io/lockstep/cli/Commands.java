@@ -88,6 +88,7 @@ final class Commands {
             command("site promote", "SitePromoteCommand"),
             command("site verify", "SiteVerifyCommand"),
             command("site lost", "SiteLostCommand"),
+            command("site replay", "SiteReplayCommand"),
             command("site forget", "SiteForgetCommand"),
             withServer("certs", "CertsCommand"),
             command("lag", "LagCommand"),

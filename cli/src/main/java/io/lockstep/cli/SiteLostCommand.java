@@ -20,7 +20,7 @@ import picocli.CommandLine.Option;
             "Each change is a line of JSON with revision, type, key, value and previous_value. Keys and values that",
             "are not text are in key_base64, value_base64 and previous_value_base64. Keys with a lease also have lease",
             "or previous_lease, and a deletion at the end of a lease has \"expired\":true.",
-            "The list is complete if the exit code is 0.",
+            "The list is complete if the exit code is 0. \"kv site replay\" writes it to the site that leads.",
             "",
             "Where this site has compacted its history, only the last change of each key can be found: a note says up"
                     + " to",

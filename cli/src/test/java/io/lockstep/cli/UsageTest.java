@@ -74,7 +74,7 @@ final class UsageTest {
         get a --site b_c               | letters, digits and dashes
         status --site -b               | begins with no dash
         up --site abcdefghijklmnopqrstu | 1 to 20
-        site                           | status, follow, switch, promote, verify, lost, forget
+        site                           | status, follow, switch, promote, verify, lost, replay, forget
         site follow                    | HOST:PORT[,...]
         site follow http:/x            | endpoint "http:/x"
         site lost --since -1           | --since is -1
@@ -214,6 +214,7 @@ final class UsageTest {
                 "site promote",
                 "site verify",
                 "site lost",
+                "site replay",
                 "site forget",
                 "lag",
                 "shell",
