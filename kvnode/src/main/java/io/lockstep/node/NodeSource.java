@@ -26,6 +26,8 @@ record NodeSource(ReplicatedState state, NodeReplication replication) implements
 
     private static final ChangeChunk.Limit JUDGED_CHANGES = new ChangeChunk.Limit(10_000, 4 << 20, 4 << 20);
 
+    private static final int LEVEL_OF_CORRECTED_LEASES = 3;
+
     private static final ByteString ALL_KEYS = ByteString.copyFrom(new byte[1]);
 
     @Override
@@ -52,7 +54,7 @@ record NodeSource(ReplicatedState state, NodeReplication replication) implements
             if (from <= view.compactRevision()) {
                 return 0;
             }
-            ChangeChunk newest = view.changes(from, JUDGED_CHANGES, EveryChange.WANTED);
+            ChangeChunk newest = view.changes(from, JUDGED_CHANGES, new EveryChange());
             return newest.changes().size() / (double) (newest.to() - from + 1);
         }
     }
@@ -65,6 +67,16 @@ record NodeSource(ReplicatedState state, NodeReplication replication) implements
     @Override
     public CompletableFuture<CommandResult> propose(Command.Builder command, long deadlineNanos) {
         return replication.proposer.propose(command, deadlineNanos);
+    }
+
+    @Override
+    public boolean canCorrectLease(long id, long ttlSeconds) {
+        try (ReadView view = state.acquireView()) {
+            return view.leases(table -> table.find(id))
+                            .filter(lease -> lease.ttlSeconds() != ttlSeconds)
+                            .isPresent()
+                    && replication.proposer.allKnow(LEVEL_OF_CORRECTED_LEASES);
+        }
     }
 
     @Override

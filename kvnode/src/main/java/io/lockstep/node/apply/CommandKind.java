@@ -127,11 +127,11 @@ public record CommandKind(
             case FOLLOW ->
                 row(KEYS, MEMBERS_ONLY, (on, c) -> on.sites().follow(c.getFollow()))
                         .withCost(c -> WriteCost.ofChanges(c.getFollow().getEventsList()))
-                        .withLevel(c -> 2);
+                        .withLevel(SourceChanges::featureLevel);
             case PLACE ->
                 row(KEYS, MEMBERS_ONLY, (on, c) -> on.sites().place(c.getPlace()))
                         .withCost(c -> WriteCost.ofCopies(c.getPlace().getKeys().getPresentList()))
-                        .withLevel(c -> 2);
+                        .withLevel(SourceChanges::featureLevel);
 
             case COMMAND_NOT_SET ->
                 row(OTHER, MEMBERS_ONLY, (on, c) -> {

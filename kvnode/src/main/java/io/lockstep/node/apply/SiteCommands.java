@@ -118,7 +118,7 @@ final class SiteCommands {
             }
             case COMPLETE -> {
                 requireNextPiece(piece);
-                changes.complete(piece.getCopiedRevision(), piece.getComplete().getEventsList());
+                changes.complete(piece.getCopiedRevision(), piece.getComplete());
                 yield put(withoutCopy().clearCopyFirst().build());
             }
             case UNDO_CHANGES -> record.getCopiedRevision() == 0 ? record : undo(piece.getUndoChanges());

@@ -8,9 +8,12 @@ import io.lockstep.node.error.KvException;
 import io.lockstep.node.lease.LeaseTable;
 import io.lockstep.node.mvcc.MvccWriter;
 import io.lockstep.node.mvcc.StoredKeyValue;
+import io.lockstep.proto.log.CommandOrBuilder;
 import io.lockstep.proto.log.Follow;
 import io.lockstep.proto.log.Lead;
+import io.lockstep.proto.log.PlacedChanges;
 import io.lockstep.proto.log.PlacedKeys;
+import io.lockstep.proto.log.SourceLease;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -28,6 +31,13 @@ final class SourceChanges {
     SourceChanges(MvccWriter writer, SourceLeases leases) {
         this.writer = writer;
         this.leases = leases;
+    }
+
+    /** Returns the feature level of a {@code Follow} or {@code Place} command. */
+    static int featureLevel(CommandOrBuilder command) {
+        boolean replacesLease = command.getFollow().getLeasesList().stream().anyMatch(SourceLease::getReplaces)
+                || command.getPlace().getKeys().getLeasesList().stream().anyMatch(SourceLease::getReplaces);
+        return replacesLease || command.getPlace().getComplete().getAsPlaced() ? 3 : 2;
     }
 
     /**
@@ -124,15 +134,20 @@ final class SourceChanges {
     /**
      * Makes the copy visible to readers, once all its keys are stored.
      *
-     * @param events the events of the copied revision
+     * @param changes the events of the copied revision
      * @throws KvException.Rejected SITE_CHANGED: the copy lacks one of these events
      */
-    void complete(long copiedRevision, List<Event> events) {
-        Collection<Event> last = lastOfEachKey(events);
-        for (Event event : last) {
-            requirePlaced(event, copiedRevision);
+    void complete(long copiedRevision, PlacedChanges changes) {
+        if (changes.getAsPlaced()) {
+            if (copiedRevision != writer.revisions().current() + 1) {
+                throw SiteRules.refused("the copy holds more than the changes of revision " + copiedRevision);
+            }
+            writer.completeCopyAsPlaced();
+        } else {
+            Collection<Event> last = lastOfEachKey(changes.getEventsList());
+            last.forEach(event -> requirePlaced(event, copiedRevision));
+            writer.completeCopy(copiedRevision, last);
         }
-        writer.completeCopy(copiedRevision, last);
         leases.endAllWithoutKeys();
     }
 

@@ -45,7 +45,12 @@ final class SourceLeases {
     void begin(List<SourceLease> known) {
         ttls.clear();
         left.clear();
-        known.forEach(lease -> ttls.put(lease.getId(), lease.getTtl()));
+        for (SourceLease lease : known) {
+            ttls.put(lease.getId(), lease.getTtl());
+            if (lease.getReplaces() && table.has(lease.getId())) {
+                table.grantOrChange(lease.getId(), Math.min(lease.getTtl(), LeaseTable.MAX_TTL_SECONDS));
+            }
+        }
     }
 
     /**

@@ -2,15 +2,21 @@ package io.lockstep.node.mvcc;
 
 import com.google.protobuf.ByteString;
 
-/** For those who want to know of each change, but not what it replaced. */
-public enum EveryChange implements ChangeHistory.Wanted {
-    WANTED;
+/**
+ * Wants each change, but not what it replaced. Of a revision that exceeds the reader's limit, it gets only the changes
+ * that fit. One instance serves one read.
+ */
+public final class EveryChange implements ChangeHistory.Wanted {
+    /** The revision that has exceeded the limit, or 0. */
+    private long tooLarge;
 
     @Override
     public Part of(long revision, ByteString key) {
-        return Part.CHANGE;
+        return revision == tooLarge ? Part.NOTHING : Part.CHANGE;
     }
 
     @Override
-    public void leftOut(long revision, ByteString key) {}
+    public void leftOut(long revision, ByteString key) {
+        tooLarge = revision;
+    }
 }

@@ -307,6 +307,11 @@ public final class MvccWriter {
         revisions = new Revisions(copiedRevision, copiedRevision);
     }
 
+    /** Completes a copy of the very next revision. The copy's rows of history stay as the changes of that revision. */
+    public void completeCopyAsPlaced() {
+        revisions = new Revisions(nextRevision(), nextRevision());
+    }
+
     /** The command under way stands. */
     public void keepCommand() {
         revisions = revisionsWithin();

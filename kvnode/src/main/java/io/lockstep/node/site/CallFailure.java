@@ -13,7 +13,8 @@ import java.nio.channels.ClosedChannelException;
  */
 final class CallFailure {
     private static final String CLOSED =
-            "it closes the connection; its URL has to begin with https:// if it has TLS, and else with http://";
+            "it closed the connection without an answer; if it is running and this lasts, check that http:// or https://"
+                    + " in its URL matches its port";
 
     /** grpc's text for a connection that ended without an answer. */
     private static final String NETWORK_CLOSED = "Network closed for unknown reason";

@@ -7,12 +7,15 @@ import io.lockstep.api.RangeRequest;
 import io.lockstep.api.RangeResponse;
 import io.lockstep.api.mvcc.Event;
 import io.lockstep.api.mvcc.KeyValue;
+import io.lockstep.proto.log.Follow;
 import io.lockstep.proto.log.Place;
 import io.lockstep.proto.range.RangeEnds;
 import io.lockstep.proto.site.SiteRecord;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,7 +28,9 @@ import org.slf4j.LoggerFactory;
  * Other keys are fetched, or deleted if the source lacks them. If an operator ordered a copy regardless of this site's
  * content, equal revisions prove nothing, and all keys are fetched.
  *
- * <p>If the source compacts the copied revision meanwhile, the comparison restarts at a newer revision.
+ * <p>A source may compact its history more often than a copy takes. So a watch collects its changes from the start. When
+ * the copied revision is compacted, the copy stores those changes, which brings the keys that it already has to a newer
+ * revision, and continues at that revision where it was. Only if the watch has failed does it start over.
  *
  * <p>The copy runs on its own thread and blocks. An interrupt stops it.
  */
@@ -33,6 +38,10 @@ final class Copy {
     private static final Logger LOG = LoggerFactory.getLogger(Copy.class);
     private static final int PAGE_KEYS = 5_000;
     private static final int UNDONE_AT_ONCE = 10_000;
+    private static final int MAX_STARTS = 3;
+    /** How often the copy waits for its requests and notes how far it is. A compaction costs at most this much work. */
+    private static final long CHECKPOINT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
     private static final Comparator<ByteString> ORDER = ByteString.unsignedLexicographicalComparator();
 
     private final Link link;
@@ -40,6 +49,9 @@ final class Copy {
     private final long ownKeys;
     /** Whether keys here may have come from another store, so that equal revisions mean nothing. */
     private final boolean fetchesAll;
+
+    /** All keys before this one are stored here as the source has them at the copied revision. */
+    private ByteString copiedUpTo = SourceClient.FIRST_KEY;
 
     private long deletedKeys;
     private @Nullable EarlyWatch watch;
@@ -53,19 +65,23 @@ final class Copy {
 
     /** @throws RuntimeException if the copy fails; {@link Link#describe} turns it into a message */
     void run() throws InterruptedException {
+        int compactions = 0;
         while (true) {
             Newest newest = Waiting.on(link.source().newest(Waiting.TIMEOUT));
             link.requireSame(newest.clusterId());
             requireNewer(newest);
             LOG.info("copying the keys of {} at revision {}", link.source().endpointUrl(), newest.revision());
             try {
-                copyAt(newest.revision());
-                LOG.info("copied revision {} of the source", newest.revision());
+                LOG.info("copied revision {} of the source", copyFrom(newest.revision()));
                 return;
             } catch (RuntimeException failed) {
                 Status.Code code = SourceClient.codeOf(failed);
                 if (code == Status.Code.OUT_OF_RANGE) {
                     LOG.info("the source has compacted revision {} while it was copied", newest.revision());
+                    if (++compactions == MAX_STARTS) {
+                        throw new FollowException("the copy starts over again and again, because the source compacts"
+                                + " its history faster than its changes arrive here: make it keep more history");
+                    }
                 } else if (code != Status.Code.RESOURCE_EXHAUSTED || !transfer.shrink()) {
                     throw failed;
                 }
@@ -90,33 +106,94 @@ final class Copy {
         }
     }
 
-    private void copyAt(long revision) throws InterruptedException {
-        CompletableFuture<List<Event>> changes = RevisionChanges.at(revision, link.source());
-        EarlyWatch early = EarlyWatch.begin(link.source(), revision + 1);
+    /** Returns the revision at which the copy has ended. */
+    private long copyFrom(long first) throws InterruptedException {
+        CompletableFuture<Optional<List<Event>>> changes = RevisionChanges.at(first, link.source());
+        EarlyWatch early = EarlyWatch.begin(link.source(), first + 1);
         try {
+            long revision = first;
+            copiedUpTo = SourceClient.FIRST_KEY;
             transfer.begin(revision);
-            OwnKeys own = new OwnKeys(link.here());
-            RangeEnds ranges = new RangeEnds();
-            while (!ranges.isComplete()) {
-                RangeResponse page = list(ranges, revision);
-                if (ranges.from().equals(SourceClient.FIRST_KEY)) {
-                    requireFewDeletions(ownKeys - page.getCount());
+            while (!completeAt(revision, changes, early)) {
+                List<Follow> newer = early.takeRevisions(Link.ANSWER_TIMEOUT);
+                if (newer.isEmpty()) {
+                    throw Status.OUT_OF_RANGE.asRuntimeException();
                 }
-                for (KeyValue key : page.getKvsList()) {
-                    compare(key, own);
-                }
-                ranges.onPage(page, PAGE_KEYS);
+                revision += newer.size();
+                transfer.begin(revision);
+                transfer.apply(newer.stream()
+                        .flatMap(each -> each.getEventsList().stream())
+                        .toList());
+                changes.cancel(false);
+                changes = CompletableFuture.completedFuture(Optional.of(newer.get(newer.size() - 1))
+                        .filter(last -> last.getSerializedSize() <= RevisionChanges.MAX_BYTES)
+                        .map(Follow::getEventsList));
             }
-            deleteUpTo(null, own);
-            transfer.finish();
-            transfer.complete(Waiting.on(changes));
             watch = early;
+            return revision;
         } finally {
             changes.cancel(false);
             if (watch == null) {
                 early.close();
             }
         }
+    }
+
+    /** Returns false if the copy has to move on to a newer revision first. */
+    private boolean completeAt(long revision, CompletableFuture<Optional<List<Event>>> changes, EarlyWatch early)
+            throws InterruptedException {
+        try {
+            if (!copyRest(revision, early)) {
+                return false;
+            }
+            Optional<List<Event>> events = Waiting.on(changes);
+            if (events.isPresent()) {
+                transfer.complete(events.get());
+            } else {
+                transfer.completeLargeRevision();
+            }
+            return true;
+        } catch (RuntimeException failed) {
+            if (SourceClient.codeOf(failed) != Status.Code.OUT_OF_RANGE) {
+                throw failed;
+            }
+            return false;
+        }
+    }
+
+    /** Copies the keys from {@link #copiedUpTo} on. Returns false if it has stopped early to empty the watch's buffer. */
+    private boolean copyRest(long revision, EarlyWatch early) throws InterruptedException {
+        OwnKeys own = new OwnKeys(link.here(), copiedUpTo);
+        RangeEnds ranges = new RangeEnds(copiedUpTo);
+        long checkpointNanos = System.nanoTime();
+        for (boolean isFirstPage = true; !ranges.isComplete(); isFirstPage = false) {
+            RangeResponse page = list(ranges, revision);
+            if (ranges.from().equals(SourceClient.FIRST_KEY)) {
+                requireFewDeletions(ownKeys - page.getCount());
+            }
+            for (KeyValue key : page.getKvsList()) {
+                compare(key, own);
+                if (System.nanoTime() - checkpointNanos > CHECKPOINT_NANOS) {
+                    checkpoint(key);
+                    checkpointNanos = System.nanoTime();
+                    if (early.isFilling()) {
+                        return false;
+                    }
+                }
+            }
+            if (isFirstPage && page.getKvsCount() > 0) {
+                checkpoint(page.getKvs(page.getKvsCount() - 1)); // so that even a short scan makes progress
+            }
+            ranges.onPage(page, PAGE_KEYS);
+        }
+        deleteUpTo(null, own);
+        transfer.finish();
+        return true;
+    }
+
+    private void checkpoint(KeyValue last) throws InterruptedException {
+        transfer.finish();
+        copiedUpTo = OwnKeys.after(last.getKey());
     }
 
     private RangeResponse list(RangeEnds ranges, long revision) throws InterruptedException {

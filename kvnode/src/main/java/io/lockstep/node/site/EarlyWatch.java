@@ -2,8 +2,12 @@ package io.lockstep.node.site;
 
 import io.grpc.Status;
 import io.lockstep.api.WatchResponse;
+import io.lockstep.proto.log.Follow;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,7 +23,12 @@ final class EarlyWatch implements SourceWatch.Listener, AutoCloseable {
      */
     static final long MAX_BYTES = 32 << 20;
 
-    private final long firstRevision;
+    private static final RevisionFeed.Limits UNLIMITED =
+            new RevisionFeed.Limits(Integer.MAX_VALUE, Long.MAX_VALUE, Integer.MAX_VALUE);
+
+    /** The first revision in the buffer. */
+    private long firstRevision;
+
     private final Deque<WatchResponse> kept = new ArrayDeque<>();
     private long keptBytes;
 
@@ -60,6 +69,7 @@ final class EarlyWatch implements SourceWatch.Listener, AutoCloseable {
         kept.add(answer);
         keptBytes += answer.getSerializedSize();
         requested = false;
+        notifyAll();
         if (listener != null) {
             deliver(from, listener);
         } else if (keptBytes > MAX_BYTES) {
@@ -73,9 +83,46 @@ final class EarlyWatch implements SourceWatch.Listener, AutoCloseable {
     @Override
     public synchronized void onEnd(Status status) {
         over = true;
+        notifyAll();
         if (listener != null) {
             listener.onEnd(status);
         }
+    }
+
+    /** Whether the copy should empty the buffer by {@link #takeRevisions} before it overflows. */
+    synchronized boolean isFilling() {
+        return !over && keptBytes > MAX_BYTES / 2 && hasRevision();
+    }
+
+    /**
+     * Removes all whole revisions from the buffer, so that the copy can move on to the newest of them. Blocks until there
+     * is one.
+     *
+     * @return empty if none has arrived in time, or if the watch has ended or left one out
+     */
+    synchronized List<Follow> takeRevisions(Duration timeout) throws InterruptedException {
+        long deadlineNanos = System.nanoTime() + timeout.toNanos();
+        while (!over && !hasRevision() && deadlineNanos - System.nanoTime() > 0) {
+            TimeUnit.NANOSECONDS.timedWait(this, deadlineNanos - System.nanoTime());
+        }
+        RevisionFeed feed = new RevisionFeed(UNLIMITED, 0, firstRevision - 1);
+        while (hasRevision()) {
+            WatchResponse answer = kept.remove();
+            keptBytes -= answer.getSerializedSize();
+            feed.onAnswer(answer);
+        }
+        if (over || feed.end().isPresent()) {
+            close();
+            return List.of();
+        }
+        firstRevision = feed.last() + 1;
+        return feed.takeCommands();
+    }
+
+    /** Whether the buffer holds an answer that ends a revision or the watch. */
+    private boolean hasRevision() {
+        return kept.stream()
+                .anyMatch(answer -> answer.getCanceled() || (answer.getEventsCount() > 0 && !answer.getFragment()));
     }
 
     /**

@@ -11,11 +11,9 @@ import io.lockstep.proto.log.Follow;
 import io.lockstep.proto.log.SourceLease;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -172,11 +170,7 @@ final class Following implements Attempt, SourceWatch.Listener {
     }
 
     private void propose(Follow command) {
-        Set<Long> named = command.getEventsList().stream()
-                .map(event -> event.getKv().getLease())
-                .filter(lease -> lease != 0)
-                .collect(Collectors.toSet());
-        CompletableFuture<List<SourceLease>> leases = link.leases().of(named);
+        CompletableFuture<List<SourceLease>> leases = link.leases().ofChanges(command.getEventsList(), link.here());
         CompletableFuture<CompletableFuture<?>> proposed = order.thenCombine(
                 leases,
                 (before, known) -> link.propose(

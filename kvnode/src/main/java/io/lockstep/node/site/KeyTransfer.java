@@ -1,12 +1,13 @@
 package io.lockstep.node.site;
 
 import com.google.protobuf.ByteString;
+import io.grpc.Status;
 import io.lockstep.api.KVGrpc;
 import io.lockstep.api.RangeRequest;
+import io.lockstep.api.RangeResponse;
 import io.lockstep.api.RequestOp;
 import io.lockstep.api.ResponseOp;
 import io.lockstep.api.TxnRequest;
-import io.lockstep.api.TxnResponse;
 import io.lockstep.api.mvcc.Event;
 import io.lockstep.api.mvcc.KeyValue;
 import io.lockstep.node.apply.CommandResult;
@@ -18,13 +19,13 @@ import io.lockstep.proto.log.PlacedKeys;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 
 /**
  * Fetches keys of the source at one revision and stores them here piece by piece, while further requests are in flight.
@@ -74,12 +75,20 @@ final class KeyTransfer {
      */
     private volatile int keysAtOnce = FIRST_KEYS;
 
+    /**
+     * Whether each range needs its own call. A source may allow fewer operations in a transaction than etcd's default,
+     * and before 3.5.7 an etcd over its quota refuses even those that only read. Event loops write this field; the
+     * copying thread reads it.
+     */
+    private volatile boolean refusesTxn;
+
     KeyTransfer(Link link) {
         this.link = link;
     }
 
     void begin(long copied) {
         abandon();
+        link.leases().clear();
         synchronized (this) {
             revision = copied;
             pieces = link.here().site().getCopiedPieces();
@@ -116,6 +125,24 @@ final class KeyTransfer {
         }
     }
 
+    /** Stores the outcome of changes that a watch has delivered, and returns once it is applied. */
+    void apply(List<Event> changes) throws InterruptedException {
+        Map<ByteString, Event> newest = new LinkedHashMap<>();
+        changes.forEach(change -> newest.put(change.getKv().getKey(), change));
+        List<KeyValue> present = new ArrayList<>();
+        for (Event change : newest.values()) {
+            if (change.getType() == Event.EventType.DELETE) {
+                delete(change.getKv().getKey());
+            } else {
+                present.add(change.getKv());
+            }
+        }
+        for (List<KeyValue> piece : inPieces(present)) {
+            add(place(piece));
+        }
+        finish();
+    }
+
     /** Returns once everything is applied. */
     void finish() throws InterruptedException {
         send();
@@ -146,13 +173,37 @@ final class KeyTransfer {
         if (ranges.isEmpty()) {
             return;
         }
-        TxnRequest.Builder txn = TxnRequest.newBuilder();
-        ranges.forEach(range -> txn.addSuccess(RequestOp.newBuilder().setRequestRange(range)));
+        List<RangeRequest> requests =
+                ranges.stream().map(RangeRequest.Builder::build).toList();
         ranges.clear();
         wanted = 0;
-        add(link.source()
+        add((refusesTxn ? readEach(requests) : readAtOnce(requests)).thenCompose(this::placeFetched));
+    }
+
+    private CompletableFuture<List<RangeResponse>> readAtOnce(List<RangeRequest> requests) {
+        TxnRequest.Builder txn = TxnRequest.newBuilder();
+        requests.forEach(range -> txn.addSuccess(RequestOp.newBuilder().setRequestRange(range)));
+        return link.source()
                 .call(KVGrpc.getTxnMethod(), txn.build(), Waiting.TIMEOUT)
-                .thenCompose(this::place));
+                .thenApply(answer -> answer.getResponsesList().stream()
+                        .map(ResponseOp::getResponseRange)
+                        .toList())
+                .exceptionallyCompose(failure -> {
+                    Status.Code code = SourceClient.codeOf(failure);
+                    if (code != Status.Code.RESOURCE_EXHAUSTED && code != Status.Code.INVALID_ARGUMENT) {
+                        return CompletableFuture.failedFuture(KvException.causeOf(failure));
+                    }
+                    refusesTxn = true;
+                    return readEach(requests);
+                });
+    }
+
+    private CompletableFuture<List<RangeResponse>> readEach(List<RangeRequest> requests) {
+        List<CompletableFuture<RangeResponse>> answers = requests.stream()
+                .map(range -> link.source().call(KVGrpc.getRangeMethod(), range, Waiting.TIMEOUT))
+                .toList();
+        return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
+                .thenApply(all -> answers.stream().map(CompletableFuture::join).toList());
     }
 
     private void sendAbsent() throws InterruptedException {
@@ -171,38 +222,33 @@ final class KeyTransfer {
         }
     }
 
-    private CompletableFuture<?> place(TxnResponse answer) {
-        List<CompletableFuture<?>> placed = new ArrayList<>();
-        List<KeyValue> piece = new ArrayList<>();
+    private CompletableFuture<?> placeFetched(List<RangeResponse> answers) {
+        List<KeyValue> keys =
+                answers.stream().flatMap(answer -> answer.getKvsList().stream()).toList();
+        long bytes = keys.stream().mapToLong(KeyValue::getSerializedSize).sum();
+        long bytesEach = Math.max(1, bytes / Math.max(1, keys.size()));
+        keysAtOnce = (int) Math.max(1, Math.min(MAX_KEYS, PIECE_BYTES / bytesEach));
+        return CompletableFuture.allOf(inPieces(keys).stream().map(this::place).toArray(CompletableFuture[]::new));
+    }
+
+    private static List<List<KeyValue>> inPieces(List<KeyValue> keys) {
+        List<List<KeyValue>> pieces = new ArrayList<>();
+        int first = 0;
         long bytes = 0;
-        int keys = 0;
-        for (ResponseOp range : answer.getResponsesList()) {
-            for (KeyValue key : range.getResponseRange().getKvsList()) {
-                piece.add(key);
-                bytes += key.getSerializedSize();
-                keys++;
-                if (bytes > PIECE_BYTES) {
-                    placed.add(place(piece));
-                    piece = new ArrayList<>();
-                    bytes = 0;
-                }
+        for (int end = 1; end <= keys.size(); end++) {
+            bytes += keys.get(end - 1).getSerializedSize();
+            if (bytes > PIECE_BYTES || end - first == MAX_KEYS || end == keys.size()) {
+                pieces.add(keys.subList(first, end));
+                first = end;
+                bytes = 0;
             }
         }
-        if (!piece.isEmpty()) {
-            placed.add(place(piece));
-        }
-        long bytesEach = Math.max(1, answer.getSerializedSize() / Math.max(1, keys));
-        keysAtOnce = (int) Math.max(1, Math.min(MAX_KEYS, PIECE_BYTES / bytesEach));
-        return CompletableFuture.allOf(placed.toArray(CompletableFuture[]::new));
+        return pieces;
     }
 
     private CompletableFuture<?> place(List<KeyValue> keys) {
-        Set<Long> leases = keys.stream()
-                .map(KeyValue::getLease)
-                .filter(lease -> lease != 0)
-                .collect(Collectors.toSet());
         return link.leases()
-                .of(leases)
+                .ofKeys(keys, link.here())
                 .thenCompose(known -> propose(PlacedKeys.newBuilder()
                         .addAllPresent(keys)
                         .addAllLeases(known)
@@ -230,7 +276,21 @@ final class KeyTransfer {
 
     /** Proposes the last piece, which makes the whole copy visible to readers, and waits until it is applied. */
     void complete(List<Event> changes) throws InterruptedException {
-        Waiting.on(propose(
-                Place.newBuilder().setComplete(PlacedChanges.newBuilder().addAllEvents(changes))));
+        complete(PlacedChanges.newBuilder().addAllEvents(changes));
+    }
+
+    /**
+     * Completes the copy of a revision whose events don't fit into a command. If it is the next revision here, its
+     * changes are exactly what the copy has placed, and watchers get those. Otherwise all watchers that are behind end as
+     * after a compaction, and one that starts at the copied revision gets no event of it.
+     */
+    void completeLargeRevision() throws InterruptedException {
+        boolean isNext =
+                revision == link.here().revision() + 1 && !link.record().getCopyFirst();
+        complete(PlacedChanges.newBuilder().setAsPlaced(isNext));
+    }
+
+    private void complete(PlacedChanges.Builder changes) throws InterruptedException {
+        Waiting.on(propose(Place.newBuilder().setComplete(changes)));
     }
 }

@@ -12,11 +12,12 @@ final class OwnKeys {
 
     private final Standby here;
     private final Deque<KeyValue> page = new ArrayDeque<>();
-    private ByteString from = SourceClient.FIRST_KEY;
+    private ByteString from;
     private boolean more = true;
 
-    OwnKeys(Standby here) {
+    OwnKeys(Standby here, ByteString first) {
         this.here = here;
+        this.from = first;
     }
 
     /** Returns the next key without consuming it, or null if there is none. */

@@ -131,6 +131,7 @@ public final class Promotion {
         return ThisSite.changeOf(site)
                 .setLead(Lead.newBuilder()
                         .setEpoch(Math.max(site.getEpoch(), sourceEpoch) + 1)
+                        .setAllLeases(true) // the source may have revoked the leases that have no keys here
                         .setSkippedRevisions(SKIPPED_REVISIONS))
                 .build();
     }

@@ -5,6 +5,7 @@ import io.lockstep.api.WatchResponse;
 import io.lockstep.api.mvcc.Event;
 import io.lockstep.proto.log.Follow;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
@@ -16,19 +17,18 @@ final class RevisionChanges implements SourceWatch.Listener {
      */
     private static final long PATIENCE_SECONDS = 5;
 
-    private static final int MAX_BYTES = 8 << 20;
+    /** The events have to fit into one command. */
+    static final int MAX_BYTES = 8 << 20;
 
-    private final long revision;
     private final RevisionFeed feed;
-    private final CompletableFuture<List<Event>> changes = new CompletableFuture<>();
+    private final CompletableFuture<Optional<List<Event>>> changes = new CompletableFuture<>();
 
     private RevisionChanges(long revision) {
-        this.revision = revision;
         this.feed = new RevisionFeed(new RevisionFeed.Limits(1, MAX_BYTES, MAX_BYTES), 0, revision - 1);
     }
 
-    /** @return fails with OUT_OF_RANGE if the source has compacted that revision */
-    static CompletableFuture<List<Event>> at(long revision, SourceClient source) {
+    /** @return empty if the events exceed {@link #MAX_BYTES}; fails with OUT_OF_RANGE if the source has compacted that revision */
+    static CompletableFuture<Optional<List<Event>>> at(long revision, SourceClient source) {
         RevisionChanges question = new RevisionChanges(revision);
         SourceWatch watch = source.watch(Following.allFrom(revision), question);
         CompletableFuture.delayedExecutor(PATIENCE_SECONDS, TimeUnit.SECONDS).execute(watch::askProgress);
@@ -38,11 +38,11 @@ final class RevisionChanges implements SourceWatch.Listener {
     @Override
     public void onAnswer(SourceWatch watch, WatchResponse answer) {
         if (!answer.getCreated() && !answer.getCanceled() && answer.getEventsCount() == 0 && !answer.getFragment()) {
-            changes.complete(List.of()); // a progress notification: the revision has no events
+            changes.complete(Optional.of(List.of())); // a progress notification: the revision has no events
         }
         feed.onAnswer(answer);
         for (Follow first : feed.takeCommands()) {
-            changes.complete(first.getEventsList());
+            changes.complete(Optional.of(first.getEventsList()));
         }
         feed.end().ifPresent(this::end);
         watch.next();
@@ -52,11 +52,9 @@ final class RevisionChanges implements SourceWatch.Listener {
         if (end instanceof RevisionFeed.End.TooFarBehind) {
             changes.completeExceptionally(Status.OUT_OF_RANGE.asRuntimeException());
         } else if (end instanceof RevisionFeed.End.OutOfOrder) {
-            changes.complete(List.of());
+            changes.complete(Optional.of(List.of()));
         } else if (end instanceof RevisionFeed.End.TooLarge) {
-            changes.completeExceptionally(new FollowException("revision " + revision
-                    + " of the source changes too much at once to be copied: this goes on after the"
-                    + " next change there"));
+            changes.complete(Optional.empty());
         } else if (end instanceof RevisionFeed.End.Interrupted interrupted) {
             changes.completeExceptionally(new FollowException(interrupted.reason()));
         }

@@ -155,6 +155,12 @@ public final class SourceClient implements AutoCloseable {
         return Status.fromThrowable(KvException.causeOf(failure)).getCode();
     }
 
+    /** Whether another member may answer. A learner refuses with UNAVAILABLE up to etcd 3.5, and with another code since. */
+    private static boolean isOfOneMember(Status status) {
+        return NO_ANSWER.contains(status.getCode())
+                || KvError.LEARNER_NOT_SUPPORTED.text().equals(status.getDescription());
+    }
+
     /** Whether the call failed because the other site does not lead. All of its members would answer the same. */
     static boolean isSiteRefusal(Throwable failure) {
         String text = String.valueOf(
@@ -184,7 +190,7 @@ public final class SourceClient implements AutoCloseable {
             MethodDescriptor<Q, A> method, Q request, long deadlineNanos, int left) {
         SourceEndpoint asked = endpoint();
         return once(asked, method, request, deadlineNanos, left).exceptionallyCompose(failure -> {
-            if (!NO_ANSWER.contains(codeOf(failure)) || isSiteRefusal(failure)) {
+            if (!isOfOneMember(Status.fromThrowable(KvException.causeOf(failure))) || isSiteRefusal(failure)) {
                 return CompletableFuture.failedFuture(KvException.causeOf(failure));
             }
             leave(asked);
@@ -251,7 +257,7 @@ public final class SourceClient implements AutoCloseable {
 
             @Override
             public void onEnd(Status status) {
-                if (NO_ANSWER.contains(status.getCode())) {
+                if (isOfOneMember(status)) {
                     leave(asked);
                 }
                 listener.onEnd(status);

@@ -31,6 +31,9 @@ public interface Standby {
     /** Proposes a command: see {@link io.lockstep.node.propose.Proposer#propose}. */
     CompletableFuture<CommandResult> propose(Command.Builder command, long deadlineNanos);
 
+    /** Whether this site has the lease with another TTL, and all its members know the command that corrects it. */
+    boolean canCorrectLease(long id, long ttlSeconds);
+
     /** How many keys readers see. */
     long keyCount();
 

@@ -65,7 +65,7 @@ final class StoppedEtcd {
         try (ReadView view = self.views().get()) {
             long from = Math.max(view.compactRevision() + 1, view.revision() - NAMED_KEYS + 1);
             for (KeyChange change :
-                    view.changes(from, NEWEST_CHANGES, EveryChange.WANTED).changes()) {
+                    view.changes(from, NEWEST_CHANGES, new EveryChange()).changes()) {
                 keys.add(change.key().toStringUtf8());
             }
         }

@@ -56,6 +56,11 @@ final class BusySite implements Standby {
     }
 
     @Override
+    public boolean canCorrectLease(long id, long ttlSeconds) {
+        return false;
+    }
+
+    @Override
     public long keyCount() {
         return 0;
     }

@@ -48,7 +48,8 @@ class CallFailureTest {
                 .startsWith("the source does not answer: it does not accept the certificate of --site-cert");
         assertThat(broken(new NotSslRecordException("not an SSL/TLS record: 00")))
                 .isEqualTo("the source does not answer: it speaks no TLS, so its URL has to begin with http://");
-        assertThat(broken(new ClosedChannelException())).contains("its URL has to begin with https:// if it has TLS");
+        assertThat(broken(new ClosedChannelException()))
+                .contains("it closed the connection without an answer; if it is running");
         assertThat(broken(new ConnectException("finishConnect(..) failed with error(-111): Connection refused")))
                 .isEqualTo("the source does not answer: Connection refused");
     }

@@ -25,7 +25,7 @@ public final class RangeEnds {
 
     private static final int MAX_BYTE = 0xff;
 
-    private ByteString from = ZERO;
+    private ByteString from;
     private ByteString end = ZERO;
 
     /** How many bytes tell the keys of a range from those of the next one. */
@@ -38,6 +38,15 @@ public final class RangeEnds {
     private boolean ascended;
 
     private boolean complete;
+
+    public RangeEnds() {
+        this(ZERO);
+    }
+
+    /** Divides only the keys from this one on. */
+    public RangeEnds(ByteString first) {
+        this.from = first;
+    }
 
     /** Where the next range begins. */
     public ByteString from() {

@@ -1,0 +1,304 @@
+package io.lockstep.node.embedded;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.google.protobuf.ByteString;
+import io.grpc.Status;
+import io.grpc.stub.StreamObserver;
+import io.lockstep.api.CompactionRequest;
+import io.lockstep.api.DeleteRangeRequest;
+import io.lockstep.api.KVGrpc;
+import io.lockstep.api.LeaseGrantRequest;
+import io.lockstep.api.LeaseGrpc;
+import io.lockstep.api.LeaseRevokeRequest;
+import io.lockstep.api.LeaseTimeToLiveRequest;
+import io.lockstep.api.PutRequest;
+import io.lockstep.api.RangeRequest;
+import io.lockstep.api.RangeResponse;
+import io.lockstep.api.RequestOp;
+import io.lockstep.api.TxnRequest;
+import io.lockstep.api.WatchCreateRequest;
+import io.lockstep.api.WatchGrpc;
+import io.lockstep.api.WatchRequest;
+import io.lockstep.api.WatchResponse;
+import io.lockstep.node.error.KvError;
+import io.lockstep.proto.site.LeadSiteRequest;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** A standby gets its source's data whatever the limits of the source are, and however it uses revisions and leases. */
+@Tag("cluster")
+@Tag("full")
+class SourceQuirksTest {
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final ByteString ALL = ByteString.copyFrom(new byte[1]);
+
+    private final EmbeddedCluster a = EmbeddedCluster.start(1);
+    private final EmbeddedCluster b = EmbeddedCluster.start(1);
+
+    @AfterEach
+    void stop() {
+        b.close();
+        a.close();
+    }
+
+    @Test
+    void copy_sourceIsOverItsQuotaAndListsALearnerFirst_isComplete() throws IOException {
+        fill("k", 200);
+        compact();
+        try (EtcdFront learner = new EtcdFront(a.channel(0), request -> {
+                    throw refusal(Status.FAILED_PRECONDITION, KvError.LEARNER_NOT_SUPPORTED);
+                });
+                EtcdFront full = new EtcdFront(a.channel(0), request -> {
+                    if (request instanceof TxnRequest) {
+                        throw refusal(Status.RESOURCE_EXHAUSTED, KvError.NO_SPACE);
+                    }
+                })) {
+            SiteCalls.follow(b, List.of(learner.endpoint(), full.endpoint()), false);
+
+            awaitSame();
+        }
+    }
+
+    @Test
+    void copy_sourceCompactsBetweenAnyTwoPages_isComplete() throws IOException {
+        fill("k", 12_000);
+        compact();
+        AtomicInteger pages = new AtomicInteger();
+        try (EtcdFront busy = new EtcdFront(a.channel(0), request -> {
+            if (request instanceof RangeRequest page && page.getLimit() > 1 && pages.incrementAndGet() % 2 == 0) {
+                // Keys change both behind the copy and ahead of it.
+                put("a" + pages, 0);
+                put("z" + pages, 0);
+                delete("k" + (100_000 + pages.get()), "");
+                put("k" + (100_100 + pages.get()), 0);
+                compact();
+            }
+        })) {
+            SiteCalls.follow(b, List.of(busy.endpoint()), false);
+
+            awaitSame();
+            assertThat(pages).hasValueGreaterThan(2);
+            put("afterwards", 0);
+            awaitSame();
+        }
+    }
+
+    @Test
+    void copy_sourceCompactsAndItsWatchFails_statusNamesTheProblem() throws IOException {
+        AtomicInteger watches = new AtomicInteger(); // the first one reports the compaction that makes a copy necessary
+        fill("k", 200);
+        compact();
+        try (EtcdFront busy = new EtcdFront(a.channel(0), request -> {
+            if (request instanceof RangeRequest page && page.getLimit() > 1) {
+                put("k", 0);
+                compact();
+            } else if (request.equals(WatchGrpc.getWatchMethod()) && watches.incrementAndGet() > 1) {
+                throw Status.UNKNOWN.asRuntimeException();
+            }
+        })) {
+            SiteCalls.follow(b, List.of(busy.endpoint()), false);
+
+            await().atMost(PATIENCE)
+                    .until(() -> SiteCalls.status(b).getLink().getProblem().contains("the copy starts over"));
+        }
+    }
+
+    @Test
+    void follow_newestRevisionDoesNotFitIntoACommand_arrivesWithItsEvents() {
+        SiteCalls.follow(b, a.endpoints(), false);
+        fill("k", 1_000);
+        fill("large/" + "x".repeat(10_000), 900);
+        awaitSame();
+        AtomicInteger deletions = watchFrom(revision(b) + 1);
+
+        delete("large/", "large0");
+
+        awaitSame();
+        await().atMost(PATIENCE).until(() -> deletions.get() == 900);
+    }
+
+    @Test
+    @Timeout(120)
+    void switch_etcdHasJustWrittenALargeRevision_answers() throws IOException {
+        try (EtcdFront etcd = new EtcdFront(a.channel(0), request -> {})) {
+            SiteCalls.follow(b, List.of(etcd.endpoint()), false);
+            Calls.put(a.channel(0), "large", "x".repeat(1_200_000));
+            put("second", 0);
+            put("third", 0);
+            awaitSame();
+
+            // The deadline ends before the etcd has been quiet for long enough, so the answer names its last writes.
+            await().atMost(PATIENCE)
+                    .untilAsserted(() -> assertThat(failureOfSwitch()).contains("written last"));
+        }
+    }
+
+    private String failureOfSwitch() {
+        try {
+            return SiteCalls.sites(b)
+                    .withDeadlineAfter(2, TimeUnit.SECONDS)
+                    .lead(LeadSiteRequest.getDefaultInstance())
+                    .toString();
+        } catch (RuntimeException failed) {
+            return failed.toString();
+        }
+    }
+
+    @Test
+    void lease_idIsGrantedAgain_hasItsNewTtl() {
+        SiteCalls.follow(b, a.endpoints(), false);
+        grant(7, 100);
+        put("first", 7);
+        put("first", 0); // so the revocation deletes nothing
+        awaitSame();
+        revoke(a, 7);
+        grant(7, 600);
+        put("second", 7);
+        awaitSame();
+        assertThat(grantedTtl(b, 7)).isEqualTo(600);
+
+        b.stop(0);
+        revoke(a, 7);
+        grant(7, 900);
+        put("third", 7);
+        put("last", 0);
+        compact();
+        b.restart(0);
+        awaitSame();
+
+        assertThat(grantedTtl(b, 7)).as("after a copy").isEqualTo(900);
+    }
+
+    @Test
+    void promotion_sourceHasRevokedALeaseWithoutKeys_doesNotReviveIt() {
+        SiteCalls.follow(b, a.endpoints(), false);
+        grant(7, 600);
+        put("k", 0);
+        awaitSame();
+        SiteCalls.yieldTo(a, b);
+        SiteCalls.lead(b);
+        revoke(b, 7);
+        b.kill(0);
+
+        SiteCalls.promote(a, true);
+
+        assertThat(grantedTtl(a, 7)).isZero();
+    }
+
+    private static RuntimeException refusal(Status status, KvError error) {
+        return status.withDescription(error.text()).asRuntimeException();
+    }
+
+    private void awaitSame() {
+        await().atMost(PATIENCE).ignoreExceptions().until(() -> revision(b) == revision(a));
+        assertThat(keys(b).getKvsList().equals(keys(a).getKvsList()))
+                .as("same keys")
+                .isTrue();
+    }
+
+    private static long revision(EmbeddedCluster site) {
+        return kv(site).range(RangeRequest.newBuilder()
+                        .setKey(ALL)
+                        .setSerializable(true)
+                        .build())
+                .getHeader()
+                .getRevision();
+    }
+
+    private static RangeResponse keys(EmbeddedCluster site) {
+        return kv(site).withMaxInboundMessageSize(64 << 20)
+                .range(RangeRequest.newBuilder()
+                        .setKey(ALL)
+                        .setRangeEnd(ALL)
+                        .setSerializable(true)
+                        .build());
+    }
+
+    /** Counts the events at the standby. */
+    private AtomicInteger watchFrom(long revision) {
+        AtomicInteger events = new AtomicInteger();
+        WatchGrpc.newStub(b.channel(0))
+                .withMaxInboundMessageSize(64 << 20)
+                .watch(new StreamObserver<>() {
+                    @Override
+                    public void onNext(WatchResponse answer) {
+                        events.addAndGet(answer.getEventsCount());
+                    }
+
+                    @Override
+                    public void onError(Throwable ended) {}
+
+                    @Override
+                    public void onCompleted() {}
+                })
+                .onNext(WatchRequest.newBuilder()
+                        .setCreateRequest(WatchCreateRequest.newBuilder()
+                                .setKey(ALL)
+                                .setRangeEnd(ALL)
+                                .setStartRevision(revision))
+                        .build());
+        return events;
+    }
+
+    private static KVGrpc.KVBlockingStub kv(EmbeddedCluster site) {
+        return KVGrpc.newBlockingStub(site.channel(0)).withDeadlineAfter(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+    }
+
+    private void fill(String prefix, int keys) {
+        for (int first = 0; first < keys; first += 100) {
+            TxnRequest.Builder txn = TxnRequest.newBuilder();
+            for (int i = first; i < first + 100; i++) {
+                txn.addSuccess(RequestOp.newBuilder().setRequestPut(request(prefix + (100_000 + i), 0)));
+            }
+            var unused = kv(a).txn(txn.build());
+        }
+    }
+
+    private static PutRequest request(String key, long lease) {
+        return PutRequest.newBuilder()
+                .setKey(ByteString.copyFromUtf8(key))
+                .setLease(lease)
+                .build();
+    }
+
+    private void put(String key, long lease) {
+        var unused = kv(a).put(request(key, lease));
+    }
+
+    private void delete(String key, String end) {
+        var unused = kv(a).deleteRange(DeleteRangeRequest.newBuilder()
+                .setKey(ByteString.copyFromUtf8(key))
+                .setRangeEnd(ByteString.copyFromUtf8(end))
+                .build());
+    }
+
+    private void compact() {
+        var unused = kv(a).compact(
+                        CompactionRequest.newBuilder().setRevision(revision(a)).build());
+    }
+
+    private void grant(long id, long ttl) {
+        var unused = LeaseGrpc.newBlockingStub(a.channel(0))
+                .leaseGrant(LeaseGrantRequest.newBuilder().setID(id).setTTL(ttl).build());
+    }
+
+    private static void revoke(EmbeddedCluster site, long id) {
+        var unused = LeaseGrpc.newBlockingStub(site.channel(0))
+                .leaseRevoke(LeaseRevokeRequest.newBuilder().setID(id).build());
+    }
+
+    private static long grantedTtl(EmbeddedCluster site, long id) {
+        return LeaseGrpc.newBlockingStub(site.channel(0))
+                .leaseTimeToLive(LeaseTimeToLiveRequest.newBuilder().setID(id).build())
+                .getGrantedTTL();
+    }
+}
