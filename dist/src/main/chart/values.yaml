@@ -33,7 +33,8 @@ tls:
   # For the client port. Clients log in by password or without: Kubernetes has no certificate to show when it asks for the health.
   client: ""
   # For the peer port: set it at the first installation or never, since the members' URLs stay. Without it only the chart's network policy
-  # protects the data, if the network plugin enforces policies.
+  # protects the data, if the network plugin enforces policies. With it a member that has lost its disk is replaced automatically,
+  # unless the settings have replace-lost-members: false.
   peer: ""
 # More secrets, each a folder /etc/lockstep/NAME: for the keys of auth-token, for example.
 secrets: []

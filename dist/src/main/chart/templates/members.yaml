@@ -127,6 +127,8 @@ spec:
             - {name: LOCKSTEP_PEER_CERT_FILE, value: /etc/lockstep/peer/tls.crt}
             - {name: LOCKSTEP_PEER_KEY_FILE, value: /etc/lockstep/peer/tls.key}
             - {name: LOCKSTEP_PEER_TRUSTED_CA_FILE, value: /etc/lockstep/peer/ca.crt}
+            # Only with certificates: without them, whoever reaches the peer port could ask to replace a member.
+            - {name: LOCKSTEP_REPLACE_LOST_MEMBERS, value: "true"}
             {{- end }}
             {{- with .Values.jvmOptions }}
             - {name: LOCKSTEP_JVM_OPTIONS, value: {{ quote . }}}
