@@ -11,8 +11,17 @@ import java.util.Optional;
  * @param certificate this member's PEM certificate chain, with a subject alternative name for its advertised host
  * @param key the unencrypted PEM private key
  * @param authorities the PEM certificates of the trusted authorities
+ * @param optional whether peers without TLS are accepted and connected to as well, while the members change over
  */
-public record PeerTls(Path certificate, Path key, Path authorities) {
+public record PeerTls(Path certificate, Path key, Path authorities, boolean optional) {
+    public PeerTls(Path certificate, Path key, Path authorities) {
+        this(certificate, key, authorities, false);
+    }
+
+    public PeerTls withOptional(boolean isOptional) {
+        return new PeerTls(certificate, key, authorities, isOptional);
+    }
+
     public PemFiles files() {
         return new PemFiles(certificate, key, Optional.of(authorities));
     }

@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -54,12 +53,18 @@ final class PeerLink implements LaneStream.Owner {
     /** Whether a test had partitioned the peer at the last tick. Timer thread only. */
     private boolean cut;
 
+    /** Makes channels to the peer. */
+    interface Dialer {
+        /** @param plain without TLS, even if this member has certificates */
+        ManagedChannel dial(boolean plain);
+    }
+
     PeerLink(
             PeerMember peer,
             Greeting greeting,
             RaftConfig config,
-            Supplier<ManagedChannel> forConsensus,
-            Supplier<ManagedChannel> forClients,
+            Dialer forConsensus,
+            Dialer forClients,
             Consumer<PeerMember> onReady,
             Runnable onRemoved) {
         this.peer = peer;
@@ -148,6 +153,16 @@ final class PeerLink implements LaneStream.Owner {
             }
         }
         openMissing(nowNanos);
+        takeWrongChannels().forEach(ManagedChannel::shutdownNow);
+    }
+
+    /** While TLS is optional, an attempt that has failed is followed by one of the other kind. */
+    private synchronized List<ManagedChannel> takeWrongChannels() {
+        List<Connection> failed = connections.stream()
+                .filter(connection -> connection.hasFailed && PeerTransport.isTlsOptional(config))
+                .toList();
+        failed.forEach(connection -> connection.plain = !connection.plain);
+        return takeChannels(failed);
     }
 
     /** Drops the connections when a simulated partition heals: a real TCP stream never continues after a gap. */
@@ -202,7 +217,7 @@ final class PeerLink implements LaneStream.Owner {
             if (!due) {
                 return;
             }
-            current = connection.open.get();
+            current = connection.open.dial(connection.plain);
             connection.channel = current;
         }
         ConnectivityState state = current.getState(true);
@@ -215,6 +230,7 @@ final class PeerLink implements LaneStream.Owner {
                 // This stream fails at once, which logs why the peer is unreachable.
                 openStreams(current, connection.lanes.subList(0, 1));
             }
+            connection.hasFailed = true;
             current.resetConnectBackoff();
         }
     }
@@ -328,15 +344,19 @@ final class PeerLink implements LaneStream.Owner {
 
     /** One gRPC channel to the peer, and the lanes that it carries. Guarded by the link's lock. */
     private final class Connection {
-        private final Supplier<ManagedChannel> open;
+        private final Dialer open;
         private final List<Lane> lanes;
         private @Nullable ManagedChannel channel;
         /** When the channel was first seen connecting; 0 if it is not connecting. */
         private long connectingSinceNanos;
         /** How many handshakes in a row have timed out, up to {@link #MAX_DOUBLINGS}. */
         private int doublings;
+        /** Whether the channel has failed to connect. */
+        private boolean hasFailed;
+        /** Whether the next channel does without TLS. Never set unless TLS is optional. */
+        private boolean plain;
 
-        Connection(Supplier<ManagedChannel> open, List<Lane> lanes) {
+        Connection(Dialer open, List<Lane> lanes) {
             this.open = open;
             this.lanes = lanes;
         }
@@ -360,6 +380,7 @@ final class PeerLink implements LaneStream.Owner {
         ManagedChannel take() {
             ManagedChannel old = channel;
             channel = null;
+            hasFailed = false;
             connectingSinceNanos = 0;
             return old;
         }

@@ -16,6 +16,7 @@ import io.lockstep.node.tls.PortTls;
 import io.lockstep.proto.peer.Hello;
 import io.lockstep.proto.peer.PeerGrpc;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -67,10 +68,7 @@ final class PeerServer implements AutoCloseable {
         this.requests = requests;
         this.timer = timer;
         this.gate = config.port().gate();
-        NettyServerBuilder builder = NettyServerBuilder.forAddress(config.port().listenAddress());
-        if (tls != null) {
-            builder.sslContext(tls.server());
-        }
+        NettyServerBuilder builder = listener(config, tls);
         loops.configure(builder);
         this.server = builder.addService(ServerServiceDefinition.builder(PeerGrpc.SERVICE_NAME)
                         .addMethod(FrameCodec.SERVE, this::open)
@@ -83,6 +81,16 @@ final class PeerServer implements AutoCloseable {
                 .keepAliveTimeout(10, TimeUnit.SECONDS)
                 .build()
                 .start();
+    }
+
+    private static NettyServerBuilder listener(RaftConfig config, @Nullable PortTls tls) {
+        InetSocketAddress address = config.port().listenAddress();
+        if (tls == null) {
+            return NettyServerBuilder.forAddress(address);
+        }
+        return PeerTransport.isTlsOptional(config)
+                ? NettyServerBuilder.forAddress(address, TlsOrPlain.credentials(tls.server()))
+                : NettyServerBuilder.forAddress(address).sslContext(tls.server());
     }
 
     private ServerCall.Listener<Inbound> open(ServerCall<Inbound, byte[]> call, Metadata headers) {

@@ -130,6 +130,10 @@ public final class PeerTransport implements AutoCloseable {
         }
     }
 
+    static boolean isTlsOptional(RaftConfig config) {
+        return config.port().tls().filter(PeerTls::optional).isPresent();
+    }
+
     private PeerTransport(
             RaftConfig config, Predicate<PeerMember> guests, EventLoops clientLoops, @Nullable PortTls tls)
             throws IOException {
@@ -182,8 +186,8 @@ public final class PeerTransport implements AutoCloseable {
                         member,
                         greeting,
                         config,
-                        () -> newChannel(member, loops),
-                        () -> newChannel(member, clientLoops),
+                        plain -> newChannel(member, loops, plain),
+                        plain -> newChannel(member, clientLoops, plain),
                         this::onReady,
                         this::onRemoved);
                 linksByAddress.put(PeerIds.endpoint(member.address()), link);
@@ -327,10 +331,10 @@ public final class PeerTransport implements AutoCloseable {
         }
     }
 
-    private ManagedChannel newChannel(PeerMember peer, EventLoops on) {
+    private ManagedChannel newChannel(PeerMember peer, EventLoops on, boolean plain) {
         NettyChannelBuilder builder = NettyChannelBuilder.forAddress(
                 peer.address().host(), peer.address().port());
-        if (tls == null) {
+        if (tls == null || plain) {
             builder.usePlaintext();
         } else {
             builder.sslContext(tls.client());

@@ -19,7 +19,7 @@ import java.util.function.Function;
 import javax.net.ssl.SSLSession;
 
 /**
- * The one class that touches grpc-netty's internal API: it lets a handler of ours look at a connection before gRPC has
+ * The client port's one class that touches grpc-netty's internal API: it lets a handler of ours look at a connection before gRPC has
  * it. grpc's own pipeline on a new connection is {@code [negotiation handler, WriteBufferingAndExceptionHandler]}; the
  * second ends every connection that does not become gRPC's, so it has to go where we keep one.
  */
