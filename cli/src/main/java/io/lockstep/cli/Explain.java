@@ -7,10 +7,17 @@ import java.util.List;
 
 /** A failed call in one line: what was wrong, whether something happened, what to do. */
 final class Explain {
+    private static final String NO_SPACE = "etcdserver: mvcc: database space exceeded";
+
     private Explain() {}
 
     /** @param loggedIn whether the call was a user's, who got a token first */
     static String failure(ClientException failed, boolean loggedIn) {
+        if (failed.reason().equals(NO_SPACE)) {
+            // The client counts this outcome as unknown, because etcd applies the very write that crosses its quota.
+            return NO_SPACE + "; the alarm NOSPACE blocks writes (\"kv alarm list\" names the member): free some space"
+                    + " with \"kv compact REVISION --physical\" and \"kv defrag --cluster\", then run \"kv alarm disarm\"";
+        }
         if (failed instanceof UnknownOutcome) {
             return line(failed.reason()) + " (" + failed.endpoint()
                     + "); the write may or may not have happened, or may yet: read the key before you repeat it";
@@ -71,6 +78,10 @@ final class Explain {
         }
         if (failed.code() == Status.Code.DEADLINE_EXCEEDED) {
             return "see \"kv endpoint health\", or give more time with --command-timeout";
+        }
+        if (text.equals("etcdserver: corrupt cluster")) {
+            return "the alarm CORRUPT blocks this: replace the member that \"kv alarm list\" names, then run \"kv alarm"
+                    + " disarm\"";
         }
         if (text.endsWith("required revision has been compacted")) {
             return "that revision is forgotten: ask for a newer one with --rev";
