@@ -109,7 +109,8 @@ abstract sealed class MemberCommand extends ClientCommand {
 
     @Command(
             name = "update",
-            description = "Corrects the peer address of a member that was added and has not started yet.",
+            description = "Corrects the peer address of a member that was added and has not started yet, or changes"
+                    + " that of any member between http and https.",
             footer = {"", "Examples:", "  kv member update 8e9e05c52164694d --peer-urls http://10.0.0.5:2380"})
     static final class Update extends Present {
         @Option(

@@ -37,6 +37,7 @@ final class NodeStorage {
         directory = parts.opened(DataDirectory.open(config.dataDirectory())).path();
         FreePorts.require(config);
         NativeCode.load(directory);
+        PeerTlsChange.check(config);
         identity = NodeIdentity.of(config);
         answers = parts.opened(new AnswerThreads());
         logIns = Wiring.logIns(config, new JwtTokens.Issuers(identity.clusterId(), this::hasFirstRelease));

@@ -83,7 +83,7 @@ final class Wiring {
                 directory,
                 new RaftConfig.Port(
                         resolved("listen-peer-urls", config.listenPeerUrl()),
-                        config.peerTls().map(Wiring::peerTls),
+                        config.peerTls().map(files -> peerTls(files).withOptional(PeerTlsChange.isUnderWay(config))),
                         gate),
                 new RaftConfig.Timing(config.heartbeatInterval(), config.electionTimeout()),
                 raftLimits(config.limits()));
@@ -114,6 +114,10 @@ final class Wiring {
         HostPort listen = config.listenPeerUrl();
         if (listen.tls() || resolved("listen-peer-urls", listen).getAddress().isLoopbackAddress()) {
             return Optional.empty();
+        }
+        if (PeerTlsChange.isUnderWay(config)) {
+            return Optional.of("THE PEER PORT " + listen + " IS OPEN: it still accepts peers without TLS; once all"
+                    + " members have certificates, change --listen-peer-urls to https://");
         }
         return Optional.of("THE PEER PORT " + listen
                 + " IS OPEN: without TLS, anyone who reaches it is taken for a member, and may"

@@ -100,7 +100,9 @@ public record CommandKind(
             case REMOVE_MEMBER -> row(CLUSTER, ROOT, (on, c) -> on.members().remove(c.getRemoveMember()));
             case UPDATE_MEMBER ->
                 row(CLUSTER, ROOT, (on, c) -> on.members().update(c.getUpdateMember()))
-                        .withLevel(c -> levelOf(c.getUpdateMember().getPeerUrlsList()));
+                        .withLevel(c -> c.getUpdateMember().getOnlyScheme()
+                                ? 3
+                                : levelOf(c.getUpdateMember().getPeerUrlsList()));
             case PROMOTE_MEMBER -> row(CLUSTER, ROOT, (on, c) -> on.members().promote(c.getPromoteMember()));
             case ALARM -> row(CLUSTER, ROOT, (on, c) -> on.alarms().change(c.getAlarm()));
 

@@ -76,19 +76,15 @@ final class MemberCommands {
      * URLs that differ only in their scheme count as equal, since they name the same port.
      */
     private static void requireFree(List<MemberRecord> members, List<String> urls, long except) {
-        List<String> wanted = urls.stream().map(MemberCommands::withoutScheme).toList();
+        List<String> wanted = urls.stream().map(MemberRules::withoutScheme).toList();
         for (MemberRecord member : members) {
             if (member.getMemberId() != except
                     && member.getPeerUrlsList().stream()
-                            .map(MemberCommands::withoutScheme)
+                            .map(MemberRules::withoutScheme)
                             .anyMatch(wanted::contains)) {
                 throw new KvException.Rejected(KvError.PEER_URL_EXISTS);
             }
         }
-    }
-
-    private static String withoutScheme(String url) {
-        return url.substring(url.indexOf("://") + 1);
     }
 
     /** @throws KvException.Rejected NOT_ENOUGH_STARTED, MEMBER_NOT_FOUND, MEMBER_CHANGE_UNFINISHED */
@@ -110,7 +106,8 @@ final class MemberCommands {
         MemberRecord member = present(update.getMemberId());
         requireFree(StateMeta.members(batch), update.getPeerUrlsList(), update.getMemberId());
         boolean same = member.getPeerUrlsList().equals(update.getPeerUrlsList());
-        if (!same && (member.getIncarnation() == 0 || member.getClaimedBy() != 0)) {
+        boolean onlyScheme = update.getOnlyScheme() && MemberRules.needsOtherScheme(member, update.getPeerUrlsList());
+        if (!same && !onlyScheme && MemberRules.hasFixedAddress(member)) {
             throw new KvException.Rejected(KvError.PEER_URL_FIXED);
         }
         return store(member.toBuilder().clearPeerUrls().addAllPeerUrls(update.getPeerUrlsList()));

@@ -71,4 +71,23 @@ public final class MemberRules {
             throw new KvException.Rejected(KvError.NOT_ENOUGH_STARTED);
         }
     }
+
+    /** Whether a node has started as this member: its address is then its identity in Raft. */
+    static boolean hasFixedAddress(MemberRecord member) {
+        return member.getIncarnation() == 0 || member.getClaimedBy() != 0;
+    }
+
+    /** Whether the member has a fixed address, and these URLs differ from its own in nothing but http and https. */
+    public static boolean needsOtherScheme(MemberRecord member, List<String> urls) {
+        return hasFixedAddress(member)
+                && !member.getPeerUrlsList().equals(urls)
+                && member.getPeerUrlsList().stream()
+                        .map(MemberRules::withoutScheme)
+                        .toList()
+                        .equals(urls.stream().map(MemberRules::withoutScheme).toList());
+    }
+
+    static String withoutScheme(String url) {
+        return url.substring(url.indexOf("://") + 1);
+    }
 }

@@ -69,13 +69,11 @@ public record NodeConfig(
         }
         Settings.ELECTION_TIMEOUT.check(electionMillis);
         Settings.MAX_CLOCK_DRIFT.check(100 * maxClockDrift);
-        if (listenPeerUrl.tls() != peerTls.isPresent()) {
+        if (listenPeerUrl.tls() && peerTls.isEmpty()) {
             throw ConfigException.of(
                     "listen-peer-urls",
                     listenPeerUrl,
-                    peerTls.isPresent()
-                            ? "must be https:// as peer certificates are given"
-                            : "is https:// and needs --peer-cert-file, --peer-key-file and --peer-trusted-ca-file");
+                    "is https:// and needs --peer-cert-file, --peer-key-file and --peer-trusted-ca-file");
         }
         if (auth.clientCertAuth() && clientTls.flatMap(TlsFiles::trustedCa).isEmpty()) {
             throw new ConfigException(

@@ -104,9 +104,13 @@ final class ClusterService {
     }
 
     private CompletableFuture<MemberUpdateResponse> memberUpdate(MemberUpdateRequest request, RpcCall call) {
+        List<String> urls = PeerUrls.check(request.getPeerURLsList());
         UpdateMember update = UpdateMember.newBuilder()
                 .setMemberId(request.getID())
-                .addAllPeerUrls(PeerUrls.check(request.getPeerURLsList()))
+                .addAllPeerUrls(urls)
+                .setOnlyScheme(listed().stream()
+                        .anyMatch(member ->
+                                member.getMemberId() == request.getID() && MemberRules.needsOtherScheme(member, urls)))
                 .build();
         return change(Command.newBuilder().setUpdateMember(update), call)
                 .thenApply(list -> MemberUpdateResponse.newBuilder()
