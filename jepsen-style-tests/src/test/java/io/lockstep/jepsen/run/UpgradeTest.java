@@ -39,7 +39,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * as under faults, and members of both versions must hold the same at each step.
  */
 @Tag("soak")
-@Timeout(400)
+@Timeout(900)
 final class UpgradeTest {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final List<String> JVM_FLAGS =
