@@ -1,0 +1,182 @@
+package io.lockstep.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.lockstep.api.AlarmRequest;
+import io.lockstep.api.AlarmType;
+import io.lockstep.api.MaintenanceGrpc;
+import io.lockstep.cli.Machines.Machine;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Causes the troubles of docs/recovery.md, and follows the page out of them. */
+@Tag("cluster")
+@Timeout(600)
+final class RecoveryPageTest {
+    @TempDir
+    Path temp;
+
+    private Machines machines;
+    private PageCommands page;
+
+    @BeforeEach
+    void open() throws IOException {
+        machines = new Machines(temp);
+        page = new PageCommands(Path.of("../docs/recovery.md"), temp);
+    }
+
+    @AfterEach
+    void close() {
+        machines.close();
+    }
+
+    private static String value(Machine machine, String key) {
+        return machine.done("get", key, "--print-value-only");
+    }
+
+    @Test
+    void everyBlockOfThePage_hasANameThatThisTestRuns() throws IOException {
+        String source = Files.readString(Path.of("src/test/java/io/lockstep/cli/RecoveryPageTest.java"));
+
+        assertThat(page.names())
+                .isNotEmpty()
+                .allSatisfy(name -> assertThat(source).containsPattern("page\\.\\w+\\(\"" + name + "\""));
+    }
+
+    @Test
+    void member_downThenCorrupt_isStartedAndThenReplaced() throws Exception {
+        List<Machine> cluster = machines.cluster("10.0.0", 3);
+        Machine n1 = cluster.get(0);
+        Machine n3 = cluster.get(2);
+        n3.powerOff();
+        n1.done("put", "k", "v");
+
+        assertThat(page.attempt("who is down", n1, "").out())
+                .contains("cannot get the status of", n3.reachable("10.0.0.3:2379"));
+        assertThat(page.run("start again", n3)).contains("is healthy");
+        assertThat(page.run("ask livez", n1)).contains("serializable_read ok");
+
+        long corrupt = n3.node().memberId();
+        var unused = MaintenanceGrpc.newBlockingStub(n1.node().channel())
+                .alarm(AlarmRequest.newBuilder()
+                        .setAction(AlarmRequest.AlarmAction.ACTIVATE)
+                        .setAlarm(AlarmType.CORRUPT)
+                        .setMemberID(corrupt)
+                        .build());
+        assertThat(n1.kv("put", "k", "refused").err()).contains("corrupt cluster");
+        assertThat(page.run("who is corrupt", n1)).contains(Long.toUnsignedString(corrupt));
+        page.run("move the data away", n3);
+        n1.done("get", "k");
+        page.run("remove the member", n3);
+        page.run("add the member", n3);
+        n1.awaitMembers(3);
+        page.run("disarm", n1);
+
+        n3.done("put", "l", "w");
+        assertThat(value(n3, "k")).isEqualTo("v\n");
+        assertThat(n3.node().memberId()).isNotEqualTo(corrupt);
+    }
+
+    @Test
+    void disks_oneThenTheMajorityThenAllLost_clusterReturnsEachTime() throws Exception {
+        List<Machine> cluster = machines.cluster("10.0.0", 3, "replace-lost-members: true");
+        Machine n1 = cluster.get(0);
+        Machine n3 = cluster.get(2);
+        n1.done("put", "k", "v");
+        page.run("move the data away", n3);
+        page.run("start again", n3);
+        n1.awaitMembers(3);
+        assertThat(value(n3, "k")).isEqualTo("v\n");
+
+        n1.done("put", "k", "last");
+        cluster.forEach(Machine::powerOff);
+        n1.start();
+        assertThat(n1.kv("snapshot", "save", "lacking.db").err())
+                .contains("may lack acknowledged writes", "--data-dir");
+        assertThat(page.run("save a stopped member", n1)).contains("with all that this member's log holds");
+        assertThat(page.run("force a new cluster", n1).lines()).hasSize(1);
+        assertThat(value(n1, "k")).isEqualTo("last\n");
+        page.run("move the data away", n3);
+        page.run("add the member", n3);
+        n1.awaitMembers(2);
+
+        byte[] backup = Files.readAllBytes(n1.file("/var/backups/lockstep.db"));
+        cluster.forEach(Machine::powerOff);
+        for (Machine machine : cluster) {
+            Files.write(machine.file("/var/backups/lockstep.db"), backup);
+            Files.move(machine.file("/var/lib/lockstep"), machine.file("/var/lib/lost"));
+            page.run("restore", machine);
+        }
+        n1.awaitMembers(3);
+        assertThat(value(n3, "k")).isEqualTo("last\n");
+    }
+
+    @Test
+    void clusterOfOne_keysDeletedThenFullThenMoved_keepsItsKeys() throws Exception {
+        Machine n1 =
+                machines.cluster("10.0.0", 1, "quota-backend-bytes: 4000000").get(0);
+        n1.done("put", "app/with space", "two\nlines\n");
+        for (int revision = 3; revision <= 41; revision++) {
+            n1.done("put", "app/count", Integer.toString(revision));
+        }
+        n1.done("del", "app/", "--prefix");
+
+        page.run("write back", n1);
+
+        assertThat(n1.done("get", "app/", "--prefix")).isEqualTo("app/count\n41\napp/with space\ntwo\nlines\n\n");
+
+        byte[] noise = new byte[150_000];
+        await().atMost(Machines.PATIENCE).pollInSameThread().until(() -> {
+            ThreadLocalRandom.current().nextBytes(noise);
+            return n1.kv("put", "large", HexFormat.of().formatHex(noise)).err().contains("database space exceeded");
+        });
+        page.run("free space", n1);
+        n1.done("put", "app/count", "42");
+
+        assertThat(page.run("new address", n1)).contains(n1.reachable("http://10.0.0.9:2380"));
+        assertThat(n1.done("get", "app/count", "--endpoints", "10.0.0.9:2379")).endsWith("42\n");
+    }
+
+    @Test
+    void rootPassword_forgotten_isReplacedAndAuthStaysOn() throws Exception {
+        List<Machine> cluster = machines.cluster("10.0.0", 2);
+        Machine n1 = cluster.get(0);
+        n1.done("user", "add", "root:forgotten");
+        n1.done("auth", "enable");
+
+        KvRun.Result rescue = page.attempt("new root password", n1, "new\n");
+        assertThat(rescue.exitCode()).as(rescue.out()).isZero();
+        page.run("end the rescue", n1);
+
+        n1.done("put", "k", "v", "--user", "root:new");
+        assertThat(n1.kv("get", "k").exitCode()).isNotZero();
+        assertThat(n1.kv("get", "k", "--user", "root:forgotten").err()).contains("authentication failed");
+
+        // Nobody can log in without a majority, so the way to a backup is the data directory.
+        cluster.get(1).powerOff();
+        assertThat(n1.kv("snapshot", "save", "b.db", "--user", "root:new").err())
+                .contains("b.db --data-dir DIR");
+        assertThat(page.run("save a stopped member", n1)).contains("Snapshot saved");
+    }
+
+    @Test
+    void backup_intoAFolderThatIsMissing_saysSo() throws IOException {
+        Machine n1 = machines.cluster("10.0.0", 1).get(0);
+
+        assertThat(n1.kv("snapshot", "save", "backups/b.db").err())
+                .contains(n1.file("/backups") + ": no such file or folder");
+        assertThat(n1.kv("snapshot", "save", "b.db", "--data-dir", "absent").err())
+                .contains(n1.file("/absent") + ": no such file or folder");
+    }
+}
