@@ -3,6 +3,7 @@ package io.lockstep.cli;
 import io.lockstep.cli.certs.Authority;
 import io.lockstep.cli.certs.Holder;
 import io.lockstep.cli.certs.Signed;
+import io.lockstep.proto.failure.Reason;
 import io.lockstep.text.TextTable;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -87,7 +88,7 @@ final class CertsCommand implements Callable<Integer> {
         } catch (IllegalArgumentException bad) {
             throw CommandFailed.usage(String.valueOf(bad.getMessage()));
         } catch (IOException e) {
-            throw new CommandFailed("the certificates can't be made: " + e.getMessage());
+            throw new CommandFailed("the certificates can't be made: " + Reason.of(e));
         } catch (GeneralSecurityException e) {
             throw new CommandFailed("this Java can't make certificates: " + e.getMessage());
         }

@@ -7,6 +7,7 @@ import io.lockstep.client.Endpoint;
 import io.lockstep.client.KvClient;
 import io.lockstep.client.KvClientBuilder;
 import io.lockstep.client.RetryPolicy;
+import io.lockstep.proto.failure.Reason;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -104,7 +105,7 @@ final class Connection {
                     .cluster()
                     .endpoints();
         } catch (IOException unreadable) {
-            throw new CommandFailed(String.valueOf(unreadable.getMessage()));
+            throw new CommandFailed(Reason.of(unreadable));
         }
     }
 

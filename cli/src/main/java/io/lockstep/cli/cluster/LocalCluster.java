@@ -2,6 +2,7 @@ package io.lockstep.cli.cluster;
 
 import io.lockstep.cli.CommandFailed;
 import io.lockstep.cli.Console;
+import io.lockstep.proto.failure.Reason;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -214,7 +215,7 @@ public final class LocalCluster implements AutoCloseable {
                 killed.add(node.name());
             }
         } catch (IOException unwritable) {
-            console.error("cannot remove the pid file of " + node.name() + ": " + unwritable.getMessage());
+            console.error("cannot remove the pid file of " + node.name() + ": " + Reason.of(unwritable));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.lockstep.cli.cluster;
 
+import io.lockstep.proto.failure.Reason;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -204,7 +205,7 @@ public final class LocalNode {
                 }
             }
         } catch (IOException unreadable) {
-            return "its log cannot be read: " + unreadable.getMessage();
+            return "its log cannot be read: " + Reason.of(unreadable);
         }
         return "its log is empty";
     }

@@ -1,5 +1,6 @@
 package io.lockstep.node.config;
 
+import io.lockstep.proto.failure.Reason;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -29,7 +30,7 @@ final class SettingsText {
         try (InputStream in = Files.newInputStream(file)) {
             bytes = in.readNBytes(MAX_BYTES + 1);
         } catch (IOException e) {
-            throw ConfigException.of("config-file", file, "can't be read: " + e);
+            throw ConfigException.of("config-file", file, "can't be read: " + Reason.of(e));
         }
         if (bytes.length > MAX_BYTES) {
             throw ConfigException.of(

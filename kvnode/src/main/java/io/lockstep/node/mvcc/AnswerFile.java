@@ -6,6 +6,7 @@ import com.google.protobuf.WireFormat;
 import io.lockstep.api.RangeResponse;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
+import io.lockstep.proto.failure.Reason;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -132,7 +133,7 @@ public final class AnswerFile implements AutoCloseable {
     }
 
     private static KvException noSpace(IOException e) {
-        return new KvException.Failed(KvError.ANSWER_NOT_WRITTEN, String.valueOf(e.getMessage()));
+        return new KvException.Failed(KvError.ANSWER_NOT_WRITTEN, Reason.of(e));
     }
 
     @Override

@@ -92,7 +92,7 @@ final class FirstStart implements AutoCloseable {
             // The group is being closed.
             Thread.currentThread().interrupt();
         } catch (IOException | RaftStartException | RuntimeException e) {
-            context.life().onFatal(e instanceof IOException ? Reason.of(e) : String.valueOf(e.getMessage()), e);
+            context.life().onFatal(Reason.of(e), e);
         }
     }
 

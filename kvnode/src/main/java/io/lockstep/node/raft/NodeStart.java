@@ -13,6 +13,7 @@ import io.lockstep.node.raft.transport.PeerIds;
 import io.lockstep.node.raft.transport.PeerTransport;
 import io.lockstep.node.raft.transport.RaftNodeOptions;
 import io.lockstep.node.raft.transport.RaftRequests;
+import io.lockstep.proto.failure.Reason;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -92,7 +93,8 @@ final class NodeStart implements Lifecycle.Starter {
             accepted = true;
             return log;
         } catch (IOException e) {
-            throw new RaftStartException("the Raft data in " + config.raftDirectory() + " can't be read: " + e, e);
+            throw new RaftStartException(
+                    "the Raft data in " + config.raftDirectory() + " can't be read: " + Reason.of(e), e);
         } finally {
             if (log != null && !accepted) {
                 log.shutdown();

@@ -5,6 +5,7 @@ import io.lockstep.node.error.KvException;
 import io.lockstep.node.loops.DaemonThreads;
 import io.lockstep.node.mvcc.AnswerFile;
 import io.lockstep.node.mvcc.LongAnswer;
+import io.lockstep.proto.failure.Reason;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -120,7 +121,7 @@ public final class LongAnswers implements AutoCloseable {
         try {
             Files.createDirectories(directory);
         } catch (IOException e) {
-            throw new KvException.Failed(KvError.ANSWER_NOT_WRITTEN, String.valueOf(e.getMessage()));
+            throw new KvException.Failed(KvError.ANSWER_NOT_WRITTEN, Reason.of(e));
         }
         return AnswerFile.create(directory.resolve(Long.toString(made.incrementAndGet())), growth);
     }

@@ -2,6 +2,7 @@ package io.lockstep.node.raft.log;
 
 import com.alipay.sofa.jraft.entity.LogEntry;
 import io.lockstep.node.raft.RaftStartException;
+import io.lockstep.proto.failure.Reason;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.OptionalLong;
@@ -85,7 +86,7 @@ public final class StartChecks {
         try {
             return VoteFile.term(voteDirectory);
         } catch (IOException e) {
-            throw refused("the vote file in " + voteDirectory + " can't be read: " + e.getMessage());
+            throw refused("the vote file in " + voteDirectory + " can't be read: " + Reason.of(e));
         }
     }
 

@@ -9,6 +9,7 @@ import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotStorage;
 import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotWriter;
 import com.alipay.sofa.jraft.util.Utils;
 import com.google.protobuf.Message;
+import io.lockstep.proto.failure.Reason;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -82,7 +83,7 @@ public final class VerifyingSnapshotStorage extends LocalSnapshotStorage {
                             + announced;
                 }
             } catch (IOException e) {
-                damage = "file " + name + " of the snapshot can't be read: " + e.getMessage();
+                damage = "file " + name + " of the snapshot can't be read: " + Reason.of(e);
             }
             return super.addFile(name, meta);
         }

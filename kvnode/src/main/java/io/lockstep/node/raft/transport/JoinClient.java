@@ -8,6 +8,7 @@ import io.grpc.stub.ClientCalls;
 import io.lockstep.node.raft.PeerAddress;
 import io.lockstep.node.raft.PeerTls;
 import io.lockstep.node.tls.PortTls;
+import io.lockstep.proto.failure.Reason;
 import io.lockstep.proto.peer.JoinReply;
 import io.lockstep.proto.peer.JoinRequest;
 import io.lockstep.proto.peer.PeerGrpc;
@@ -31,7 +32,7 @@ public final class JoinClient {
             }
             channel = builder.build();
         } catch (IOException e) {
-            return noAnswer(member, e.getMessage());
+            return noAnswer(member, Reason.of(e));
         }
         try {
             return ClientCalls.blockingUnaryCall(
