@@ -79,16 +79,19 @@ final class HungDiskCommand extends ClusterCommand {
         }
     }
 
+    /** The first puts after the freeze may still be committed by the followers, so the end of the longest pause counts. */
     private void awaitService(SteadyWriter writer, AbandonedLease lease) throws InterruptedException {
         long frozenNanos = System.nanoTime();
-        untilWrite.add(writer.awaitWriteSince(frozenNanos, PATIENCE_SECONDS) / 1e6);
+        writer.forgetPauses();
         lease.awaitEnd(PATIENCE_SECONDS);
         untilLeaseEnd.add((System.nanoTime() - frozenNanos) / 1e6);
+        writer.awaitWriteSince(System.nanoTime(), PATIENCE_SECONDS);
+        untilWrite.add((writer.endOfLongestPause() - frozenNanos) / 1e6);
     }
 
     private boolean verdict(SteadyWriter.Outcome written) {
         TextTable table = new TextTable("from the freeze until", "least ms", "median ms", "longest ms");
-        row(table, "a write succeeds", Spread.of(untilWrite));
+        row(table, "writes continue", Spread.of(untilWrite));
         row(table, "the lease ends", Spread.of(untilLeaseEnd));
         say(table);
         say("puts: %,d acknowledged, %,d unknown, %,d lost", written.acknowledged(), written.unknown(), written.lost());

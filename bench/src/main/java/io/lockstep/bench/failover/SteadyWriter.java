@@ -42,6 +42,11 @@ public final class SteadyWriter implements AutoCloseable {
 
     private long newestAnswerNanos = newestBegunNanos;
 
+    /** Guarded by this: the longest time between two such answers since {@link #forgetPauses}, and when it ended. */
+    private long longestPauseNanos;
+
+    private long pauseEndNanos;
+
     /**
      * What became of all puts.
      *
@@ -82,9 +87,24 @@ public final class SteadyWriter implements AutoCloseable {
     private synchronized void noteAnswer(long beginNanos) {
         if (beginNanos - newestBegunNanos > 0) {
             newestBegunNanos = beginNanos;
-            newestAnswerNanos = System.nanoTime();
+            long nowNanos = System.nanoTime();
+            if (nowNanos - newestAnswerNanos > longestPauseNanos) {
+                longestPauseNanos = nowNanos - newestAnswerNanos;
+                pauseEndNanos = nowNanos;
+            }
+            newestAnswerNanos = nowNanos;
             notifyAll();
         }
+    }
+
+    /** Only pauses from now on count for {@link #endOfLongestPause}. */
+    public synchronized void forgetPauses() {
+        longestPauseNanos = 0;
+    }
+
+    /** When the answer came that ended the longest time without any, as {@link System#nanoTime}. */
+    public synchronized long endOfLongestPause() {
+        return pauseEndNanos;
     }
 
     /**
