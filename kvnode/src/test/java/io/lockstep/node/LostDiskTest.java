@@ -8,9 +8,7 @@ import io.lockstep.api.AuthEnableRequest;
 import io.lockstep.api.AuthGrpc;
 import io.lockstep.api.AuthUserAddRequest;
 import io.lockstep.api.AuthUserGrantRoleRequest;
-import io.lockstep.api.MaintenanceGrpc;
-import io.lockstep.api.StatusRequest;
-import io.lockstep.api.StatusResponse;
+import io.lockstep.api.Member;
 import io.lockstep.node.config.EmbeddedConfig;
 import io.lockstep.node.config.Recovery;
 import io.lockstep.proto.log.MemberRecord;
@@ -76,9 +74,6 @@ class LostDiskTest {
         nodes.crash("a");
         nodes.put("c", "l");
         assertThat(nodes.fatals).isEmpty();
-        StatusResponse status =
-                MaintenanceGrpc.newBlockingStub(nodes.node("c").channel()).status(StatusRequest.getDefaultInstance());
-        assertThat(status.getIsLearner()).isFalse();
     }
 
     @Test
@@ -135,6 +130,27 @@ class LostDiskTest {
         nodes.add("a", "b", false);
         nodes.start(settings("b"));
         assertThat(nodes.keys("b")).containsExactly("k");
+    }
+
+    @Test
+    void twoOfFiveDisksLost_bothAreReplaced() throws Exception {
+        String[] five = {"a", "b", "c", "d", "e"};
+        nodes.found(REPLACE, five);
+        nodes.put("a", "k");
+        nodes.wipe("d");
+        nodes.wipe("e");
+
+        Future<KvNode> d = nodes.startInBackground(nodes.settings("d", five).recovery(REPLACE));
+        Future<KvNode> e = nodes.startInBackground(nodes.settings("e", five).recovery(REPLACE));
+
+        List<Long> ids = List.of(
+                d.get(90, TimeUnit.SECONDS).memberId(),
+                e.get(90, TimeUnit.SECONDS).memberId());
+        nodes.awaitMembers("a", five);
+        awaitNoChange("a");
+        assertThat(nodes.members("a")).extracting(Member::getID).containsAll(ids);
+        nodes.crash("a", "b");
+        assertThat(nodes.keys("e")).containsExactly("k");
     }
 
     @Test

@@ -5,15 +5,20 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
+import com.google.protobuf.ByteString;
 import io.lockstep.api.AuthGrpc;
 import io.lockstep.api.AuthUserAddRequest;
 import io.lockstep.api.AuthUserListRequest;
 import io.lockstep.api.MaintenanceGrpc;
+import io.lockstep.api.Member;
+import io.lockstep.api.RangeRequest;
 import io.lockstep.api.StatusRequest;
+import io.lockstep.node.apply.StoredState;
 import io.lockstep.node.backup.BackupReader;
 import io.lockstep.node.config.EmbeddedConfig;
 import io.lockstep.node.config.HostPort;
 import io.lockstep.node.config.Recovery;
+import io.lockstep.node.raft.DurableFiles;
 import io.lockstep.proto.backup.BackupManifest;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -21,6 +26,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -117,6 +123,54 @@ class LostMajorityTest {
 
         nodes.start(nodes.settings("a", "a", "b", "c"));
         assertThat(nodes.keys("a")).containsExactly("k");
+    }
+
+    @Test
+    void forcedStandby_staysAStandby() throws IOException {
+        nodes.found(Recovery.NONE, "source");
+        Path file = RestoreTest.save(nodes.node("source").channel(), temp.resolve("backup.db"));
+        Map<String, HostPort> peers = Map.of("a", HostPort.parse("peers", nodes.url("a")));
+        List<HostPort> source = List.of(HostPort.parse("follow", nodes.url("unreachable")));
+        new Restore("a", nodes.directory("a"), peers, "token", 0, false, false, source).from(file);
+
+        nodes.start(nodes.settings("a", "a").recovery(FORCE));
+
+        nodes.awaitMembers("a", "a");
+        assertThatThrownBy(() -> nodes.kv("a").put(NamedNodes.put("k"))).hasMessageContaining("follows another one");
+    }
+
+    /** As after a crash between receiving a snapshot and installing it. */
+    @Test
+    void backup_ofAStateThatIsOlderThanItsSnapshot_startsFromTheSnapshot() throws IOException {
+        Path state = nodes.directory("b").resolve("state");
+        nodes.found(Recovery.NONE, "a");
+        nodes.put("a", "in the snapshot");
+        nodes.add("a", "b", true);
+        nodes.node("a")
+                .faults()
+                .cutOff(nodes.members("a").stream()
+                        .filter(Member::getIsLearner)
+                        .map(Member::getID)
+                        .collect(Collectors.toSet()));
+        nodes.start(nodes.settings("b", "a", "b").joining()).close();
+        StoredState.copy(state, temp.resolve("old"));
+        nodes.node("a").faults().cutOff(Set.of());
+        nodes.start(nodes.settings("b", "a", "b"));
+        nodes.awaitMembers("a", "a", "b");
+        nodes.put("a", "in the log");
+        RangeRequest newest = RangeRequest.newBuilder()
+                .setKey(ByteString.copyFromUtf8("in the log"))
+                .setSerializable(true)
+                .build();
+        await().atMost(NamedNodes.PATIENCE)
+                .ignoreExceptions()
+                .until(() -> nodes.kv("b").range(newest).getCount() == 1);
+        nodes.crash("b");
+        DurableFiles.delete(state);
+        Files.move(temp.resolve("old"), state);
+
+        assertThat(BackupReader.check(backupOf("b"), false).manifest().getKeys())
+                .isEqualTo(2);
     }
 
     @Test
