@@ -15,6 +15,7 @@ import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
+import java.nio.file.FileSystemException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -146,9 +147,9 @@ public final class KvNode implements AutoCloseable {
     static KvNode start(NodeConfig config, FatalHandler fatal, Consumer<String> logLevel) {
         try {
             return new KvNode(config, fatal, logLevel);
-        } catch (IOException | UncheckedIOException e) {
+        } catch (FileSystemException | UncheckedIOException e) {
             throw new NodeStartException(Reason.of(e), e);
-        } catch (RaftStartException | StateOpenException | StorageException e) {
+        } catch (IOException | RaftStartException | StateOpenException | StorageException e) {
             throw new NodeStartException(String.valueOf(e.getMessage()), e);
         }
     }

@@ -87,7 +87,8 @@ class MemberChangeTest {
         assertThat(newcomers.fatals)
                 .containsExactly("member " + ClusterPlan.name(dead) + " (" + Long.toHexString(wanderer.memberId())
                         + ") was removed from the cluster " + clusterId(cluster.channel(last))
-                        + ": to use it again, add it to the cluster and start it with an empty data directory");
+                        + ": to use it again, move its data directory away, add it with \"kv member add\","
+                        + " and start it with the settings that this prints");
     }
 
     private static String clusterId(Channel channel) {
