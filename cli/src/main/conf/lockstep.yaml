@@ -145,6 +145,10 @@
 # Holds the password of site-user and nothing else.
 #site-password-file:
 
+# This site serves only while each standby has confirmed it within this time. Then it never accepts
+# a write after a standby has been promoted. 3s to 10m.
+#site-lease:
+
 # What is logged: this and worse.
 #log-level: info
 

@@ -4,7 +4,6 @@ import io.lockstep.node.config.NodeConfig;
 import io.lockstep.node.members.MemberKeeper;
 import io.lockstep.node.rpc.LiveMetrics;
 import io.lockstep.node.site.Follower;
-import io.lockstep.node.site.FormerSource;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,8 +31,7 @@ final class NodeBackground {
         parts.opened(new MemberKeeper(members)).start();
         replication.group.answerJoins(new NodeJoins(config, storage, replication)::answer);
         Follower follower = parts.opened(new Follower(replication.site, new NodeSource(storage.state, replication)));
-        FormerSource formerSource = parts.opened(new FormerSource(replication.thisSite, replication.site));
-        sites = new NodeSites(replication, follower, formerSource);
+        sites = new NodeSites(replication, follower);
         MemberLag lag = new MemberLag(
                 replication::leads,
                 replication.gate::appliedIndex,
@@ -49,6 +47,6 @@ final class NodeBackground {
         LiveMetrics metrics = new LiveMetrics(setup.metrics());
         members.register(metrics);
         upkeep.register(metrics);
-        NodeSource.register(metrics, follower, storage.state);
+        sites.register(metrics, storage.state);
     }
 }

@@ -4,14 +4,15 @@ import io.lockstep.node.read.BoundProbe;
 import io.lockstep.node.read.ReadGate;
 import io.lockstep.node.read.StalenessBound;
 import io.lockstep.node.rpc.Staleness;
+import io.lockstep.node.site.LeadCheck;
 import java.util.concurrent.CompletableFuture;
 
 /** Adapts the read gate and the staleness bound to the client port's interfaces. */
-record NodeReads(ReadGate gate, StalenessBound bound, BoundProbe probe)
+record NodeReads(ReadGate gate, StalenessBound bound, BoundProbe probe, LeadCheck lead)
         implements io.lockstep.node.rpc.ReadGate, Staleness {
     @Override
     public CompletableFuture<?> await(long deadlineNanos) {
-        return gate.await(deadlineNanos);
+        return lead.read(gate.await(deadlineNanos));
     }
 
     @Override

@@ -21,9 +21,10 @@ import io.lockstep.node.read.ReadLimits;
 import io.lockstep.node.read.RoundQuestion;
 import io.lockstep.node.read.StalenessBound;
 import io.lockstep.node.site.FollowedSite;
-import io.lockstep.node.site.SupersededCheck;
+import io.lockstep.node.site.LeadCheck;
 import io.lockstep.node.site.ThisSite;
 import io.lockstep.proto.site.SiteRecord;
+import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 
@@ -34,7 +35,7 @@ final class NodeReplication {
     final EventLoops clientLoops;
     final FollowedSite site;
     final ThisSite thisSite;
-    final SupersededCheck superseded;
+    final LeadCheck lead;
 
     final GroupLink link;
     final Proposer proposer;
@@ -52,7 +53,7 @@ final class NodeReplication {
     final GroupState groupState;
     final RaftGroup group;
 
-    NodeReplication(NodeSetup setup, NodeStorage storage) throws RaftStartException {
+    NodeReplication(NodeSetup setup, NodeStorage storage) throws IOException, RaftStartException {
         NodeConfig config = setup.config();
         OpenParts parts = setup.parts();
         long memberId = storage.identity.memberId();
@@ -70,19 +71,21 @@ final class NodeReplication {
         ReadLimits limits = ReadLimits.of(config.electionTimeout());
         CommittedIndex committed = new CommittedIndex(link, limits);
         RoundQuestion question = stops.map(on -> on.around(committed)).orElse(committed);
-        SourceRevision source = new SourceRevision(site, limits.sourcePatience());
+        SourceRevision source = new SourceRevision(site, storage.state::revision, limits.sourcePatience());
         gate = parts.opened(new ReadGate(new ReadGate.Questions(question, source), answers::here, limits, bound));
-        reads = new NodeReads(gate, bound, new BoundProbe(gate, bound));
+        ThisSite.Setup siteSetup = new ThisSite.Setup(
+                storage.identity.clusterId(), config.site().lease(), BootstrapMark.revision(storage), storage::level);
+        thisSite = new ThisSite(siteSetup, storage::view, proposer::propose, clientLoops::any);
+        lead = parts.opened(new LeadCheck(thisSite, site, gate::awaitCluster));
+        reads = new NodeReads(gate, bound, new BoundProbe(gate, bound), lead);
 
         elsewhere = parts.opened(new AppliedElsewhere(link::askApplied, config.electionTimeout()));
-        thisSite = new ThisSite(storage.identity.clusterId(), storage::view, proposer::propose, clientLoops::any);
-        superseded = parts.opened(new SupersededCheck(thisSite, site, gate::awaitCluster));
-        writes = new NodeWrites(memberId, proposer, elsewhere, storage.state, superseded);
+        writes = new NodeWrites(memberId, proposer, elsewhere, storage.state, lead);
 
         expiry = new Expiry(storage.leaseClock, this::leadershipOfAllSites, gate::awaitCluster, proposer::propose);
         leases = new NodeLeases(
                 storage.leaseClock,
-                new Renewals(proposer::propose, System::nanoTime),
+                new Renewals(writes::renew, System::nanoTime),
                 NodeLeases.minTtlSeconds(config.electionTimeout()));
 
         storage.events.connect(new AppliedEvents.Calls(proposer, gate, this::onView));
@@ -134,7 +137,7 @@ final class NodeReplication {
                 nowNanos -> gate.onTick(nowNanos, link.hasLeader()),
                 reads.probe()::onTick,
                 elsewhere::onTick,
-                superseded::onTick,
+                lead::onTick,
                 expiry::onTick,
                 leases.renewals()::onTick);
     }

@@ -9,12 +9,12 @@ import io.lockstep.node.apply.ReplicatedState;
 import io.lockstep.node.mvcc.ChangeChunk;
 import io.lockstep.node.mvcc.EveryChange;
 import io.lockstep.node.mvcc.ReadView;
-import io.lockstep.node.rpc.LiveMetrics;
-import io.lockstep.node.site.Follower;
+import io.lockstep.node.site.HistoryCheck;
+import io.lockstep.node.site.Newest;
+import io.lockstep.node.site.SourceClient;
 import io.lockstep.node.site.Standby;
 import io.lockstep.proto.log.Command;
 import io.lockstep.proto.site.SiteRecord;
-import io.lockstep.proto.site.SourceLink;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -80,6 +80,11 @@ record NodeSource(ReplicatedState state, NodeReplication replication) implements
     }
 
     @Override
+    public CompletableFuture<Newest> verify(SourceClient source) {
+        return new HistoryCheck(replication.thisSite).verify(source);
+    }
+
+    @Override
     public long keyCount() {
         try (ReadView view = state.acquireView()) {
             return view.range(allFrom(ALL_KEYS).setCountOnly(true).build()).count();
@@ -103,32 +108,5 @@ record NodeSource(ReplicatedState state, NodeReplication replication) implements
 
     private static RangeRequest.Builder allFrom(ByteString from) {
         return RangeRequest.newBuilder().setKey(from).setRangeEnd(ALL_KEYS);
-    }
-
-    static void register(LiveMetrics metrics, Follower follower, ReplicatedState state) {
-        metrics.gauge(
-                "lockstep_site_connected",
-                "Whether the site that this one follows has answered in the last 5 s; 1 if this site leads.",
-                () -> isConnected(state, follower.status()) ? 1 : 0);
-        metrics.gauge(
-                "lockstep_site_stopped",
-                "1 on the leader of a standby that can't take over the other site's changes.",
-                () -> follower.status().getProblem().isEmpty() ? 0 : 1);
-        metrics.gauge(
-                "lockstep_site_revisions_behind",
-                "How many revisions of the site that this one follows are missing here.",
-                () -> Math.max(0, follower.status().getNewestRevision() - state.revision()));
-        metrics.counter(
-                "lockstep_site_copies_total",
-                "How often this member copied the other site's keys, as it was too far behind.",
-                () -> follower.status().getCopies());
-        metrics.counter(
-                "lockstep_site_received_bytes_total",
-                "Received from other sites.",
-                () -> follower.status().getReceivedBytes());
-    }
-
-    private static boolean isConnected(ReplicatedState state, SourceLink link) {
-        return link.getConnected() || !state.site().hasSource();
     }
 }

@@ -1,5 +1,6 @@
 package io.lockstep.node;
 
+import io.lockstep.node.apply.CommandKind;
 import io.lockstep.node.apply.CommandResult;
 import io.lockstep.node.apply.MemberRules;
 import io.lockstep.node.apply.ReplicatedState;
@@ -7,15 +8,15 @@ import io.lockstep.node.mvcc.ReadView;
 import io.lockstep.node.propose.AppliedElsewhere;
 import io.lockstep.node.propose.Proposer;
 import io.lockstep.node.rpc.Writes;
-import io.lockstep.node.site.SupersededCheck;
+import io.lockstep.node.site.LeadCheck;
 import io.lockstep.proto.log.Command;
 import io.lockstep.proto.log.MemberRecord;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /** The write path as the client port uses it. */
-record NodeWrites(
-        long memberId, Proposer proposer, AppliedElsewhere elsewhere, ReplicatedState state, SupersededCheck superseded)
+record NodeWrites(long memberId, Proposer proposer, AppliedElsewhere elsewhere, ReplicatedState state, LeadCheck lead)
         implements Writes {
     @Override
     public boolean allKnow(int featureLevel) {
@@ -24,12 +25,25 @@ record NodeWrites(
 
     @Override
     public CompletableFuture<CommandResult> propose(Command.Builder command, long deadlineNanos) {
-        return superseded.write(deadlineNanos, () -> proposer.propose(command, deadlineNanos));
+        return guarded(command, deadlineNanos, () -> proposer.propose(command, deadlineNanos));
     }
 
     @Override
     public CompletableFuture<Void> accept(Command.Builder command, long deadlineNanos) {
-        return superseded.write(deadlineNanos, () -> proposer.proposeAccepted(command, deadlineNanos));
+        return guarded(command, deadlineNanos, () -> proposer.proposeAccepted(command, deadlineNanos));
+    }
+
+    /** Renews leases. A client that holds a lock relies on the answer as on that of a write. */
+    CompletableFuture<CommandResult> renew(Command.Builder command, long deadlineNanos) {
+        return lead.write(deadlineNanos, () -> proposer.propose(command, deadlineNanos));
+    }
+
+    /** The fence holds back only changes of keys, so that an operator can still change sites, members and users. */
+    private <T> CompletableFuture<T> guarded(
+            Command.Builder command, long deadlineNanos, Supplier<CompletableFuture<T>> work) {
+        return CommandKind.of(command).changesKeys()
+                ? lead.write(deadlineNanos, work)
+                : lead.afterFirstCheck(deadlineNanos, work);
     }
 
     @Override

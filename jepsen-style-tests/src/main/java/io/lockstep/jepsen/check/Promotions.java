@@ -35,8 +35,8 @@ public final class Promotions {
     long renumbered(long revision) {
         long left = revision;
         for (Promotion promotion : all) {
-            if (revision >= promotion.sharedRevision() + Promotion.SKIPPED) {
-                left -= Promotion.SKIPPED;
+            if (revision >= promotion.sharedRevision() + promotion.skipped()) {
+                left -= promotion.skipped();
             }
         }
         return left;

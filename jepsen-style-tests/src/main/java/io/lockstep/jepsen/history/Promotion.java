@@ -8,16 +8,21 @@ import org.jspecify.annotations.Nullable;
  *
  * @param nodes those of the old primary are numbered up to this
  * @param sharedRevision the newest that the standby had of the other site
+ * @param skipped how many revisions are left out, as the old primary may have used them
  * @param sentNanos before it was asked for
  * @param endedNanos when the old primary had noticed, and took no more writes; {@link #NEVER} if it did not
  * @param followsNanos when the old primary had become a standby; {@link #NEVER} if it did not
  * @param lost what the old primary says that the new one lacks, in order
  */
 public record Promotion(
-        int nodes, long sharedRevision, long sentNanos, long endedNanos, long followsNanos, List<Lost> lost) {
+        int nodes,
+        long sharedRevision,
+        long skipped,
+        long sentNanos,
+        long endedNanos,
+        long followsNanos,
+        List<Lost> lost) {
     public static final long NEVER = Long.MAX_VALUE;
-    /** So many revisions are left out, as the old primary may have used them. */
-    public static final long SKIPPED = 1_000_000_000;
 
     /**
      * One change.
@@ -48,6 +53,6 @@ public record Promotion(
 
     /** Whether only the old primary may have used this revision. */
     public boolean leftOut(long revision) {
-        return revision > sharedRevision && revision < sharedRevision + SKIPPED;
+        return revision > sharedRevision && revision < sharedRevision + skipped;
     }
 }

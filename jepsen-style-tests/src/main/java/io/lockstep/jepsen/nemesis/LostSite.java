@@ -4,6 +4,7 @@ import io.lockstep.jepsen.client.SiteOperator;
 import io.lockstep.jepsen.cluster.Cluster;
 import io.lockstep.jepsen.cluster.Pause;
 import io.lockstep.jepsen.history.Promotion;
+import io.lockstep.proto.site.SiteRecord;
 import io.lockstep.proto.site.SiteRecord.Role;
 import java.io.IOException;
 import java.util.List;
@@ -20,6 +21,7 @@ final class LostSite implements Fault {
     private final Cluster standby;
     private final boolean dead;
     private long sharedRevision;
+    private long skipped;
     private long sentNanos = Promotion.NEVER;
     private long endedNanos = Promotion.NEVER;
     private long followsNanos = Promotion.NEVER;
@@ -58,7 +60,9 @@ final class LostSite implements Fault {
             }
             return true;
         });
-        sharedRevision = SiteFaults.status(standby).getRecord().getSharedRevision();
+        SiteRecord record = SiteFaults.status(standby).getRecord();
+        sharedRevision = record.getSharedRevision();
+        skipped = record.getFirstRevision() - sharedRevision - 1;
         return problems + standby.health().awaitWrites(Nemesis.RECOVERY);
     }
 
@@ -70,7 +74,7 @@ final class LostSite implements Fault {
             if (sentNanos != Promotion.NEVER) {
                 cluster.standby()
                         .promoted(new Promotion(
-                                cluster.size(), sharedRevision, sentNanos, endedNanos, followsNanos, lost));
+                                cluster.size(), sharedRevision, skipped, sentNanos, endedNanos, followsNanos, lost));
             }
         }
     }

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 /** a acknowledges revisions 2 and 3, b has only the first of them and is promoted. */
 final class LostCheckerTest {
-    private static final long FIRST = 2 + Promotion.SKIPPED + 1;
+    private static final long FIRST = 2 + TwoSites.SKIPPED + 1;
 
     private final TwoSites sites = new TwoSites().write(A, 2, "k1").write(A, 3, "k2");
     private final long promoted = sites.now();

@@ -13,6 +13,8 @@ import java.util.Map;
 
 /** A history of two sites, written by hand: nodes 1 to 3 are those of a, which leads at first, and 4 to 6 those of b. Each step takes 10 ms. */
 final class TwoSites {
+    static final long SKIPPED = 1_000_000_000;
+
     static final int A = 1;
     static final int B = 4;
     private static final long STEP_NANOS = 10_000_000;
@@ -78,6 +80,7 @@ final class TwoSites {
 
     /** a was lost since then, and b has nothing newer than the shared revision. */
     Promotions promotion(long sharedRevision, long sentNanos, long endedNanos) {
-        return new Promotions(List.of(new Promotion(3, sharedRevision, sentNanos, endedNanos, Promotion.NEVER, lost)));
+        return new Promotions(
+                List.of(new Promotion(3, sharedRevision, SKIPPED, sentNanos, endedNanos, Promotion.NEVER, lost)));
     }
 }

@@ -3,6 +3,7 @@ package io.lockstep.node.apply;
 import static io.lockstep.node.apply.CommandKind.Effect.CLUSTER;
 import static io.lockstep.node.apply.CommandKind.Effect.KEYS;
 import static io.lockstep.node.apply.CommandKind.Effect.OTHER;
+import static io.lockstep.node.apply.CommandKind.Effect.USERS;
 
 import com.google.protobuf.Message;
 import io.lockstep.node.mvcc.WriteCost;
@@ -43,7 +44,9 @@ public record CommandKind(
          * view. No alarm blocks it.
          */
         CLUSTER,
-        /** The command concerns auth or renews leases. No alarm blocks it, so permissions can always be corrected. */
+        /** The command changes users or roles. No alarm blocks it, so permissions can always be corrected. */
+        USERS,
+        /** The command changes something else, such as who is logged in, or renews leases. No alarm blocks it. */
         OTHER
     }
 
@@ -106,26 +109,27 @@ public record CommandKind(
             case PROMOTE_MEMBER -> row(CLUSTER, ROOT, (on, c) -> on.members().promote(c.getPromoteMember()));
             case ALARM -> row(CLUSTER, ROOT, (on, c) -> on.alarms().change(c.getAlarm()));
 
-            case AUTH_ENABLE -> row(OTHER, ROOT, (on, c) -> on.auth().enable());
-            case AUTH_DISABLE -> row(OTHER, ROOT, (on, c) -> on.auth().disable());
+            case AUTH_ENABLE -> row(USERS, ROOT, (on, c) -> on.auth().enable());
+            case AUTH_DISABLE -> row(USERS, ROOT, (on, c) -> on.auth().disable());
             case LOG_IN -> row(OTHER, ANYBODY, (on, c) -> on.auth().logIn(c.getLogIn(), c.getAuthRevision()));
-            case USER_ADD -> row(OTHER, ROOT, (on, c) -> on.auth().users().add(c.getUserAdd()));
+            case USER_ADD -> row(USERS, ROOT, (on, c) -> on.auth().users().add(c.getUserAdd()));
             case USER_CHANGE_PASSWORD ->
-                row(OTHER, ROOT, (on, c) -> on.auth().users().changePassword(c.getUserChangePassword()));
-            case USER_DELETE -> row(OTHER, ROOT, (on, c) -> on.auth().users().delete(c.getUserDelete()));
+                row(USERS, ROOT, (on, c) -> on.auth().users().changePassword(c.getUserChangePassword()));
+            case USER_DELETE -> row(USERS, ROOT, (on, c) -> on.auth().users().delete(c.getUserDelete()));
             case USER_GRANT_ROLE ->
-                row(OTHER, ROOT, (on, c) -> on.auth().users().grantRole(c.getUserGrantRole()));
+                row(USERS, ROOT, (on, c) -> on.auth().users().grantRole(c.getUserGrantRole()));
             case USER_REVOKE_ROLE ->
-                row(OTHER, ROOT, (on, c) -> on.auth().users().revokeRole(c.getUserRevokeRole()));
-            case ROLE_ADD -> row(OTHER, ROOT, (on, c) -> on.auth().roles().add(c.getRoleAdd()));
-            case ROLE_DELETE -> row(OTHER, ROOT, (on, c) -> on.auth().roles().delete(c.getRoleDelete()));
+                row(USERS, ROOT, (on, c) -> on.auth().users().revokeRole(c.getUserRevokeRole()));
+            case ROLE_ADD -> row(USERS, ROOT, (on, c) -> on.auth().roles().add(c.getRoleAdd()));
+            case ROLE_DELETE -> row(USERS, ROOT, (on, c) -> on.auth().roles().delete(c.getRoleDelete()));
             case ROLE_GRANT_PERMISSION ->
-                row(OTHER, ROOT, (on, c) -> on.auth().roles().grantPermission(c.getRoleGrantPermission()));
+                row(USERS, ROOT, (on, c) -> on.auth().roles().grantPermission(c.getRoleGrantPermission()));
             case ROLE_REVOKE_PERMISSION ->
-                row(OTHER, ROOT, (on, c) -> on.auth().roles().revokePermission(c.getRoleRevokePermission()));
+                row(USERS, ROOT, (on, c) -> on.auth().roles().revokePermission(c.getRoleRevokePermission()));
 
             case SET_SITE ->
-                row(CLUSTER, ROOT, (on, c) -> on.sites().set(c.getSetSite())).withLevel(c -> 2);
+                row(CLUSTER, ROOT, (on, c) -> on.sites().set(c.getSetSite()))
+                        .withLevel(c -> SiteRules.levelOf(c.getSetSite()));
             case FOLLOW ->
                 row(KEYS, MEMBERS_ONLY, (on, c) -> on.sites().follow(c.getFollow()))
                         .withCost(c -> WriteCost.ofChanges(c.getFollow().getEventsList()))
@@ -134,6 +138,9 @@ public record CommandKind(
                 row(KEYS, MEMBERS_ONLY, (on, c) -> on.sites().place(c.getPlace()))
                         .withCost(c -> WriteCost.ofCopies(c.getPlace().getKeys().getPresentList()))
                         .withLevel(SourceChanges::featureLevel);
+            case COPY_USERS ->
+                row(OTHER, MEMBERS_ONLY, (on, c) -> on.sites().copyUsers(c.getCopyUsers(), on.auth()))
+                        .withLevel(c -> 3);
 
             case COMMAND_NOT_SET ->
                 row(OTHER, MEMBERS_ONLY, (on, c) -> {

@@ -13,6 +13,9 @@ public final class FeatureLevel {
     /** The level of the first release. Level 0 in a batch means the same. */
     public static final int FIRST = 1;
 
+    /** The level from which a site keeps a list of its timelines. */
+    public static final int TIMELINES = 3;
+
     /**
      * The highest level that this software can execute. It is raised once per release, with the first command that
      * needs it.

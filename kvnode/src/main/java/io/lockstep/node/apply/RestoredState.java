@@ -7,7 +7,6 @@ import io.lockstep.node.storage.ApplyBatch;
 import io.lockstep.node.storage.Database;
 import io.lockstep.node.storage.StorageMemory;
 import io.lockstep.proto.log.MemberRecord;
-import io.lockstep.proto.site.Site;
 import io.lockstep.proto.site.SiteRecord;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -117,13 +116,11 @@ public final class RestoredState {
         StateFormat.require(found.format(), "the state in the backup");
         undoCopy(database, found.clusterId());
         ApplyBatch batch = new ApplyBatch(database);
-        if (!keepsSite(changes.cause(), StateMeta.site(database))) {
-            StateMeta.putSite(batch, site(StateMeta.site(database), found.clusterId(), changes.source()));
-        }
+        Revisions before = StateMeta.position(database).revisions();
+        StateMeta.putSite(batch, site(StateMeta.site(database), found.clusterId(), before.current(), changes));
         int format = changes.source().isEmpty() ? found.format() : Math.max(found.format(), SITES_FORMAT);
         StateMeta.putIdentity(batch, new StateMeta.Identity(format, changes.clusterId()));
         replaceMembers(database, batch, changes);
-        Revisions before = StateMeta.position(database).revisions();
         long current = before.current() + changes.bumpRevisions();
         StateMeta.putPosition(
                 batch,
@@ -132,11 +129,6 @@ public final class RestoredState {
         batch.write();
         database.flush();
         return format;
-    }
-
-    /** A move changes no history. And a site that takes no writes must not begin to lead because it lost members. */
-    private static boolean keepsSite(Cause cause, SiteRecord site) {
-        return cause == Cause.MOVED || (cause == Cause.FORCED && site.getRole() != SiteRecord.Role.LEADS);
     }
 
     private static void replaceMembers(Database database, ApplyBatch batch, Changes changes) {
@@ -170,21 +162,16 @@ public final class RestoredState {
         }
     }
 
-    /**
-     * Returns the new cluster's site record, which says whether it leads or follows.
-     *
-     * @param before the site record in the backup
-     */
-    private static SiteRecord site(SiteRecord before, long clusterId, List<String> source) {
-        if (source.isEmpty()) {
-            return SiteRecord.getDefaultInstance();
-        }
-        // A standby has its source's revisions, so a backup of either one will do. If the backup is a standby's, the
-        // source's id is left unknown (0) for now.
-        long sourceId = before.getRole() == SiteRecord.Role.LEADS ? clusterId : 0;
-        return SiteRecord.newBuilder()
-                .setRole(SiteRecord.Role.FOLLOWS)
-                .setSource(Site.newBuilder().setClusterId(sourceId).addAllEndpoints(source))
-                .build();
+    /** Returns the new cluster's site record, which says whether it leads or follows. */
+    private static SiteRecord site(SiteRecord before, long clusterId, long revision, Changes changes) {
+        SiteRules rules = new SiteRules(before, clusterId, revision);
+        return switch (changes.cause()) {
+            case MOVED -> before;
+            case FORCED -> rules.forced();
+            case RESTORED ->
+                changes.source().isEmpty()
+                        ? rules.restored(changes.bumpRevisions())
+                        : rules.restoredToFollow(changes.source());
+        };
     }
 }

@@ -1,12 +1,13 @@
 package io.lockstep.node.apply;
 
+import io.lockstep.node.auth.AuthTable;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.error.SiteRefusal;
 import io.lockstep.node.storage.ApplyBatch;
 import io.lockstep.proto.log.Command;
+import io.lockstep.proto.log.CopyUsers;
 import io.lockstep.proto.log.Follow;
-import io.lockstep.proto.log.Lead;
 import io.lockstep.proto.log.Place;
 import io.lockstep.proto.log.SetSite;
 import io.lockstep.proto.site.SiteRecord;
@@ -46,11 +47,20 @@ final class SiteCommands {
 
     /**
      * Rejects local changes of keys and leases unless this site leads; a lagging member may still propose them. A
-     * standby may apply its source's changes, and compactions that the cluster itself proposes.
+     * standby may apply its source's changes, and compactions that the cluster itself proposes. A standby that copies
+     * its users rejects changes of those too.
      *
-     * @throws KvException.Rejected SITE_FOLLOWS, SITE_SUPERSEDED
+     * @throws KvException.Rejected SITE_FOLLOWS, SITE_SUPERSEDED, SITE_REFUSED
      */
     void requireAllowed(Command command) {
+        if (record.getRole() == Role.FOLLOWS
+                && record.getCopiesUsers()
+                && CommandKind.of(command).effect() == CommandKind.Effect.USERS) {
+            throw new KvException.Rejected(
+                    KvError.SITE_REFUSED,
+                    "this site copies its users and roles from " + SiteRefusal.addresses(record)
+                            + ": change them there");
+        }
         if (record.getRole() == Role.LEADS
                 || !changesKeysOrLeases(command)
                 || command.hasFollow()
@@ -72,18 +82,15 @@ final class SiteCommands {
 
     /** @throws KvException.Rejected SITE_CHANGED */
     SiteRecord set(SetSite request) {
-        SiteRecord next = SiteRules.after(record, request, clusterId);
-        return put(request.hasLead() ? lead(next, request.getLead()) : next);
+        SiteRecord next = rules().after(request);
+        if (request.hasLead()) {
+            changes.lead(request.getLead());
+        }
+        return put(next);
     }
 
-    private SiteRecord lead(SiteRecord next, Lead request) {
-        long shared = changes.lead(request);
-        return request.getSkippedRevisions() == 0
-                ? next
-                : next.toBuilder()
-                        .setSharedRevision(shared)
-                        .setFirstRevision(shared + request.getSkippedRevisions() + 1)
-                        .build();
+    private SiteRules rules() {
+        return new SiteRules(record, clusterId, changes.revision());
     }
 
     private SiteRecord put(SiteRecord next) {
@@ -95,6 +102,7 @@ final class SiteCommands {
     /** @throws KvException.Rejected SITE_CHANGED, NOT_NEXT_REVISION */
     SiteRecord follow(Follow revision) {
         requireFollowing(revision.getEpoch());
+        requireTimeline(revision.getTimeline());
         if (record.getCopiedRevision() != 0) {
             throw SiteRules.refused("a copy of the source at revision " + record.getCopiedRevision() + " is under way");
         }
@@ -119,7 +127,7 @@ final class SiteCommands {
             case COMPLETE -> {
                 requireNextPiece(piece);
                 changes.complete(piece.getCopiedRevision(), piece.getComplete());
-                yield put(withoutCopy().clearCopyFirst().build());
+                yield put(rules().afterCopy());
             }
             case UNDO_CHANGES -> record.getCopiedRevision() == 0 ? record : undo(piece.getUndoChanges());
             case PIECE_NOT_SET -> throw SiteRules.refused("the piece is empty");
@@ -148,11 +156,29 @@ final class SiteCommands {
         }
     }
 
+    /** Rejects changes that were fetched before this site learned of another timeline, to which they may not belong. */
+    private void requireTimeline(long id) {
+        if (id != SiteRules.followedTimeline(record)) {
+            throw SiteRules.refused("this site follows another timeline by now");
+        }
+    }
+
+    /** @throws KvException.Rejected SITE_CHANGED */
+    SiteRecord copyUsers(CopyUsers request, AuthTable auth) {
+        requireFollowing(request.getEpoch());
+        if (!record.getCopiesUsers()) {
+            throw SiteRules.refused("this site has users of its own");
+        }
+        auth.replace(request.getUsers());
+        return record;
+    }
+
     /**
      * Rejects a piece of a copy that is out of order. Its proposer computed it by comparing the source with the state
      * that all earlier pieces left here.
      */
     private void requireNextPiece(Place piece) {
+        requireTimeline(piece.getTimeline());
         if (piece.getPreviousPieces() != record.getCopiedPieces()) {
             throw SiteRules.refused("the copy has " + record.getCopiedPieces() + " pieces, and not "
                     + piece.getPreviousPieces() + ": another member has continued it, or it was undone");

@@ -3,90 +3,184 @@ package io.lockstep.node.apply;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.proto.log.FollowSource;
+import io.lockstep.proto.log.FollowTerms;
 import io.lockstep.proto.log.Lead;
+import io.lockstep.proto.log.LearnSource;
 import io.lockstep.proto.log.SetSite;
+import io.lockstep.proto.site.History;
 import io.lockstep.proto.site.Site;
 import io.lockstep.proto.site.SiteRecord;
 import io.lockstep.proto.site.SiteRecord.Role;
+import io.lockstep.proto.site.Timeline;
+import io.lockstep.proto.timeline.Relation;
+import io.lockstep.proto.timeline.Timelines;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /**
- * Decides which changes of a site's role are allowed. The epoch never falls, and a site needs a new epoch to start
- * leading. So if two sites claim to lead, the one with the higher epoch wins.
+ * Decides which changes of a site's record are allowed, and what the record is afterwards. The epoch never falls, and
+ * a site needs a new epoch to take over from another one.
+ *
+ * <p>A change of feature level 2 must give the same record as in release 0.2.0. It does, because the fields of level 3
+ * are empty until a command of that level has been applied.
  */
-final class SiteRules {
+public final class SiteRules {
     /** A small limit is enough, because operators set up standbys by hand. */
     private static final int MAX_STANDBYS = 16;
 
-    private SiteRules() {}
+    /** Beyond this number the oldest timelines are dropped. A store that is older still is compared by its content. */
+    private static final int MAX_TIMELINES = 1_000;
+
+    private static final int MAX_OTHERS = 2 * MAX_STANDBYS;
+
+    private final SiteRecord now;
+    private final long clusterId;
+    private final long revision;
+
+    /** @param revision the site's newest revision */
+    public SiteRules(SiteRecord now, long clusterId, long revision) {
+        this.now = now;
+        this.clusterId = clusterId;
+        this.revision = revision;
+    }
+
+    /** Returns the feature level that a member needs to apply the change. */
+    static int levelOf(SetSite change) {
+        boolean needsTimelines = switch (change.getChangeCase()) {
+            case FOLLOW -> change.getFollow().hasTerms();
+            case LEAD -> change.getLead().hasTimeline();
+            case LEARN, BEGIN, PROMOTING -> true;
+            case SUPERSEDED, STANDBY, CHANGE_NOT_SET -> false;
+        };
+        return needsTimelines ? FeatureLevel.TIMELINES : 2;
+    }
 
     /**
      * Returns the record after the change.
      *
-     * @param clusterId the cluster id of this site
      * @throws KvException.Rejected SITE_CHANGED
      */
-    static SiteRecord after(SiteRecord now, SetSite change, long clusterId) {
+    public SiteRecord after(SetSite change) {
         require(
                 change.getKnownEpoch() == now.getEpoch(),
                 "this site is in epoch " + now.getEpoch() + ", and not in " + change.getKnownEpoch() + " any more");
-        return switch (change.getChangeCase()) {
-            case FOLLOW -> follow(now, change.getFollow(), clusterId);
-            case SUPERSEDED -> superseded(now, change.getSuperseded());
-            case LEAD -> lead(now, change.getLead());
-            case STANDBY -> withStandby(now, change.getStandby(), clusterId);
+        SiteRecord.Builder next = switch (change.getChangeCase()) {
+            case FOLLOW -> follow(change.getFollow());
+            case SUPERSEDED -> superseded(change.getSuperseded());
+            case LEAD -> lead(change.getLead());
+            case STANDBY -> withStandby(change.getStandby());
+            case LEARN -> learn(change.getLearn());
+            case BEGIN -> begin(change.getBegin());
+            case PROMOTING -> promoting();
             case CHANGE_NOT_SET -> throw refused("the command names no change");
         };
+        return next.build();
     }
 
-    private static SiteRecord follow(SiteRecord now, FollowSource change, long clusterId) {
+    private SiteRecord.Builder follow(FollowSource change) {
         Site source = change.getSource();
         require(source.getEndpointsCount() > 0, "no endpoint of the site to follow is given");
         require(source.getClusterId() != clusterId, "a site can't follow itself");
-        requireNotOver(now, change.getEpoch());
+        requireNotOver(change.getEpoch());
         // A copy replaces this site's history, so the record of the last promotion is dropped too.
-        SiteRecord.Builder follows = change.getCopyFirst() ? SiteRecord.newBuilder() : promotionOf(now);
-        // An unfinished copy stays, as it can be continued from another source.
+        SiteRecord.Builder follows = change.getCopyFirst() ? lasting() : withPromotion(lasting(), now);
+        FollowTerms terms = change.getTerms();
+        if (change.hasTerms()) {
+            withOthers(follows, terms.getOthersList())
+                    .setDeclined(terms.getDeclined())
+                    .setLeaseMillis(Math.max(now.getLeaseMillis(), terms.getLeaseMillis()))
+                    .setCopiesUsers(terms.getCopiesUsers());
+        }
+        if (change.getCopyFirst() && (change.hasTerms() || now.hasOrderedCopy())) {
+            follows.setOrderedCopy(change.hasTerms() ? terms.getOrderedCopy() : now.getOrderedCopy());
+        }
+        // An unfinished copy stays, as it can be continued from another source with the same history.
         return returned(follows, source)
                 .setRole(Role.FOLLOWS)
                 .setEpoch(change.getEpoch())
                 .setSource(source)
                 .setCopyFirst(change.getCopyFirst())
                 .setCopiedRevision(now.getCopiedRevision())
-                .setCopiedPieces(now.getCopiedPieces())
-                .build();
+                .setCopiedPieces(now.getCopiedPieces());
     }
 
-    private static SiteRecord superseded(SiteRecord now, FollowSource change) {
+    private SiteRecord.Builder superseded(FollowSource change) {
         require(now.getRole() != Role.FOLLOWS, "this site follows another one, so nobody can take over from it");
         if (now.getRole() == Role.LEADS) {
-            requireNew(now, change.getEpoch());
+            requireNew(change.getEpoch());
         }
-        requireNotOver(now, change.getEpoch());
-        return SiteRecord.newBuilder()
-                .setRole(Role.SUPERSEDED)
-                .setEpoch(change.getEpoch())
-                .setSource(change.getSource())
-                .build();
+        requireNotOver(change.getEpoch());
+        SiteRecord.Builder superseded = lasting();
+        if (now.getTimelinesCount() > 0) {
+            withOthers(superseded, sitesKnownTo(now));
+        }
+        return superseded.setRole(Role.SUPERSEDED).setEpoch(change.getEpoch()).setSource(change.getSource());
     }
 
-    private static SiteRecord lead(SiteRecord now, Lead change) {
+    private SiteRecord.Builder lead(Lead change) {
         require(now.getRole() != Role.LEADS, "this site leads already");
-        requireNew(now, change.getEpoch());
         require(
                 now.getCopiedRevision() == 0,
                 "the copy of the source at revision " + now.getCopiedRevision()
                         + " is incomplete: wait for it, or have it undone");
-        require(change.getSkippedRevisions() >= 0, "revisions can't be skipped backwards");
-        SiteRecord.Builder leads = promotionOf(change.getYielded()).setEpoch(change.getEpoch());
-        if (change.getSkippedRevisions() > 0) {
-            leads.setPromotedEpoch(change.getEpoch()).setFormerSource(now.getSource());
+        long skipped = change.getSkippedRevisions();
+        require(skipped >= 0, "revisions can't be skipped backwards");
+        if (change.getTimeline().getCause() == Timeline.Cause.DETACH) {
+            // The epoch stays, because a source of release 0.2.0 takes a higher one for a promotion.
+            return withTimeline(SiteRecord.newBuilder().setEpoch(now.getEpoch()), now.getTimelinesList(), change);
         }
-        return change.hasStandby() ? leads.addStandbys(change.getStandby()).build() : leads.build();
+        requireNew(change.getEpoch());
+        SiteRecord.Builder leads = withPromotion(SiteRecord.newBuilder(), change.getYielded())
+                .setEpoch(change.getEpoch())
+                .setCopiesUsers(now.getCopiesUsers());
+        if (skipped > 0) {
+            require(now.getLeaseMillis() == 0 || now.getPromoting(), "the promotion was taken back meanwhile");
+            leads.setPromotedEpoch(change.getEpoch())
+                    .setFormerSource(now.getSource())
+                    .setSharedRevision(revision)
+                    .setFirstRevision(revision + skipped + 1);
+        }
+        if (change.hasStandby()) {
+            leads.addStandbys(change.getStandby());
+        }
+        return change.hasTimeline() ? withInheritance(leads, change) : leads;
     }
 
-    private static SiteRecord withStandby(SiteRecord now, Site standby, long clusterId) {
+    /** Adds the new timeline, and the sites that this one or the site that has yielded knew. */
+    private SiteRecord.Builder withInheritance(SiteRecord.Builder leads, Lead change) {
+        SiteRecord yielded = change.getYielded();
+        Set<Long> named = Set.copyOf(List.of(
+                change.getStandby().getClusterId(), leads.getFormerSource().getClusterId()));
+        List<Site> others = Stream.concat(sitesKnownTo(now).stream(), yielded.getOthersList().stream())
+                .filter(site -> !named.contains(site.getClusterId()))
+                .toList();
+        // The other site's list may be newer or longer. It replaces this site's only if it is known to cover it.
+        boolean isCovered = yielded.getTimelinesCount() > 0
+                && relationTo(yielded.getTimelinesList(), Relation.history(now, revision))
+                                .kind()
+                        == Relation.Kind.BEHIND;
+        SiteRecord parent = isCovered ? yielded : now;
+        return withTimeline(withOthers(leads, others), parent.getTimelinesList(), change);
+    }
+
+    private SiteRecord.Builder withTimeline(SiteRecord.Builder leads, List<Timeline> earlier, Lead change) {
+        return leads.addAllTimelines(newest(earlier))
+                .addTimelines(change.getTimeline().toBuilder()
+                        .setEpoch(leads.getEpoch())
+                        .setParentRevision(revision)
+                        .setFirstRevision(revision + change.getSkippedRevisions() + 1));
+    }
+
+    /** Returns the timelines that stay when one is added. */
+    private static List<Timeline> newest(List<Timeline> timelines) {
+        return timelines.subList(Math.max(0, timelines.size() - MAX_TIMELINES + 1), timelines.size());
+    }
+
+    private SiteRecord.Builder withStandby(Site standby) {
         require(now.getRole() == Role.LEADS, "this site does not lead: register at the one that does");
         require(standby.getClusterId() != clusterId, "a site can't follow itself");
         List<Site> standbys = new ArrayList<>(now.getStandbysList());
@@ -98,36 +192,196 @@ final class SiteRules {
             require(standbys.size() < MAX_STANDBYS, "this site has " + MAX_STANDBYS + " standbys already");
             standbys.add(standby);
         }
-        return returned(now.toBuilder(), standby)
-                .clearStandbys()
-                .addAllStandbys(standbys)
+        return returned(now.toBuilder(), standby).clearStandbys().addAllStandbys(standbys);
+    }
+
+    private SiteRecord.Builder learn(LearnSource change) {
+        require(
+                now.getRole() == Role.FOLLOWS
+                        && now.getSource()
+                                .getEndpointsList()
+                                .equals(change.getSource().getEndpointsList()),
+                "this site has another source by now");
+        requireNotOver(change.getEpoch());
+        // The proposer has checked this too, but the site may have received more changes since.
+        require(
+                !relationTo(change.getTimelinesList(), needed(now, revision)).hasOwnChanges(),
+                "this site has changes that those timelines lack");
+        SiteRecord.Builder next = withOthers(now.toBuilder(), change.getOthersList())
+                .setSource(change.getSource())
+                .setEpoch(change.getEpoch())
+                .setLeaseMillis(Math.max(now.getLeaseMillis(), change.getLeaseMillis()))
+                .setDeclined(now.getDeclined() && change.getEpoch() == now.getEpoch());
+        return now.getCopyFirst()
+                ? next.setOrderedCopy(
+                        now.getOrderedCopy().toBuilder().clearTimelines().addAllTimelines(change.getTimelinesList()))
+                : next.clearTimelines().addAllTimelines(change.getTimelinesList());
+    }
+
+    /** Compares what this site holds with everything that the timelines may ever hold. */
+    private static Relation relationTo(List<Timeline> timelines, History held) {
+        return Relation.of(
+                held,
+                History.newBuilder()
+                        .addAllTimelines(timelines)
+                        .setRevision(Long.MAX_VALUE)
+                        .build());
+    }
+
+    /**
+     * Returns the history that a standby's source must have. That is the standby's own, including an unfinished copy.
+     * If an operator has ordered a copy, it is what the source held then.
+     */
+    public static History needed(SiteRecord standby, long revision) {
+        History held = standby.getCopyFirst() ? standby.getOrderedCopy() : Relation.history(standby, revision);
+        return held.toBuilder()
+                .setRevision(Math.max(held.getRevision(), standby.getCopiedRevision()))
                 .build();
+    }
+
+    /** Returns the id of the newest timeline that a standby has learned from its source; 0 if it knows none. */
+    public static long followedTimeline(SiteRecord standby) {
+        return Timelines.newestId(
+                standby.getCopyFirst() ? standby.getOrderedCopy().getTimelinesList() : standby.getTimelinesList());
+    }
+
+    private SiteRecord.Builder begin(Timeline timeline) {
+        SiteRecord.Builder next = now.toBuilder();
+        int count = now.getTimelinesCount();
+        if (Timelines.awaitsId(now.getTimelinesList())) {
+            return next.setTimelines(
+                    count - 1,
+                    now.getTimelines(count - 1).toBuilder()
+                            .setId(timeline.getId())
+                            .setStartedMillis(timeline.getStartedMillis()));
+        }
+        if (count > 0 || now.getRole() != Role.LEADS) {
+            return next;
+        }
+        // A site that has never followed another one has written all revisions since its bootstrap itself.
+        long parent = now.getEpoch() == 0 && timeline.getParentRevision() > 0
+                ? Math.min(timeline.getParentRevision(), revision)
+                : revision;
+        return next.addTimelines(timeline.toBuilder()
+                .setEpoch(now.getEpoch())
+                .setParentRevision(parent)
+                .setFirstRevision(parent + 1));
+    }
+
+    private SiteRecord.Builder promoting() {
+        require(now.getRole() != Role.LEADS, "this site leads already");
+        return now.toBuilder().setPromoting(true);
+    }
+
+    /** Returns the record after a copy of the source is complete. */
+    public SiteRecord afterCopy() {
+        SiteRecord.Builder next = now.toBuilder().clearCopiedRevision().clearCopiedPieces();
+        if (now.getCopyFirst()) {
+            next.clearTimelines().addAllTimelines(now.getOrderedCopy().getTimelinesList());
+        }
+        return next.clearCopyFirst().clearOrderedCopy().build();
+    }
+
+    /**
+     * Returns the record of a cluster that is restored from a backup of this site, and leads. All members must come to
+     * the same record, so the new timeline has no id yet.
+     */
+    public SiteRecord restored(long skippedRevisions) {
+        List<Timeline> timelines = now.getTimelinesList();
+        if (timelines.isEmpty()) {
+            return SiteRecord.getDefaultInstance();
+        }
+        long epoch = timelines.get(timelines.size() - 1).getEpoch();
+        return SiteRecord.newBuilder()
+                .setEpoch(epoch)
+                .addAllTimelines(newest(timelines))
+                .addTimelines(Timeline.newBuilder()
+                        .setCause(Timeline.Cause.RESTORE)
+                        .setEpoch(epoch)
+                        .setParentRevision(revision)
+                        .setFirstRevision(revision + skippedRevisions + 1))
+                .build();
+    }
+
+    /**
+     * Returns the record after one member of this site has become a cluster of its own. It may lack the newest writes,
+     * so a leading site begins a timeline, as after a restore. It keeps its role, and the sites that it knows.
+     */
+    public SiteRecord forced() {
+        return now.getRole() == Role.LEADS
+                ? now.toBuilder()
+                        .clearTimelines()
+                        .addAllTimelines(restored(0).getTimelinesList())
+                        .build()
+                : now;
+    }
+
+    /** Returns the record of a cluster that is restored from a backup of this site, and follows these endpoints. */
+    public SiteRecord restoredToFollow(List<String> endpoints) {
+        // A standby has its source's revisions, so a backup of either one will do. If the backup is a standby's, the
+        // source's id is left unknown (0) for now.
+        long sourceId = now.getRole() == Role.LEADS ? clusterId : 0;
+        return lasting()
+                .setRole(Role.FOLLOWS)
+                .setEpoch(now.getEpoch())
+                .setSource(Site.newBuilder().setClusterId(sourceId).addAllEndpoints(endpoints))
+                .build();
+    }
+
+    /** Copies the fields that outlast a change of role. */
+    private SiteRecord.Builder lasting() {
+        return SiteRecord.newBuilder()
+                .addAllTimelines(now.getTimelinesList())
+                .addAllOthers(now.getOthersList())
+                .setLeaseMillis(now.getLeaseMillis())
+                .setCopiesUsers(now.getCopiesUsers());
+    }
+
+    /** Returns the sites that a record names, apart from its source. */
+    public static List<Site> sitesKnownTo(SiteRecord record) {
+        List<Site> known = new ArrayList<>(record.getStandbysList());
+        known.addAll(record.getOthersList());
+        if (record.hasFormerSource()) {
+            known.add(record.getFormerSource());
+        }
+        return known;
+    }
+
+    private SiteRecord.Builder withOthers(SiteRecord.Builder record, List<Site> sites) {
+        return record.clearOthers().addAllOthers(distinct(sites, clusterId));
+    }
+
+    /** Returns each site once, without the one that has the given cluster id, and no more than a record may hold. */
+    public static List<Site> distinct(List<Site> sites, long without) {
+        Map<Long, Site> byId = new LinkedHashMap<>();
+        sites.forEach(site -> byId.putIfAbsent(site.getClusterId(), site));
+        byId.remove(without);
+        return byId.values().stream().limit(MAX_OTHERS).toList();
     }
 
     /**
      * Copies the fields that describe the last promotion. They outlive planned switches, because the lost site may
      * return at any time.
      */
-    private static SiteRecord.Builder promotionOf(SiteRecord record) {
-        SiteRecord.Builder kept = SiteRecord.newBuilder()
-                .setPromotedEpoch(record.getPromotedEpoch())
-                .setSharedRevision(record.getSharedRevision())
-                .setFirstRevision(record.getFirstRevision());
-        return record.hasFormerSource() ? kept.setFormerSource(record.getFormerSource()) : kept;
+    private static SiteRecord.Builder withPromotion(SiteRecord.Builder record, SiteRecord from) {
+        record.setPromotedEpoch(from.getPromotedEpoch())
+                .setSharedRevision(from.getSharedRevision())
+                .setFirstRevision(from.getFirstRevision());
+        return from.hasFormerSource() ? record.setFormerSource(from.getFormerSource()) : record;
     }
 
-    /**
-     * Clears the record's former source if the given site is that source: it is back, so the search for it can stop.
-     */
+    /** Stops the search for the given site, which is back or is forgotten. */
     private static SiteRecord.Builder returned(SiteRecord.Builder record, Site site) {
+        List<Site> others = distinct(record.getOthersList(), site.getClusterId());
+        record.clearOthers().addAllOthers(others);
         return record.getFormerSource().getClusterId() == site.getClusterId() ? record.clearFormerSource() : record;
     }
 
-    private static void requireNotOver(SiteRecord now, long epoch) {
+    private void requireNotOver(long epoch) {
         require(epoch >= now.getEpoch(), "epoch " + epoch + " is over, this site is in " + now.getEpoch());
     }
 
-    private static void requireNew(SiteRecord now, long epoch) {
+    private void requireNew(long epoch) {
         require(
                 epoch > now.getEpoch(),
                 "whoever begins to lead needs a new epoch, above " + now.getEpoch() + ", and not " + epoch);

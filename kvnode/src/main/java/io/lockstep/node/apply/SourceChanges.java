@@ -37,7 +37,13 @@ final class SourceChanges {
     static int featureLevel(CommandOrBuilder command) {
         boolean replacesLease = command.getFollow().getLeasesList().stream().anyMatch(SourceLease::getReplaces)
                 || command.getPlace().getKeys().getLeasesList().stream().anyMatch(SourceLease::getReplaces);
-        return replacesLease || command.getPlace().getComplete().getAsPlaced() ? 3 : 2;
+        boolean namesTimeline =
+                command.getFollow().getTimeline() != 0 || command.getPlace().getTimeline() != 0;
+        return replacesLease
+                        || namesTimeline
+                        || command.getPlace().getComplete().getAsPlaced()
+                ? 3
+                : 2;
     }
 
     /**
@@ -162,16 +168,15 @@ final class SourceChanges {
         }
     }
 
-    /**
-     * Prepares this site to lead: skips the requested revisions and takes over the leases. Returns the newest revision
-     * before the skip.
-     */
-    long lead(Lead request) {
-        long shared = writer.revisions().current();
+    long revision() {
+        return writer.revisions().current();
+    }
+
+    /** Prepares this site to lead: skips the requested revisions and takes over the leases. */
+    void lead(Lead request) {
         if (request.getSkippedRevisions() > 0) {
             writer.skip(request.getSkippedRevisions());
         }
         leases.takeOver(request.getLeasesList(), request.getAllLeases());
-        return shared;
     }
 }

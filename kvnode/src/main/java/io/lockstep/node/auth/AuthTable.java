@@ -9,6 +9,7 @@ import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.storage.ApplyBatch;
 import io.lockstep.proto.log.LogIn;
+import io.lockstep.proto.site.SiteUsers;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -76,6 +77,25 @@ public final class AuthTable {
         User user = require(permissions.user(logIn.getUser()), KvError.AUTH_FAILED);
         events.add(new AuthEvent.LoggedIn(logIn.getUser(), logIn.getTokenHash(), user.getPassword()));
         return AuthenticateResponse.getDefaultInstance();
+    }
+
+    /** Replaces all users and roles. Users stay logged in if their password is the same. */
+    public void replace(SiteUsers next) {
+        SiteUsers before = permissions.all();
+        before.getUsersList().forEach(user -> AuthRows.deleteUser(batch, user.getName()));
+        before.getRolesList().forEach(role -> AuthRows.deleteRole(batch, role.getName()));
+        next.getUsersList().forEach(user -> AuthRows.putUser(batch, user));
+        next.getRolesList().forEach(role -> AuthRows.putRole(batch, role));
+        settle(next.getEnabled(), permissions.revision() + 1);
+        for (User user : before.getUsersList()) {
+            User now = permissions.user(user.getName());
+            if (now == null || !now.getPassword().equals(user.getPassword())) {
+                ended(user.getName());
+            }
+        }
+        if (before.getEnabled() && !next.getEnabled()) {
+            events.add(new AuthEvent.AllEnded());
+        }
     }
 
     /** Rows of users or roles were changed. */

@@ -6,6 +6,7 @@ import io.lockstep.api.auth.Role;
 import io.lockstep.api.auth.User;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
+import io.lockstep.proto.site.SiteUsers;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -63,6 +64,15 @@ public final class Permissions {
 
     NavigableMap<ByteString, User> users() {
         return users;
+    }
+
+    /** Returns all users and roles for a standby, with the hashes of the passwords: not for logs. */
+    public SiteUsers all() {
+        return SiteUsers.newBuilder()
+                .setEnabled(enabled)
+                .addAllUsers(users.values())
+                .addAllRoles(roles.values())
+                .build();
     }
 
     /** In the order of their bytes. */

@@ -251,6 +251,13 @@ public final class Settings {
     public static final Setting<Path> SITE_PASSWORD_FILE = addWithout(
             "site-password-file", ValueKind.file("FILE"), null, "Holds the password of --site-user and nothing else.");
 
+    public static final Setting<Duration> SITE_LEASE = addWithout(
+            "site-lease",
+            ValueKind.time("3s", "10m"),
+            null,
+            "This site serves only while each standby has confirmed it within this time. Then it never accepts a write"
+                    + " after a standby has been promoted.");
+
     public static final Setting<String> LOG_LEVEL = add(
             "log-level",
             ValueKind.oneOf("debug", "info", "warn", "error", "panic", "fatal"),

@@ -2,6 +2,7 @@ package io.lockstep.node.config;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -13,17 +14,23 @@ import java.util.stream.Stream;
  * @param key PEM: the key of the certificate
  * @param user of the other site; empty: none
  * @param passwordFile holds the user's password, and nothing else
+ * @param lease this site serves only while each of its standbys has confirmed it within this time; zero: it needs no
+ *     confirmation
  */
 public record SiteAccess(
         Optional<Path> authorities,
         Optional<Path> certificate,
         Optional<Path> key,
         Optional<String> user,
-        Optional<Path> passwordFile) {
+        Optional<Path> passwordFile,
+        Duration lease) {
     public static final SiteAccess NONE =
             new SiteAccess(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
 
     public SiteAccess {
+        if (!lease.isZero()) {
+            Settings.SITE_LEASE.check(lease);
+        }
         if (certificate.isPresent() != key.isPresent()) {
             throw new ConfigException("--site-cert and --site-key belong together; one is missing");
         }
@@ -33,6 +40,16 @@ public record SiteAccess(
         Stream.of(authorities, certificate, key, passwordFile)
                 .flatMap(Optional::stream)
                 .forEach(SiteAccess::requireReadable);
+    }
+
+    /** A site that needs no confirmation of its standbys. */
+    public SiteAccess(
+            Optional<Path> authorities,
+            Optional<Path> certificate,
+            Optional<Path> key,
+            Optional<String> user,
+            Optional<Path> passwordFile) {
+        this(authorities, certificate, key, user, passwordFile, Duration.ZERO);
     }
 
     private static void requireReadable(Path file) {

@@ -92,7 +92,12 @@ final class Readiness {
      */
     private static boolean isReadyAnyway(StatusRuntimeException refusal) {
         String text = String.valueOf(refusal.getStatus().getDescription());
-        return Stream.of(KvError.USER_EMPTY, KvError.SITE_FOLLOWS, KvError.SITE_SUPERSEDED, KvError.SOURCE_UNREACHABLE)
+        return Stream.of(
+                        KvError.USER_EMPTY,
+                        KvError.SITE_FOLLOWS,
+                        KvError.SITE_SUPERSEDED,
+                        KvError.SITE_UNCONFIRMED,
+                        KvError.SOURCE_UNREACHABLE)
                 .anyMatch(error -> text.startsWith(error.text()));
     }
 

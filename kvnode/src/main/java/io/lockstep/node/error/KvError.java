@@ -98,6 +98,10 @@ public enum KvError {
     /** With the endpoints of the other site. */
     SITE_FOLLOWS(Code.UNAVAILABLE, "lockstep: this site follows another one and takes no writes: send them there"),
     SITE_SUPERSEDED(Code.UNAVAILABLE, "lockstep: another site has taken over from this one: use that one"),
+    /** With the endpoints of the standby. */
+    SITE_UNCONFIRMED(
+            Code.UNAVAILABLE,
+            "lockstep: this site may have been replaced, as a standby has not confirmed it within --site-lease"),
     SOURCE_UNREACHABLE(
             Code.UNAVAILABLE,
             "lockstep: the site that this one follows does not answer: read with stale consistency, or promote this"

@@ -5,6 +5,7 @@ import io.lockstep.api.ResponseHeader;
 import io.lockstep.node.apply.CommandResult;
 import io.lockstep.node.mvcc.ReadView;
 import io.lockstep.proto.site.SiteRecord;
+import io.lockstep.proto.timeline.Timelines;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Writes the header of every answer. */
@@ -57,6 +58,11 @@ final class Headers {
     /** Of an answer about the cluster: etcd gives no revision there. */
     ResponseHeader withoutRevision() {
         return header(0, 0).build();
+    }
+
+    /** Returns the id of this site's newest timeline. A view is published before its changes reach any watcher. */
+    long timeline() {
+        return Timelines.newestId(services.status().site().getTimelinesList());
     }
 
     private ResponseHeader.Builder header(long revision, long term) {

@@ -3,32 +3,49 @@ package io.lockstep.node.rpc;
 import io.lockstep.proto.log.SetSite;
 import io.lockstep.proto.site.FollowSiteRequest;
 import io.lockstep.proto.site.LeadSiteRequest;
+import io.lockstep.proto.site.RegisterSiteRequest;
 import io.lockstep.proto.site.Site;
+import io.lockstep.proto.site.SiteStatusResponse;
+import io.lockstep.proto.site.SiteUsers;
+import io.lockstep.proto.site.SiteUsersRequest;
 import io.lockstep.proto.site.SourceLink;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /**
- * What the node knows of other sites. Each request for a change is checked here, also by asking the other site, and becomes the change to
- * propose; one without a change means that everything is as requested. A request that is refused fails with a {@link
- * io.lockstep.node.error.KvException}. Any thread; does not block.
+ * What the node knows of other sites. Each request for a change is checked here, also by asking the other site, and
+ * becomes the change to propose; an empty change means that everything is as requested. A request that is refused
+ * fails with a {@link io.lockstep.node.error.KvException}. Any thread may call, and no method blocks.
  */
 public interface Sites {
-    /** What this member knows of the site that its cluster follows. */
-    SourceLink link();
+    /** Returns what this member knows beyond the record: its link to the source, problems and warnings. */
+    SiteStatusResponse.Builder status();
 
-    /** One line for a person if this site leads, and the one from which it took over takes writes as well. Empty: all is well. */
-    String problem();
-
-    /** What the leader knows of it, since the leader copies the changes; if the leader does not answer, what this member knows. */
+    /** Returns the leader's link to the source, since the leader copies the changes; if it is silent, this member's. */
     CompletableFuture<SourceLink> linkOfLeader();
+
+    /** Runs the work once this member has asked the other sites whether one of them has taken over. */
+    <T> CompletableFuture<T> afterFirstCheck(long deadlineNanos, Supplier<CompletableFuture<T>> work);
 
     CompletableFuture<SetSite> follow(FollowSiteRequest request);
 
-    /** This site stops writing, so that the other one can take over. */
+    /** This site stops accepting writes, so that the other one can take over. */
     CompletableFuture<SetSite> yieldTo(Site successor);
 
     /** This site takes over. Waits until it has all that the source has yielded. */
-    CompletableFuture<SetSite> lead(LeadSiteRequest request, long deadlineNanos);
+    CompletableFuture<SetSite> lead(LeadSiteRequest request, SourceLink link, long deadlineNanos);
 
-    SetSite register(Site standby);
+    SetSite decline(long yieldedEpoch);
+
+    SetSite detach();
+
+    /** Asks a former source to forget this site. Returns a warning if that fails, and otherwise an empty string. */
+    CompletableFuture<String> leave(Site source);
+
+    SetSite finishUpgrade();
+
+    CompletableFuture<SetSite> register(RegisterSiteRequest request);
+
+    /** Whether the standby that sent the request has these users already. */
+    boolean isUpToDate(SiteUsersRequest request, SiteUsers users);
 }

@@ -10,6 +10,9 @@ import io.lockstep.node.mvcc.ReadView;
 import io.lockstep.proto.log.Command;
 import io.lockstep.proto.log.SetSite;
 import io.lockstep.proto.log.SetSite.ChangeCase;
+import io.lockstep.proto.site.DeclineSiteRequest;
+import io.lockstep.proto.site.DetachSiteRequest;
+import io.lockstep.proto.site.FinishUpgradeRequest;
 import io.lockstep.proto.site.FollowSiteRequest;
 import io.lockstep.proto.site.LeadSiteRequest;
 import io.lockstep.proto.site.LeadSiteResponse;
@@ -23,8 +26,12 @@ import io.lockstep.proto.site.SiteRevisionRequest;
 import io.lockstep.proto.site.SiteRevisionResponse;
 import io.lockstep.proto.site.SiteStatusRequest;
 import io.lockstep.proto.site.SiteStatusResponse;
+import io.lockstep.proto.site.SiteUsers;
+import io.lockstep.proto.site.SiteUsersRequest;
+import io.lockstep.proto.site.SiteUsersResponse;
 import io.lockstep.proto.site.SitesGrpc;
 import io.lockstep.proto.site.YieldSiteRequest;
+import io.lockstep.proto.timeline.Timelines;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -52,25 +59,36 @@ final class SitesService {
                 new UnaryRpc<>(SitesGrpc.getFollowMethod(), this::follow),
                 new UnaryRpc<>(SitesGrpc.getYieldMethod(), this::yieldTo),
                 new UnaryRpc<>(SitesGrpc.getLeadMethod(), this::lead),
-                new UnaryRpc<>(SitesGrpc.getRegisterMethod(), this::register));
+                new UnaryRpc<>(SitesGrpc.getRegisterMethod(), this::register),
+                new UnaryRpc<>(SitesGrpc.getDeclineMethod(), this::decline),
+                new UnaryRpc<>(SitesGrpc.getDetachMethod(), this::detach),
+                new UnaryRpc<>(SitesGrpc.getUsersMethod(), this::users),
+                new UnaryRpc<>(SitesGrpc.getFinishUpgradeMethod(), this::finishUpgrade));
     }
 
     private CompletableFuture<SiteStatusResponse> status(SiteStatusRequest request, RpcCall call) {
-        return status(call);
+        CompletableFuture<SiteStatusResponse> status =
+                request.getLinearizable() ? reads.ofCluster(call, Reads.Cost.POINT, this::status) : status(call);
+        return request.getLinkOfLeader()
+                ? status.thenCombine(
+                        sites.linkOfLeader(),
+                        (own, link) ->
+                                own.hasLink() ? own.toBuilder().setLink(link).build() : own)
+                : status;
     }
 
     private CompletableFuture<SiteStatusResponse> status(RpcCall call) {
-        return reads.local(call, Reads.Cost.POINT, (view, header) -> {
-            SiteStatusResponse.Builder status =
-                    SiteStatusResponse.newBuilder().setHeader(header).setRecord(view.site());
-            return view.site().getRole() == Role.FOLLOWS
-                    ? status.setLink(sites.link()).build()
-                    : status.setProblem(sites.problem()).build();
-        });
+        return reads.local(call, Reads.Cost.POINT, this::status);
+    }
+
+    private SiteStatusResponse status(ReadView view, ResponseHeader header) {
+        SiteStatusResponse.Builder status = sites.status().setHeader(header).setRecord(view.site());
+        return (view.site().getRole() == Role.FOLLOWS ? status : status.clearLink()).build();
     }
 
     private CompletableFuture<SiteRevisionResponse> revision(SiteRevisionRequest request, RpcCall call) {
-        return reads.ofCluster(call, Reads.Cost.POINT, this::revision);
+        return sites.afterFirstCheck(
+                call.deadlineNanos(), () -> reads.ofCluster(call, Reads.Cost.POINT, this::revision));
     }
 
     private SiteRevisionResponse revision(ReadView view, ResponseHeader header) {
@@ -79,6 +97,7 @@ final class SitesService {
         return SiteRevisionResponse.newBuilder()
                 .setHeader(header)
                 .setEpoch(view.site().getEpoch())
+                .setTimeline(Timelines.newestId(view.site().getTimelinesList()))
                 .build();
     }
 
@@ -104,12 +123,42 @@ final class SitesService {
     }
 
     private CompletableFuture<SiteStatusResponse> register(RegisterSiteRequest request, RpcCall call) {
-        return changed(() -> CompletableFuture.completedFuture(sites.register(request.getStandby())), call);
+        return changed(() -> sites.register(request), call);
+    }
+
+    private CompletableFuture<SiteStatusResponse> decline(DeclineSiteRequest request, RpcCall call) {
+        return changed(() -> CompletableFuture.completedFuture(sites.decline(request.getEpoch())), call);
+    }
+
+    private CompletableFuture<SiteStatusResponse> finishUpgrade(FinishUpgradeRequest request, RpcCall call) {
+        return changed(() -> CompletableFuture.completedFuture(sites.finishUpgrade()), call);
+    }
+
+    private CompletableFuture<SiteStatusResponse> detach(DetachSiteRequest request, RpcCall call) {
+        return reads.ofCluster(call, Reads.Cost.POINT, (view, header) -> view.site())
+                .thenCompose(before -> changed(() -> CompletableFuture.completedFuture(sites.detach()), call)
+                        .thenCompose(status -> before.hasSource()
+                                ? sites.leave(before.getSource()).thenApply(warning -> with(warning, status))
+                                : CompletableFuture.completedFuture(status)));
+    }
+
+    private static SiteStatusResponse with(String warning, SiteStatusResponse status) {
+        return warning.isEmpty()
+                ? status
+                : status.toBuilder().addWarnings(warning).build();
+    }
+
+    private CompletableFuture<SiteUsersResponse> users(SiteUsersRequest request, RpcCall call) {
+        return reads.ofCluster(call, Reads.Cost.SCAN, (view, header) -> {
+            SiteUsers users = view.permissions().all();
+            SiteUsersResponse.Builder answer = SiteUsersResponse.newBuilder().setHeader(header);
+            return (sites.isUpToDate(request, users) ? answer : answer.setUsers(users)).build();
+        });
     }
 
     private CompletableFuture<LeadSiteResponse> lead(LeadSiteRequest request, RpcCall call) {
         return sites.linkOfLeader()
-                .thenCompose(before -> changed(() -> sites.lead(request, call.deadlineNanos()), call)
+                .thenCompose(before -> changed(() -> sites.lead(request, before, call.deadlineNanos()), call)
                         .thenApply(status -> LeadSiteResponse.newBuilder()
                                 .setHeader(status.getHeader())
                                 .setRecord(status.getRecord())

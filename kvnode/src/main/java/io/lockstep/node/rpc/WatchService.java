@@ -34,6 +34,9 @@ final class WatchService {
         private final StreamCall<WatchResponse> call;
         private final WatchStream stream;
 
+        /** Set by the event loop before it creates a watch, read by the watch thread. */
+        private volatile boolean withTimeline;
+
         Session(StreamCall<WatchResponse> call) {
             this.call = call;
             this.stream = hub.open(this);
@@ -61,6 +64,9 @@ final class WatchService {
                 return stream.refuse("rpc error: code = " + RpcMetrics.codeName(status.getCode()) + " desc = "
                         + status.getDescription());
             }
+            if (request.getWithTimeline()) {
+                withTimeline = true;
+            }
             return stream.create(request);
         }
 
@@ -81,6 +87,9 @@ final class WatchService {
 
         @Override
         public void send(WatchResponse.Builder answer, long revision) {
+            if (withTimeline) {
+                answer.setTimeline(headers.timeline());
+            }
             call.send(answer.setHeader(headers.at(revision)).build());
         }
 

@@ -7,8 +7,10 @@ import io.lockstep.api.RangeRequest;
 import io.lockstep.api.RangeResponse;
 import io.lockstep.api.mvcc.Event;
 import io.lockstep.api.mvcc.KeyValue;
+import io.lockstep.proto.log.Command;
 import io.lockstep.proto.log.Follow;
 import io.lockstep.proto.log.Place;
+import io.lockstep.proto.log.SetSite;
 import io.lockstep.proto.range.RangeEnds;
 import io.lockstep.proto.site.SiteRecord;
 import java.util.Comparator;
@@ -46,29 +48,32 @@ final class Copy {
 
     private final Link link;
     private final KeyTransfer transfer;
-    private final long ownKeys;
+    /** This site's revision before the copy. */
+    private final long ownRevision;
     /** Whether keys here may have come from another store, so that equal revisions mean nothing. */
     private final boolean fetchesAll;
 
     /** All keys before this one are stored here as the source has them at the copied revision. */
     private ByteString copiedUpTo = SourceClient.FIRST_KEY;
 
-    private long deletedKeys;
+    /** Whether the source has a key that this site had before the copy. */
+    private boolean isConfirmed;
+
     private @Nullable EarlyWatch watch;
 
     Copy(Link link) {
         this.link = link;
         this.transfer = new KeyTransfer(link);
-        this.ownKeys = link.here().keyCount();
-        this.fetchesAll = link.record().getCopyFirst() && ownKeys > 0;
+        this.ownRevision = link.here().revision();
+        this.fetchesAll = link.record().getCopyFirst()
+                && (link.record().getCopiedRevision() > 0 || link.here().keyCount() > 0);
     }
 
     /** @throws RuntimeException if the copy fails; {@link Link#describe} turns it into a message */
     void run() throws InterruptedException {
         int compactions = 0;
         while (true) {
-            Newest newest = Waiting.on(link.source().newest(Waiting.TIMEOUT));
-            link.requireSame(newest.clusterId());
+            Newest newest = Waiting.on(link.here().verify(link.source()));
             requireNewer(newest);
             LOG.info("copying the keys of {} at revision {}", link.source().endpointUrl(), newest.revision());
             try {
@@ -99,6 +104,9 @@ final class Copy {
     }
 
     private void requireNewer(Newest newest) {
+        if (newest.revision() == ownRevision && !link.record().getCopyFirst()) {
+            throw new FollowException(""); // there is nothing to copy yet
+        }
         if (newest.revision() <= link.here().revision()) {
             throw new FollowException("the source is at revision " + newest.revision() + ", and this site already at "
                     + link.here().revision() + ": revisions can't go back, so start this site again with empty data"
@@ -147,6 +155,7 @@ final class Copy {
                 return false;
             }
             Optional<List<Event>> events = Waiting.on(changes);
+            requireSameHistory();
             if (events.isPresent()) {
                 transfer.complete(events.get());
             } else {
@@ -168,9 +177,6 @@ final class Copy {
         long checkpointNanos = System.nanoTime();
         for (boolean isFirstPage = true; !ranges.isComplete(); isFirstPage = false) {
             RangeResponse page = list(ranges, revision);
-            if (ranges.from().equals(SourceClient.FIRST_KEY)) {
-                requireFewDeletions(ownKeys - page.getCount());
-            }
             for (KeyValue key : page.getKvsList()) {
                 compare(key, own);
                 if (System.nanoTime() - checkpointNanos > CHECKPOINT_NANOS) {
@@ -211,9 +217,20 @@ final class Copy {
         deleteUpTo(theirs.getKey(), own);
         KeyValue ours = own.peek();
         long revision = 0;
+        long created = 0;
         if (ours != null && ours.getKey().equals(theirs.getKey())) {
             revision = ours.getModRevision();
+            created = ours.getCreateRevision();
             own.remove();
+        }
+        if (theirs.getCreateRevision() <= ownRevision && !link.record().getCopyFirst()) {
+            // With the same history, this site has seen the key's creation, and every change up to its own revision.
+            if (created != theirs.getCreateRevision()
+                    || (theirs.getModRevision() <= ownRevision && revision != theirs.getModRevision())) {
+                throw distrust("the source has a key of revision " + theirs.getCreateRevision()
+                        + " that this site never received");
+            }
+            isConfirmed = true;
         }
         if (revision == theirs.getModRevision() && !fetchesAll) {
             transfer.skip();
@@ -226,30 +243,33 @@ final class Copy {
     private void deleteUpTo(@Nullable ByteString end, OwnKeys own) throws InterruptedException {
         KeyValue ours = own.peek();
         while (ours != null && (end == null || ORDER.compare(ours.getKey(), end) < 0)) {
-            deletedKeys++;
-            requireFewDeletions(deletedKeys);
             transfer.delete(ours.getKey());
             own.remove();
             ours = own.peek();
         }
     }
 
-    /** A source that came back empty must not empty its standby. */
-    private void requireFewDeletions(long keys) throws InterruptedException {
-        if (isTooMuch(keys, ownKeys) && !link.record().getCopyFirst()) {
-            transfer.abandon();
-            undo();
-            throw new FollowException("the source lacks more than half of the " + ownKeys + " keys of this site: if it"
-                    + " is right, follow it again with --force; else promote this site");
+    /**
+     * Checks that the source has not been replaced during the copy. Without timelines, only keys can show that it has
+     * this site's history, and a source that came back empty must not empty its standby.
+     */
+    private void requireSameHistory() throws InterruptedException {
+        Waiting.on(link.here().verify(link.source()));
+        boolean isProven = link.timeline() != 0 || link.record().getCopyFirst();
+        if (!isProven && !isConfirmed && link.here().keyCount() > 0) {
+            throw distrust(
+                    "the source has none of this site's keys, and has compacted the history that could tell why");
         }
     }
 
-    /**
-     * Whether the copy deletes more than half of this site's keys. An empty site is exempt, because any keys deleted
-     * there are left over from an earlier attempt to copy.
-     */
-    static boolean isTooMuch(long deletedKeys, long ownKeys) {
-        return ownKeys > 0 && 2 * deletedKeys > ownKeys;
+    private FollowException distrust(String why) throws InterruptedException {
+        transfer.abandon();
+        undo();
+        SetSite change = SourceRules.distrust(link.here().site());
+        if (!change.equals(SiteState.NO_CHANGE)) {
+            Waiting.on(link.propose(Command.newBuilder().setSetSite(change)));
+        }
+        return new FollowException(why);
     }
 
     private void undo() throws InterruptedException {

@@ -3,9 +3,12 @@ package io.lockstep.node.site;
 import io.lockstep.node.config.SiteAccess;
 import io.lockstep.node.loops.EventLoops;
 import io.lockstep.proto.site.SiteRecord;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,6 +30,9 @@ public final class FollowedSite implements AutoCloseable {
     /** Written by the apply thread, read by any other. */
     private volatile @Nullable SourceClient client;
 
+    /** When this member first saw that a promotion waits. Written by the apply thread, read by any other. */
+    private volatile long promotingNanos;
+
     public FollowedSite(SiteAccess access, EventLoops loops) {
         this.access = access;
         this.loops = loops;
@@ -40,7 +46,11 @@ public final class FollowedSite implements AutoCloseable {
         if (now == record) {
             return;
         }
-        boolean sameSource = now.getSource().equals(record.getSource());
+        boolean sameSource =
+                now.getSource().getEndpointsList().equals(record.getSource().getEndpointsList());
+        if (now.getPromoting() && !record.getPromoting()) {
+            promotingNanos = System.nanoTime();
+        }
         record = now;
         if (!sameSource) {
             SourceClient old = client;
@@ -72,6 +82,38 @@ public final class FollowedSite implements AutoCloseable {
     /** Creates a client for any other site. The caller closes it. */
     public SourceClient clientOf(List<String> endpoints) {
         return new SourceClient(endpoints, access, loops, receivedBytes);
+    }
+
+    /** Asks the source how it stands. */
+    CompletableFuture<Look> lookAtSource(SiteRecord known, Duration timeout) {
+        return client().map(source -> OtherSite.look(source, known.getSource().getEndpointsList(), timeout))
+                .orElseGet(() -> CompletableFuture.completedFuture(Look.NOBODY));
+    }
+
+    /** Asks any other site how it stands. Fails as {@link #visit} does. */
+    CompletableFuture<Look> lookAt(List<String> endpoints, Duration timeout) {
+        return visit(endpoints, other -> OtherSite.look(other, endpoints, timeout));
+    }
+
+    /**
+     * Makes calls to any other site, and closes the connection afterwards.
+     *
+     * @return fails with SITE_REFUSED if an endpoint is invalid
+     */
+    <T> CompletableFuture<T> visit(List<String> endpoints, Function<SourceClient, CompletableFuture<T>> calls) {
+        SourceClient other;
+        try {
+            other = clientOf(endpoints);
+        } catch (IllegalArgumentException e) {
+            return OtherSite.refused(String.valueOf(e.getMessage()));
+        }
+        return calls.apply(other).whenComplete((answer, failure) -> other.close());
+    }
+
+    /** Whether a promotion of this site has waited until no confirmation of its source counts any more. */
+    boolean hasWaitedForLease() {
+        SiteRecord now = record;
+        return now.getPromoting() && System.nanoTime() - promotingNanos >= Fence.waitNanos(now);
     }
 
     /** Returns this site's record as of the newest view. */

@@ -7,12 +7,15 @@ import io.lockstep.proto.log.Command;
 import io.lockstep.proto.site.SiteRecord;
 import io.lockstep.proto.site.SiteRecord.Role;
 import io.lockstep.proto.site.SourceLink;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,7 +50,7 @@ public final class Follower implements AutoCloseable {
 
     private final FollowedSite site;
     private final Standby here;
-    /** The pool's queue is bounded by what may be in flight: one tick, one watch answer, and command outcomes. */
+    /** The pool's queue is bounded by what may be in flight: one tick, one check, one watch answer, and command outcomes. */
     private final ThreadPoolExecutor pool = new ThreadPoolExecutor(
             1,
             1,
@@ -176,7 +179,8 @@ public final class Follower implements AutoCloseable {
             pause(copying.failure(), copying.failure() == null, nowNanos);
         } else if (ended instanceof Following following) {
             copiesInRow = following.hasMoved() ? 0 : copiesInRow;
-            pause(following.failure(), following.hasMoved(), nowNanos);
+            boolean onlyWaits = following.end().equals(Optional.of(new End.Interrupted("")));
+            pause(following.failure(), following.hasMoved() || onlyWaits, nowNanos);
             following.end().ifPresent(why -> end(why, known));
         }
     }
@@ -192,6 +196,9 @@ public final class Follower implements AutoCloseable {
             copyNext = true;
         } else if (why instanceof End.TooLarge large) {
             LOG.info("revision {} is too large for one command: the source's keys are copied", large.revision());
+            copyNext = true;
+        } else if (why instanceof End.OutOfOrder gap && wasSkipped(gap.expected(), known.record())) {
+            LOG.info("the source has skipped revision {}: its keys are copied", gap.expected());
             copyNext = true;
         } else if (why instanceof End.OutOfOrder gap) {
             // A gap can also mean that the source compacted its history while the watch was reading it.
@@ -213,6 +220,19 @@ public final class Follower implements AutoCloseable {
         }
     }
 
+    private static boolean wasSkipped(long revision, SiteRecord record) {
+        return record.getTimelinesList().stream()
+                .anyMatch(
+                        timeline -> timeline.getParentRevision() < revision && revision < timeline.getFirstRevision());
+    }
+
+    /** Checks the source's history once more, and notes what has changed there. Any thread may call. */
+    CompletableFuture<?> verify(SourceClient source) {
+        return CompletableFuture.supplyAsync(() -> here.verify(source), pool)
+                .thenCompose(Function.identity())
+                .handle((newest, refused) -> null);
+    }
+
     private void pause(@Nullable String failure, boolean hasMoved, long nowNanos) {
         if (failure != null) {
             stand(failure);
@@ -223,7 +243,7 @@ public final class Follower implements AutoCloseable {
 
     /** Records why replication is stalled, and logs the reason if it has changed. */
     private void stand(String why) {
-        if (!why.equals(problem)) {
+        if (!why.equals(problem) && !why.isEmpty()) {
             LOG.warn("the other site can't be followed: {}", why);
         }
         problem = why;

@@ -10,6 +10,7 @@ import io.lockstep.proto.log.Command;
 import io.lockstep.proto.log.Follow;
 import io.lockstep.proto.log.SourceLease;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -40,6 +41,9 @@ final class Following implements Attempt, SourceWatch.Listener {
     private final boolean mayCopy;
 
     private @Nullable SourceWatch watch;
+    /** The source's newest timeline when its history was checked. */
+    private long sourceTimeline;
+
     /** Whether the source has accepted the watch. */
     private boolean accepted;
 
@@ -70,34 +74,25 @@ final class Following implements Attempt, SourceWatch.Listener {
         this.mayCopy = mayCopy;
         this.firstRevision = link.here().revision();
         this.feed = new RevisionFeed(LIMITS, link.record().getEpoch(), firstRevision);
-        var unused = link.source().newest(Link.ANSWER_TIMEOUT).whenCompleteAsync(this::begin, thread);
+        var unused = link.here().verify(link.source()).whenCompleteAsync(this::begin, thread);
     }
 
     private void begin(@Nullable Newest newest, @Nullable Throwable failed) {
         if (stopped) {
             return;
         }
-        // A source that has yielded refuses this call, but may still have changes that this site needs.
-        if (failed != null && !SourceClient.isSiteRefusal(failed)) {
-            interrupt(Link.describe(failed));
+        if (newest == null) {
+            interrupt(Link.describe(Objects.requireNonNull(failed)));
             return;
         }
-        if (newest != null) {
-            try {
-                link.requireSame(newest.clusterId());
-                requireNewer(newest);
-            } catch (FollowException e) {
-                interrupt(String.valueOf(e.getMessage()));
-                return;
-            }
-        }
+        sourceTimeline = newest.timeline();
         watch = early == null ? null : early.continueFor(this, firstRevision + 1);
         if (watch != null) {
             accepted = true;
             return;
         }
         early = null;
-        if (newest != null && isTooLong(newest, link.here().keysPerRevision())) {
+        if (isTooLong(newest, link.here().keysPerRevision())) {
             feed.endFor(new RevisionFeed.End.TooMany(newest.revision() - firstRevision));
             return;
         }
@@ -114,18 +109,6 @@ final class Following implements Attempt, SourceWatch.Listener {
         feed.endFor(new RevisionFeed.End.Interrupted(reason));
     }
 
-    /**
-     * Rejects a source that is behind this site. Otherwise this site would wait for the source to reach its revision,
-     * and then apply changes from a different history.
-     */
-    private void requireNewer(Newest newest) {
-        if (newest.revision() < firstRevision) {
-            throw new FollowException("the source is at revision " + newest.revision() + ", and this site already at "
-                    + firstRevision + ": the source has lost changes, or is another store; to copy it, follow it again"
-                    + " with --force");
-        }
-    }
-
     static WatchCreateRequest allFrom(long revision) {
         ByteString all = SourceClient.FIRST_KEY;
         return WatchCreateRequest.newBuilder()
@@ -133,6 +116,7 @@ final class Following implements Attempt, SourceWatch.Listener {
                 .setRangeEnd(all)
                 .setStartRevision(revision)
                 .setFragment(true)
+                .setWithTimeline(true)
                 .build();
     }
 
@@ -143,6 +127,9 @@ final class Following implements Attempt, SourceWatch.Listener {
                 accepted |= !answer.getCanceled();
                 awaitsAnswer = false;
                 movedNanos = System.nanoTime();
+                if (answer.getTimeline() != sourceTimeline) {
+                    interrupt(""); // the events may be of another history: the next attempt checks that first
+                }
                 feed.onAnswer(answer);
                 proceed();
             }
@@ -173,8 +160,9 @@ final class Following implements Attempt, SourceWatch.Listener {
         CompletableFuture<List<SourceLease>> leases = link.leases().ofChanges(command.getEventsList(), link.here());
         CompletableFuture<CompletableFuture<?>> proposed = order.thenCombine(
                 leases,
-                (before, known) -> link.propose(
-                        Command.newBuilder().setFollow(command.toBuilder().addAllLeases(known))));
+                (before, known) -> link.propose(Command.newBuilder()
+                        .setFollow(
+                                command.toBuilder().setTimeline(link.timeline()).addAllLeases(known))));
         order = proposed;
         var unused = proposed.thenCompose(outcome -> outcome)
                 .whenCompleteAsync((result, failed) -> onOutcome(failed), thread);

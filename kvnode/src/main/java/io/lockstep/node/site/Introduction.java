@@ -1,31 +1,24 @@
 package io.lockstep.node.site;
 
-import io.lockstep.node.apply.MemberRules;
-import io.lockstep.node.mvcc.ReadView;
-import io.lockstep.proto.log.MemberRecord;
 import io.lockstep.proto.site.RegisterSiteRequest;
 import io.lockstep.proto.site.Site;
 import io.lockstep.proto.site.SiteRecord;
 import io.lockstep.proto.site.SitesGrpc;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Registers this site and its addresses at another site. When the other site returns after a failure, it checks here
+ * Registers this site and its addresses at its source. When the source returns after a failure, it checks here
  * whether this site has taken over.
  */
 final class Introduction {
     private static final Logger LOG = LoggerFactory.getLogger(Introduction.class);
     private static final Duration ANSWER = Duration.ofSeconds(3);
-    private static final long AGAIN_NANOS = TimeUnit.MINUTES.toNanos(1);
+    private static final long AGAIN_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final Refusal NONE = new Refusal(Site.getDefaultInstance(), "", 0);
-
-    private final ThisSite self;
-    private final String consequence;
 
     /**
      * The source's last refusal, kept so that it is logged only once. Written by one event loop at a time, read by any
@@ -35,18 +28,11 @@ final class Introduction {
 
     private record Refusal(Site site, String why, long nanos) {}
 
-    /** @param consequence tells the operator, in the log, what can happen if registration is refused */
-    Introduction(ThisSite self, String consequence) {
-        this.self = self;
-        this.consequence = consequence;
-    }
-
     /**
-     * Registers this site, unless the source has its current addresses or refused them within the last minute. The
+     * Registers this site, unless the source has its current addresses or refused them within the last 10 s. The
      * future never fails.
      */
-    CompletableFuture<?> introduce(SourceClient source, SiteRecord there) {
-        Site site = site();
+    CompletableFuture<?> introduce(Site site, SourceClient source, SiteRecord there) {
         boolean known = there.getStandbysList().contains(site);
         if (known) {
             refused = NONE;
@@ -59,6 +45,8 @@ final class Introduction {
         return source.call(SitesGrpc.getRegisterMethod(), request, ANSWER).exceptionally(failure -> {
             switch (SourceClient.codeOf(failure)) {
                 case UNAVAILABLE, DEADLINE_EXCEEDED, CANCELLED -> {} // the next poll tries again
+                case PERMISSION_DENIED ->
+                    onRefusal(site, OtherSite.reason(failure) + "; give that user the role root there");
                 default -> onRefusal(site, OtherSite.reason(failure));
             }
             return null;
@@ -72,9 +60,9 @@ final class Introduction {
     private void onRefusal(Site site, String why) {
         if (!site.equals(refused.site())) {
             LOG.warn(
-                    "the other site does not let this one register ({}), so {}: give that user the role root there",
-                    why,
-                    consequence);
+                    "the source does not let this site register ({}), so it may accept writes after this site has been"
+                            + " promoted",
+                    why);
         }
         refused = new Refusal(site, why, System.nanoTime());
     }
@@ -82,17 +70,5 @@ final class Introduction {
     /** Returns why the source refused to register this site, or an empty string if it has not refused. */
     String refusal() {
         return refused.why();
-    }
-
-    private Site site() {
-        try (ReadView view = self.views().get()) {
-            return Site.newBuilder()
-                    .setClusterId(self.clusterId())
-                    .addAllEndpoints(MemberRules.staying(view.members())
-                            .map(MemberRecord::getClientUrlsList)
-                            .flatMap(List::stream)
-                            .toList())
-                    .build();
-        }
     }
 }

@@ -1,6 +1,7 @@
 package io.lockstep.node.site;
 
 import io.lockstep.node.apply.CommandResult;
+import io.lockstep.node.apply.SiteRules;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.proto.log.Command;
@@ -14,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 /**
  * The context of one attempt to follow: this site, its source, and the record that links them.
  *
- * @param record this site's record when the attempt began; a change of role, epoch or source ends the attempt
+ * @param record this site's record when the attempt began; a change of role, epoch, source or timeline ends the attempt
  */
 record Link(Standby here, SourceClient source, SiteRecord record, LeaseTtls leases) {
     static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(5);
@@ -24,7 +25,13 @@ record Link(Standby here, SourceClient source, SiteRecord record, LeaseTtls leas
         return now.getRole() == record.getRole()
                 && now.getEpoch() == record.getEpoch()
                 && now.getSource().equals(record.getSource())
+                && SiteRules.followedTimeline(now) == timeline()
                 && (record.getCopyFirst() || !now.getCopyFirst());
+    }
+
+    /** The newest timeline that this site knew of when the attempt began. Each command names it. */
+    long timeline() {
+        return SiteRules.followedTimeline(record);
     }
 
     /** Proposes a command. The future fails with {@link KvException} unless the command is known to be applied. */
@@ -43,22 +50,13 @@ record Link(Standby here, SourceClient source, SiteRecord record, LeaseTtls leas
     }
 
     Command.Builder command(Place.Builder piece) {
-        return Command.newBuilder().setPlace(piece.setEpoch(record.getEpoch()));
+        return Command.newBuilder().setPlace(piece.setEpoch(record.getEpoch()).setTimeline(timeline()));
     }
 
     /** Proposes a piece of a copy, blocks until it is applied, and returns the resulting record. */
     SiteRecord place(Place.Builder piece) throws InterruptedException {
         return (SiteRecord)
                 Objects.requireNonNull(Waiting.on(propose(command(piece))).response());
-    }
-
-    /** Throws if the cluster that answered is not the source that the record names. */
-    void requireSame(long clusterId) {
-        long known = record.getSource().getClusterId();
-        if (known != 0 && known != clusterId) {
-            throw new FollowException("another cluster answers there: " + Long.toHexString(clusterId) + " instead of "
-                    + Long.toHexString(known));
-        }
     }
 
     /** Describes the failure in one line for an operator. */

@@ -3,68 +3,104 @@ package io.lockstep.node.site;
 import io.grpc.Status;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
+import io.lockstep.node.site.SiteState.Software;
 import io.lockstep.proto.site.Site;
+import io.lockstep.proto.site.SiteFitness;
 import io.lockstep.proto.site.SiteRecord;
 import io.lockstep.proto.site.SiteRecord.Role;
+import io.lockstep.proto.site.SiteStatusRequest;
 import io.lockstep.proto.site.SiteStatusResponse;
+import io.lockstep.proto.timeline.Timelines;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/**
- * The state of another site, as reported by one of its members. That member may lag behind.
- *
- * @param revision the member's newest revision
- * @param record the site's record; a plain etcd gets the default record, so it leads and knows no other site
- * @param etcd whether the site is a plain etcd
- */
-record OtherSite(long clusterId, long revision, SiteRecord record, boolean etcd) {
-    /** @return fails with {@link io.grpc.StatusRuntimeException} */
-    static CompletableFuture<OtherSite> ask(SourceClient client, Duration timeout) {
-        return client.status(timeout).thenApply(OtherSite::of).exceptionallyCompose(failure -> {
-            if (SourceClient.codeOf(failure) != Status.Code.UNIMPLEMENTED) {
-                return CompletableFuture.failedFuture(KvException.causeOf(failure));
-            }
-            return client.newest(timeout)
-                    .thenApply(newest -> new OtherSite(
-                            newest.clusterId(), newest.revision(), SiteRecord.getDefaultInstance(), true));
-        });
+/** Asks another site how it stands, and names other sites in messages. */
+final class OtherSite {
+    private OtherSite() {}
+
+    /** Asks for the site's record, and whether a leading site still has its majority. The future never fails. */
+    static CompletableFuture<Look> look(SourceClient client, List<String> endpoints, Duration timeout) {
+        if (client.isEtcd()) {
+            return lookAtEtcd(client, endpoints, timeout);
+        }
+        return client.status(SiteStatusRequest.getDefaultInstance(), timeout)
+                .thenCompose(status -> withNewest(client, state(status, endpoints), timeout))
+                .exceptionallyCompose(failure -> SourceClient.codeOf(failure) == Status.Code.UNIMPLEMENTED
+                        ? lookAtEtcd(client, endpoints, timeout)
+                        : CompletableFuture.completedFuture(failed(failure)));
     }
 
-    static OtherSite of(SiteStatusResponse status) {
-        return new OtherSite(
-                status.getHeader().getClusterId(), status.getHeader().getRevision(), status.getRecord(), false);
+    private static CompletableFuture<Look> withNewest(SourceClient client, SiteState site, Duration timeout) {
+        if (!site.leads()) {
+            return CompletableFuture.completedFuture(Look.at(site, false));
+        }
+        return client.newest(timeout)
+                .thenCompose(newest -> {
+                    if (isOf(newest, site)) {
+                        return CompletableFuture.completedFuture(serving(site, newest));
+                    }
+                    // The member lagged when it gave its record, and has caught up for this answer.
+                    return client.status(SiteStatusRequest.getDefaultInstance(), timeout)
+                            .thenApply(status -> state(status, site.site().getEndpointsList()))
+                            .thenApply(now -> isOf(newest, now) ? serving(now, newest) : Look.at(now, false));
+                })
+                .exceptionally(failure -> isLost(failure) ? Look.at(site, false) : failed(failure));
     }
 
-    boolean leads() {
-        return record.getRole() == Role.LEADS;
+    private static boolean isOf(Newest newest, SiteState site) {
+        return site.leads()
+                && newest.clusterId() == site.clusterId()
+                && newest.epoch() == site.epoch()
+                && newest.timeline() == Timelines.newestId(site.timelines());
     }
 
-    /** Whether the other site follows the cluster with this id. A source id of 0 (unknown) matches any cluster. */
-    boolean follows(long otherClusterId) {
-        long source = record.getSource().getClusterId();
-        return record.getRole() == Role.FOLLOWS && (source == otherClusterId || source == 0);
+    private static Look serving(SiteState site, Newest newest) {
+        return Look.at(
+                new SiteState(site.site(), newest.revision(), site.record(), site.fitness(), site.software()), true);
     }
 
-    /** Whether the other site has yielded to the cluster with this id, in an epoch after {@code knownEpoch}. */
-    boolean hasYieldedTo(long otherClusterId, long knownEpoch) {
-        return record.getRole() == Role.FOLLOWS
-                && record.getSource().getClusterId() == otherClusterId
-                && record.getEpoch() > knownEpoch;
+    private static CompletableFuture<Look> lookAtEtcd(SourceClient client, List<String> endpoints, Duration timeout) {
+        return client.newest(timeout)
+                .handle((newest, failure) -> failure != null
+                        ? failed(failure)
+                        : Look.at(etcd(site(newest.clusterId(), endpoints), newest.revision()), true));
     }
 
-    /**
-     * Whether the other site's record proves that the cluster with this id and epoch has been replaced. A standby's
-     * higher epoch alone proves nothing: it may have been made the standby of an unrelated store.
-     */
-    boolean supersedes(long otherClusterId, long otherEpoch) {
-        return record.getEpoch() > otherEpoch
-                && (leads() || record.getFormerSource().getClusterId() == otherClusterId);
+    static SiteState etcd(Site site, long revision) {
+        return new SiteState(
+                site, revision, SiteRecord.getDefaultInstance(), SiteFitness.getDefaultInstance(), Software.ETCD);
+    }
+
+    private static Look failed(Throwable failure) {
+        return new Look(isLost(failure) ? Look.Reach.SILENT : Look.Reach.REFUSES, null, reason(failure));
+    }
+
+    private static boolean isLost(Throwable failure) {
+        Status.Code code = SourceClient.codeOf(failure);
+        return code == Status.Code.UNAVAILABLE || code == Status.Code.DEADLINE_EXCEEDED;
+    }
+
+    static SiteState state(SiteStatusResponse status, List<String> endpoints) {
+        return new SiteState(
+                site(status.getHeader().getClusterId(), endpoints),
+                status.getHeader().getRevision(),
+                status.getRecord(),
+                status.getFitness(),
+                status.hasFitness() ? Software.CURRENT : Software.OLD);
+    }
+
+    private static Site site(long clusterId, List<String> endpoints) {
+        return Site.newBuilder()
+                .setClusterId(clusterId)
+                .addAllEndpoints(endpoints)
+                .build();
     }
 
     /** Returns a phrase for messages that says which site the other site follows or was superseded by. */
-    String whoLeadsIt() {
-        return (record.getRole() == Role.FOLLOWS ? "it follows " : "it was superseded by ") + name(record.getSource());
+    static String whoLeads(SiteState other) {
+        return (other.record().getRole() == Role.FOLLOWS ? "it follows " : "it was superseded by ")
+                + name(other.record().getSource());
     }
 
     /** Names a site by its endpoints, for use in messages. */

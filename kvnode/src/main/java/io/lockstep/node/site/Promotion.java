@@ -1,30 +1,16 @@
 package io.lockstep.node.site;
 
-import io.grpc.Status;
-import io.lockstep.node.error.KvError;
-import io.lockstep.node.error.KvException;
-import io.lockstep.proto.log.Command;
-import io.lockstep.proto.log.Lead;
-import io.lockstep.proto.log.Place;
+import io.lockstep.node.apply.SiteRules;
 import io.lockstep.proto.log.SetSite;
-import io.lockstep.proto.site.SiteRecord;
-import io.lockstep.proto.site.SiteRecord.Role;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/**
- * Prepares a promotion: an operator makes this site lead with the data that it has, because its source is lost. The
- * source may have used the next revisions for changes that never arrived, so this site skips them. That way no revision
- * names different changes at the two sites.
- */
+/** Prepares a promotion: an operator makes this site lead with the data that it has. See {@link PromotionRules}. */
 public final class Promotion {
-    /** The gap must exceed the number of revisions that a source can write after its last contact with this site. */
-    private static final long SKIPPED_REVISIONS = 1_000_000_000;
-
-    /** A copy is undone in steps of this many changes, so that other commands can run in between. */
-    private static final int UNDONE_AT_ONCE = 10_000;
-
     private static final Duration ANSWER = Duration.ofSeconds(2);
 
     private final ThisSite self;
@@ -38,101 +24,60 @@ public final class Promotion {
     }
 
     /**
-     * @param force whether to promote even if the source still answers, or a copy of it is incomplete
-     * @return the change to propose; if it fails with a {@link io.lockstep.node.error.KvException}, the role is
-     *     unchanged, but an incomplete copy may be partly undone
+     * @param heardRevision see {@link PromotionRules#objection}
+     * @return the change to propose. If it fails with SITE_NOT_READY, the request has to be repeated; a promotion that
+     *     waits for the lease of its source also completes by itself
      */
-    public CompletableFuture<SetSite> prepare(boolean force, long deadlineNanos) {
-        SiteRecord site = self.record();
-        if (site.getRole() == Role.LEADS) {
-            return CompletableFuture.completedFuture(ThisSite.NO_CHANGE);
+    public CompletableFuture<SetSite> prepare(boolean force, long heardRevision, long deadlineNanos) {
+        SiteState here = self.state();
+        if (here.leads()) {
+            return CompletableFuture.completedFuture(SiteState.NO_CHANGE);
         }
-        boolean incomplete = site.getCopiedRevision() > 0 || site.getCopyFirst();
-        if (incomplete && !force) {
-            return OtherSite.refused("the copy of the other site is incomplete; with force it is undone, and this site"
-                    + " leads with what it had before");
-        }
-        return others.client()
-                .map(source -> decide(source, site, force, deadlineNanos))
-                .orElseGet(() -> CompletableFuture.completedFuture(lead(site, 0)))
-                .thenCompose(change -> withoutCopy(site, deadlineNanos).thenApply(undone -> change));
-    }
-
-    /** Rolls back an incomplete copy, if there is one. */
-    private CompletableFuture<?> withoutCopy(SiteRecord site, long deadlineNanos) {
-        if (site.getCopiedRevision() == 0) {
-            return CompletableFuture.completedFuture(null);
-        }
-        if (deadlineNanos - System.nanoTime() < 0) {
-            return CompletableFuture.failedFuture(new KvException.Failed(
-                    KvError.SITE_NOT_READY, "the incomplete copy is being undone: repeat the request to continue"));
-        }
-        Place undo = Place.newBuilder()
-                .setEpoch(site.getEpoch())
-                .setCopiedRevision(site.getCopiedRevision())
-                .setUndoChanges(UNDONE_AT_ONCE)
-                .build();
-        return self.log()
-                .propose(Command.newBuilder().setByCluster(true).setPlace(undo), deadlineNanos)
-                .thenCompose(done -> done.response() instanceof SiteRecord after
-                        ? withoutCopy(after, deadlineNanos)
-                        : OtherSite.refused("this site has changed meanwhile: repeat the request"));
-    }
-
-    private CompletableFuture<SetSite> decide(SourceClient client, SiteRecord site, boolean force, long deadlineNanos) {
-        return OtherSite.ask(client, ANSWER)
-                .handle((source, failure) -> {
-                    if (failure != null) {
-                        return isLost(failure) || force
-                                ? CompletableFuture.completedFuture(lead(site, 0))
-                                : OtherSite.<SetSite>refused(stillAnswers(OtherSite.reason(failure)));
+        CompletableFuture<List<Look>> rest = lookAtOthers(here);
+        return others.lookAtSource(here.record(), ANSWER)
+                .thenCompose(look -> rest.thenCompose(looks -> {
+                    if (!force && !here.record().getPromoting()) {
+                        if (canTakeOver(here, look.site())) {
+                            return takeOver.prepare(deadlineNanos); // completing the planned switch loses nothing
+                        }
+                        PromotionRules.objection(here, look, heardRevision)
+                                .or(() -> PromotionRules.objection(here, looks))
+                                .ifPresent(why -> {
+                                    throw OtherSite.refusal(why);
+                                });
                     }
-                    if (force) {
-                        return CompletableFuture.completedFuture(
-                                lead(site, source.record().getEpoch()));
-                    }
-                    if (source.hasYieldedTo(self.clusterId(), site.getEpoch())) {
-                        return takeOver.prepare(deadlineNanos); // completing the planned switch loses nothing
-                    }
-                    return source.leads()
-                            ? unlessItLeads(client, site, source)
-                            : OtherSite.<SetSite>refused(
-                                    "the site that this one follows does not lead: " + source.whoLeadsIt());
-                })
-                .thenCompose(Function.identity());
+                    List<Look> all =
+                            Stream.concat(Stream.of(look), looks.stream()).toList();
+                    return self.propose(PromotionRules.stopConfirming(here))
+                            .thenCompose(stopped -> lead(all, deadlineNanos));
+                }));
     }
 
-    /**
-     * Promotes this site unless the source can still serve a linearizable read. Its status is not enough: a surviving
-     * member of a lost site also reports that its site leads.
-     */
-    private static CompletableFuture<SetSite> unlessItLeads(SourceClient client, SiteRecord site, OtherSite source) {
-        return client.newest(ANSWER).handle((newest, failure) -> {
-            if (newest == null && isLost(failure)) {
-                return lead(site, source.record().getEpoch());
-            }
-            throw OtherSite.refusal(
-                    stillAnswers(newest == null ? OtherSite.reason(failure) : "revision " + newest.revision()));
-        });
+    private static boolean canTakeOver(SiteState here, @Nullable SiteState source) {
+        return source != null
+                && source.hasYieldedTo(here)
+                && SwitchRules.obstacle(here, source).isEmpty();
     }
 
-    private static boolean isLost(Throwable failure) {
-        Status.Code code = SourceClient.codeOf(failure);
-        return code == Status.Code.UNAVAILABLE || code == Status.Code.DEADLINE_EXCEEDED;
+    private CompletableFuture<List<Look>> lookAtOthers(SiteState here) {
+        List<CompletableFuture<Look>> looks = SiteRules.sitesKnownTo(here.record()).stream()
+                .map(site -> others.lookAt(site.getEndpointsList(), ANSWER).exceptionally(invalid -> Look.NOBODY))
+                .toList();
+        return CompletableFuture.allOf(looks.toArray(CompletableFuture[]::new))
+                .thenApply(done -> looks.stream().map(CompletableFuture::join).toList());
     }
 
-    private static String stillAnswers(String what) {
-        return "the site that this one follows still answers (" + what + "): switch without loss by \"kv site switch\","
-                + " or use force";
-    }
-
-    /** @param sourceEpoch the source's epoch, or 0 if unknown */
-    private static SetSite lead(SiteRecord site, long sourceEpoch) {
-        return ThisSite.changeOf(site)
-                .setLead(Lead.newBuilder()
-                        .setEpoch(Math.max(site.getEpoch(), sourceEpoch) + 1)
-                        .setAllLeases(true) // the source may have revoked the leases that have no keys here
-                        .setSkippedRevisions(SKIPPED_REVISIONS))
-                .build();
+    private CompletableFuture<SetSite> lead(List<Look> looks, long deadlineNanos) {
+        SiteState here = self.state();
+        if (here.leads()) {
+            return CompletableFuture.completedFuture(SiteState.NO_CHANGE);
+        }
+        if (here.record().getPromoting() && !others.hasWaitedForLease()) {
+            String waits = "the promotion waits " + TimeUnit.NANOSECONDS.toMillis(Fence.waitNanos(here.record()))
+                    + " ms for the lease of the other site, and then completes by itself";
+            return self.later(deadlineNanos, waits, () -> lead(looks, deadlineNanos));
+        }
+        return self.undoCopy(here.record(), deadlineNanos)
+                .thenApply(undone -> PromotionRules.promote(here, looks, ThisSite.freshTimeline()));
     }
 }

@@ -1,57 +1,72 @@
 package io.lockstep.node.site;
 
-import io.lockstep.node.apply.CommandResult;
-import io.lockstep.proto.log.Command;
+import io.lockstep.node.site.SourceRules.Step;
 import io.lockstep.proto.log.SetSite;
-import io.lockstep.proto.log.SetSite.ChangeCase;
 import io.lockstep.proto.site.SiteRecord;
 import io.lockstep.proto.site.SiteRecord.Role;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Polls the source's status once a second, on the leader of a standby. If the source leads, this site registers there.
- * If it has yielded to this site, the check completes the switch. If it has yielded to a third site, this site follows
- * that one.
+ * Polls the source once a second, on the leader of a standby. If the source leads, this site notes what has changed
+ * there, and registers. If it has yielded to this site, the check completes the switch. If a third site leads, this
+ * site follows that one. A promotion that has waited for its source's lease is completed here too.
+ *
+ * <p>Every member of a superseded site polls as well, only to advise the operator.
  */
 public final class SourceCheck {
     private static final Logger LOG = LoggerFactory.getLogger(SourceCheck.class);
     private static final long EVERY_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final Duration ANSWER = Duration.ofSeconds(3);
-    private static final long TAKE_OVER_NANOS = TimeUnit.SECONDS.toNanos(10);
-    private static final long FOLLOW_NANOS = TimeUnit.SECONDS.toNanos(3);
+    private static final long TAKE_OVER_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private final BooleanSupplier isLeader;
     private final ThisSite self;
     private final FollowedSite others;
+    private final Follower follower;
     private final TakeOver takeOver;
-    private final Introduction introduction;
-    private final NextSource nextSource;
+    private final Promotion promotion;
+    private final Introduction introduction = new Introduction();
+
     /**
-     * Why this site still has a source that has stopped leading; empty if all is well. Written by event loops, read by
-     * any thread.
+     * What the newest poll has found.
+     *
+     * @param lasts whether the poll before it found a problem too. Each switch is a problem for a moment
      */
-    private volatile String problem = "";
+    private record Found(Advice advice, boolean lasts) {}
+
+    /** This field and the next are written by event loops, and read by any thread. */
+    private volatile @Nullable Found found;
+
+    private volatile String usersProblem = "";
 
     /** Whether a poll is in progress. Set by the clock thread, cleared by the thread that completes the poll. */
     private final AtomicBoolean asking = new AtomicBoolean();
-
     /** Only the clock thread uses this field. */
     private long askedNanos = System.nanoTime();
 
-    public SourceCheck(BooleanSupplier isLeader, ThisSite self, FollowedSite others, TakeOver takeOver) {
+    public SourceCheck(BooleanSupplier isLeader, ThisSite self, FollowedSite others, Follower follower) {
         this.isLeader = isLeader;
         this.self = self;
         this.others = others;
-        this.takeOver = takeOver;
-        this.nextSource = new NextSource(self, others);
-        this.introduction = new Introduction(
-                self, "if this one is promoted while the other one is down, that one takes writes when it returns");
+        this.follower = follower;
+        this.takeOver = new TakeOver(self, others);
+        this.promotion = new Promotion(self, others, takeOver);
+    }
+
+    public TakeOver takeOver() {
+        return takeOver;
+    }
+
+    public Promotion promotion() {
+        return promotion;
     }
 
     /** Called by the clock thread on each tick. */
@@ -60,26 +75,125 @@ public final class SourceCheck {
             return;
         }
         askedNanos = nowNanos;
-        others.client()
-                .filter(source -> !source.isEtcd())
-                .<CompletableFuture<?>>map(
-                        source -> source.status(ANSWER).thenCompose(status -> act(source, OtherSite.of(status))))
-                .orElseGet(() -> CompletableFuture.completedFuture(null))
+        var unused = CompletableFuture.completedFuture(null)
+                .thenCompose(start -> poll(self.state()))
                 .whenComplete((done, failure) -> {
                     if (failure != null) {
-                        LOG.debug("the source was not heard: {}", OtherSite.reason(failure));
+                        LOG.debug("this site stays as it is: {}", OtherSite.reason(failure));
                     }
                     asking.set(false);
                 });
     }
 
     private boolean asks() {
-        return others.record().getRole() == Role.FOLLOWS && isLeader.getAsBoolean();
+        Role role = others.record().getRole();
+        return role == Role.SUPERSEDED || (role == Role.FOLLOWS && isLeader.getAsBoolean());
     }
 
-    /** Returns a line for the operator if the source has stopped leading, or an empty string if all is well. */
-    public String problem() {
-        return asks() ? problem : "";
+    private CompletableFuture<?> poll(SiteState here) {
+        if (others.hasWaitedForLease()) {
+            return promotion
+                    .prepare(true, 0, System.nanoTime() + TAKE_OVER_NANOS)
+                    .thenCompose(self::propose);
+        }
+        return others.lookAtSource(here.record(), ANSWER)
+                .thenCompose(look -> lookBeyond(here, look).thenCompose(next -> {
+                    Advice advice =
+                            new Advice(here, look, next, follower.status().getNewestRevision());
+                    Found before = current();
+                    found = new Found(
+                            advice,
+                            before != null && !before.advice().problem("").isEmpty());
+                    SiteState source = look.site();
+                    return source == null || here.record().getRole() != Role.FOLLOWS
+                            ? CompletableFuture.completedFuture(null)
+                            : act(advice, source).thenApply(done -> null);
+                }));
+    }
+
+    /** Asks the site that the source names, if the source has made way for a third one. */
+    private CompletableFuture<Look> lookBeyond(SiteState here, Look look) {
+        SiteState source = look.site();
+        if (source == null || source.leads() || source.follows(here)) {
+            return CompletableFuture.completedFuture(Look.NOBODY);
+        }
+        List<String> endpoints = source.record().getSource().getEndpointsList();
+        return others.lookAt(endpoints, ANSWER);
+    }
+
+    private CompletableFuture<?> act(Advice seen, SiteState source) {
+        SiteState here = seen.here();
+        if (source.hasYieldedTo(here)) {
+            return takeOver.prepare(System.nanoTime() + TAKE_OVER_NANOS)
+                    .thenCompose(change -> propose(change, "the source has yielded: this site leads from now on"));
+        }
+        if (!source.leads()) {
+            return propose(
+                    FollowRules.moveOn(here, source, seen.next()),
+                    "this site follows " + OtherSite.name(source.record().getSource()) + ", which leads now");
+        }
+        return others.client()
+                .<CompletableFuture<?>>map(
+                        client -> keepUp(client, here, source, seen.look().serves()))
+                .orElseGet(() -> CompletableFuture.completedFuture(null));
+    }
+
+    private CompletableFuture<?> keepUp(SourceClient client, SiteState here, SiteState source, boolean serves) {
+        Step step = SourceRules.check(here, source, serves);
+        if (!step.change().equals(SiteState.NO_CHANGE)) {
+            return follower.verify(client);
+        }
+        if (!(step instanceof Step.Proceed) || source.software() == SiteState.Software.ETCD) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return introduction
+                .introduce(here.site(), client, source.record())
+                .thenCompose(registered -> SourceUsers.copy(self, client))
+                .thenAccept(problem -> usersProblem = problem);
+    }
+
+    private CompletableFuture<?> propose(SetSite change, String news) {
+        return change.equals(SiteState.NO_CHANGE)
+                ? CompletableFuture.completedFuture(null)
+                : self.propose(change).thenRun(() -> LOG.info("{}", news));
+    }
+
+    /** Returns what the newest poll has found, unless this site's role or source has changed since. */
+    private @Nullable Found current() {
+        Found last = found;
+        if (last == null || !asks()) {
+            return null;
+        }
+        SiteRecord then = last.advice().here().record();
+        SiteRecord now = others.record();
+        boolean isSame = now.getRole() == then.getRole()
+                && now.getEpoch() == then.getEpoch()
+                && now.getCopyFirst() == then.getCopyFirst()
+                && now.getSource().equals(then.getSource());
+        return isSame ? last : null;
+    }
+
+    /**
+     * Returns a line for the operator of a site that does not lead, or an empty string if all is well.
+     *
+     * @param stalled why no changes arrive, as far as replication has noticed
+     */
+    public String problem(String stalled) {
+        Found last = current();
+        if (last == null) {
+            return stalled;
+        }
+        boolean isCertain =
+                last.lasts() || !stalled.isEmpty() || others.record().getRole() == Role.SUPERSEDED;
+        String problem = isCertain ? last.advice().problem(stalled) : "";
+        return problem.isEmpty() && others.record().getCopiesUsers() ? usersProblem : problem;
+    }
+
+    /** Returns what the operator should know before the next switch or promotion. */
+    public List<String> warnings() {
+        Found last = current();
+        return Advice.warnings(
+                self.state(), last == null ? null : last.advice().look().site());
     }
 
     /**
@@ -87,51 +201,5 @@ public final class SourceCheck {
      */
     public String refusal() {
         return asks() ? introduction.refusal() : "";
-    }
-
-    private CompletableFuture<?> act(SourceClient source, OtherSite other) {
-        SiteRecord site = others.record();
-        if (other.hasYieldedTo(self.clusterId(), site.getEpoch())) {
-            problem = "";
-            return lead();
-        }
-        if (other.leads() || other.follows(self.clusterId())) {
-            problem = "";
-            return other.leads()
-                    ? introduction.introduce(source, other.record())
-                    : CompletableFuture.completedFuture(null);
-        }
-        return followNext(source, other.record());
-    }
-
-    private CompletableFuture<?> followNext(SourceClient source, SiteRecord there) {
-        String next = OtherSite.name(there.getSource());
-        return nextSource
-                .after(source, there)
-                .thenCompose(change -> {
-                    LOG.info("the source has yielded to {}: this site follows that one from now on", next);
-                    return propose(change, System.nanoTime() + FOLLOW_NANOS);
-                })
-                .<Object>thenApply(done -> done)
-                .exceptionally(failure -> {
-                    LOG.debug("this site stays where it is: {}", OtherSite.reason(failure));
-                    problem = NextSource.problem(there.getSource(), failure);
-                    return null;
-                });
-    }
-
-    private CompletableFuture<CommandResult> propose(SetSite change, long deadlineNanos) {
-        return self.log().propose(Command.newBuilder().setByCluster(true).setSetSite(change), deadlineNanos);
-    }
-
-    private CompletableFuture<?> lead() {
-        long deadlineNanos = System.nanoTime() + TAKE_OVER_NANOS;
-        return takeOver.prepare(deadlineNanos).thenCompose(change -> {
-            if (change.getChangeCase() == ChangeCase.CHANGE_NOT_SET) {
-                return CompletableFuture.<CommandResult>completedFuture(null);
-            }
-            LOG.info("the source has yielded, and everything is here: this site leads from now on");
-            return propose(change, deadlineNanos);
-        });
     }
 }

@@ -99,14 +99,13 @@ public final class SourceClient implements AutoCloseable {
      *
      * @return fails with {@code UNIMPLEMENTED} if the site is a plain etcd
      */
-    public CompletableFuture<SiteStatusResponse> status(Duration timeout) {
+    public CompletableFuture<SiteStatusResponse> status(SiteStatusRequest request, Duration timeout) {
         SourceEndpoint asked = endpoint();
-        return call(SitesGrpc.getStatusMethod(), SiteStatusRequest.getDefaultInstance(), timeout)
-                .whenComplete((answer, failure) -> {
-                    if (failure != null && codeOf(failure) == Status.Code.UNIMPLEMENTED) {
-                        asked.withoutSites = true;
-                    }
-                });
+        return call(SitesGrpc.getStatusMethod(), request, timeout).whenComplete((answer, failure) -> {
+            if (failure != null && codeOf(failure) == Status.Code.UNIMPLEMENTED) {
+                asked.withoutSites = true;
+            }
+        });
     }
 
     /** Whether the current member is known to lack the {@code Sites} service, and so counts as a plain etcd. */
@@ -129,7 +128,11 @@ public final class SourceClient implements AutoCloseable {
         }
         return call(SitesGrpc.getRevisionMethod(), SiteRevisionRequest.getDefaultInstance(), timeout)
                 .thenApply(answer -> new Newest(
-                        answer.getHeader().getRevision(), answer.getHeader().getClusterId(), answer.getEpoch(), false))
+                        answer.getHeader().getRevision(),
+                        answer.getHeader().getClusterId(),
+                        answer.getEpoch(),
+                        false,
+                        answer.getTimeline()))
                 .exceptionallyCompose(failure -> {
                     if (codeOf(failure) != Status.Code.UNIMPLEMENTED) {
                         return CompletableFuture.failedFuture(KvException.causeOf(failure));
@@ -147,7 +150,7 @@ public final class SourceClient implements AutoCloseable {
                 .build();
         return call(KVGrpc.getRangeMethod(), oneKey, timeout)
                 .thenApply(answer -> new Newest(
-                        answer.getHeader().getRevision(), answer.getHeader().getClusterId(), 0, true));
+                        answer.getHeader().getRevision(), answer.getHeader().getClusterId(), 0, true, 0));
     }
 
     /** Returns the gRPC status code of a failed future's exception. */

@@ -34,6 +34,9 @@ public interface Standby {
     /** Whether this site has the lease with another TTL, and all its members know the command that corrects it. */
     boolean canCorrectLease(long id, long ttlSeconds);
 
+    /** Checks that the source has this site's history: see {@link HistoryCheck#verify}. */
+    CompletableFuture<Newest> verify(SourceClient source);
+
     /** How many keys readers see. */
     long keyCount();
 

@@ -6,7 +6,7 @@ import io.lockstep.node.mvcc.ChangeChunk;
 import io.lockstep.node.mvcc.EveryChange;
 import io.lockstep.node.mvcc.KeyChange;
 import io.lockstep.node.mvcc.ReadView;
-import io.lockstep.proto.site.SiteRecord;
+import io.lockstep.proto.site.Site;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.Set;
@@ -44,9 +44,7 @@ final class StoppedEtcd {
                 .thenCompose(newest -> {
                     long now = System.nanoTime();
                     if (standstill.isOver(newest.revision(), askedNanos, now)) {
-                        return leases.of(etcd, self)
-                                .thenApply(found -> new TakeOver.Yielded(
-                                        newest.revision(), SiteRecord.getDefaultInstance(), 0, found));
+                        return leases.of(etcd, self).thenApply(found -> new TakeOver.Yielded(stateOf(newest), found));
                     }
                     if (deadlineNanos - now < TimeUnit.MILLISECONDS.toNanos(PAUSE_MILLIS)) {
                         return CompletableFuture.failedFuture(new KvException.Failed(
@@ -57,6 +55,10 @@ final class StoppedEtcd {
                     return CompletableFuture.supplyAsync(() -> stopped(etcd, deadlineNanos), self.after(PAUSE_MILLIS))
                             .thenCompose(Function.identity());
                 });
+    }
+
+    private static SiteState stateOf(Newest etcd) {
+        return OtherSite.etcd(Site.newBuilder().setClusterId(etcd.clusterId()).build(), etcd.revision());
     }
 
     /** Names the most recently written keys, as a hint to which client is still writing. */

@@ -3,31 +3,26 @@ package io.lockstep.node.site;
 import io.grpc.Status;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
-import io.lockstep.proto.log.Lead;
+import io.lockstep.node.site.SiteState.Software;
 import io.lockstep.proto.log.SetSite;
 import io.lockstep.proto.log.SourceLease;
+import io.lockstep.proto.site.Site;
+import io.lockstep.proto.site.SiteFitness;
 import io.lockstep.proto.site.SiteLeasesRequest;
 import io.lockstep.proto.site.SiteLeasesResponse;
-import io.lockstep.proto.site.SiteRecord;
 import io.lockstep.proto.site.SiteRecord.Role;
 import io.lockstep.proto.site.SitesGrpc;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import java.util.function.Supplier;
 
 /**
- * The second half of a planned switch: this site starts to lead, and nothing is lost.
- *
- * <p>The source has yielded: it follows this site, in a higher epoch than this site's. Neither site accepts writes, so
- * the source's newest revision is final. Once this site has applied that revision, it may lead in the source's epoch.
- * Any member can make this check, and several may do so at once: the first command wins, and the others are rejected.
+ * Prepares the second half of a planned switch: see {@link SwitchRules}. Any member can do that, and several may do so
+ * at once: the first command wins, and the others are rejected.
  */
 public final class TakeOver {
     private static final Duration ANSWER = Duration.ofSeconds(3);
-    private static final long PAUSE_MILLIS = 20;
 
     private final ThisSite self;
     private final FollowedSite others;
@@ -42,12 +37,9 @@ public final class TakeOver {
     /**
      * The final state of a source that has stopped writing.
      *
-     * @param revision the source's last revision
-     * @param record the source's record; the default record for an etcd
-     * @param follower the source's cluster id, as it now follows this site; 0 for an etcd, which can't follow
      * @param leases the source's leases that have no keys
      */
-    record Yielded(long revision, SiteRecord record, long follower, List<SourceLease> leases) {}
+    record Yielded(SiteState source, List<SourceLease> leases) {}
 
     /**
      * Waits until this site has all of the source's changes.
@@ -56,106 +48,106 @@ public final class TakeOver {
      *     to this site, or with {@link KvException.Failed} if the source is unreachable or the deadline passes
      */
     public CompletableFuture<SetSite> prepare(long deadlineNanos) {
-        SiteRecord site = self.record();
-        if (site.getRole() == Role.LEADS) {
-            return CompletableFuture.completedFuture(ThisSite.NO_CHANGE);
+        SiteState here = self.state();
+        if (here.leads()) {
+            return CompletableFuture.completedFuture(SiteState.NO_CHANGE);
         }
-        if (site.getRole() == Role.SUPERSEDED) {
-            return OtherSite.refused(
-                    OtherSite.name(site.getSource()) + " has taken over from this site: follow it first");
+        if (here.record().getRole() == Role.SUPERSEDED) {
+            Site leader = here.record().getSource();
+            return OtherSite.refused(OtherSite.name(leader) + " has taken over from this site: make it a standby first,"
+                    + " with " + Commands.follow(here.site(), leader, true));
         }
         return others.client()
-                .map(source -> ask(source, site, deadlineNanos))
+                .map(source -> ask(source, here, deadlineNanos))
                 .orElseGet(() -> CompletableFuture.failedFuture(new KvException.Failed(KvError.SOURCE_UNREACHABLE)));
     }
 
-    private CompletableFuture<SetSite> ask(SourceClient source, SiteRecord site, long deadlineNanos) {
+    private CompletableFuture<SetSite> ask(SourceClient source, SiteState here, long deadlineNanos) {
         return source.call(SitesGrpc.getLeasesMethod(), SiteLeasesRequest.getDefaultInstance(), ANSWER)
                 .handle((answer, failure) -> {
                     if (failure == null) {
-                        return decide(source, site, answer, deadlineNanos);
+                        return decide(source, here, yielded(answer, here), deadlineNanos);
                     }
-                    if (!isSame(self.record(), site)) {
+                    if (!isSame(self.state(), here)) {
                         return prepare(deadlineNanos); // another call was faster, and the client is closed
                     }
                     return SourceClient.codeOf(failure) == Status.Code.UNIMPLEMENTED
-                            ? etcd.stopped(source, deadlineNanos)
-                                    .thenCompose(last -> complete(last, site, deadlineNanos))
+                            ? fromEtcd(source, here, deadlineNanos)
                             : CompletableFuture.<SetSite>failedFuture(unreachable(failure));
                 })
                 .thenCompose(Function.identity());
+    }
+
+    private CompletableFuture<SetSite> fromEtcd(SourceClient source, SiteState here, long deadlineNanos) {
+        return etcd.stopped(source, deadlineNanos)
+                .thenCompose(last -> here.follows(last.source())
+                        ? complete(last, here, deadlineNanos)
+                        : OtherSite.refused("the etcd that answers is not the one whose changes this site has"));
     }
 
     static KvException unreachable(Throwable failure) {
         return new KvException.Failed(KvError.SOURCE_UNREACHABLE, OtherSite.reason(failure));
     }
 
-    private CompletableFuture<SetSite> decide(
-            SourceClient source, SiteRecord site, SiteLeasesResponse answer, long deadlineNanos) {
-        OtherSite other = new OtherSite(
-                answer.getHeader().getClusterId(), answer.getHeader().getRevision(), answer.getRecord(), false);
-        if (other.hasYieldedTo(self.clusterId(), site.getEpoch())) {
-            List<SourceLease> leases = answer.getLeasesList().stream()
-                    .map(lease -> SourceLease.newBuilder()
-                            .setId(lease.getId())
-                            .setTtl(lease.getTtl())
-                            .build())
-                    .toList();
-            return complete(
-                    new Yielded(other.revision(), other.record(), other.clusterId(), leases), site, deadlineNanos);
+    private static Yielded yielded(SiteLeasesResponse answer, SiteState here) {
+        Site site = here.record().getSource().toBuilder()
+                .setClusterId(answer.getHeader().getClusterId())
+                .build();
+        return new Yielded(
+                new SiteState(
+                        site,
+                        answer.getHeader().getRevision(),
+                        answer.getRecord(),
+                        SiteFitness.getDefaultInstance(),
+                        Software.OLD),
+                answer.getLeasesList().stream()
+                        .map(lease -> SourceLease.newBuilder()
+                                .setId(lease.getId())
+                                .setTtl(lease.getTtl())
+                                .build())
+                        .toList());
+    }
+
+    private CompletableFuture<SetSite> decide(SourceClient client, SiteState here, Yielded last, long deadlineNanos) {
+        SiteState source = last.source();
+        if (source.hasYieldedTo(here)) {
+            // The source's users are final too. If they can't be fetched, those of a second ago are better than no
+            // leader.
+            CompletableFuture<?> users = source.record().getDeclined()
+                    ? CompletableFuture.completedFuture(null)
+                    : SourceUsers.copy(self, client);
+            return users.thenCompose(copied -> complete(last, here, deadlineNanos));
         }
-        if (!other.leads() && !other.follows(self.clusterId())) {
-            return OtherSite.refused("the site that this one follows does not lead: " + other.whoLeadsIt());
+        if (!source.leads() && !source.follows(here)) {
+            return OtherSite.refused("the site that this one follows does not lead: " + OtherSite.whoLeads(source));
+        }
+        if (here.hasYieldedTo(source)) {
+            return OtherSite.refused("this site has yielded to " + source.name() + ", or has taken the switch back");
         }
         // The member that answered may lag behind, so a linearizable call checks whether the source still leads.
-        return source.newest(ANSWER)
-                .handle((newest, notLeading) -> {
-                    if (newest != null) {
-                        return OtherSite.<SetSite>refused("the site that this one follows still takes writes: have it"
-                                + " yield first, as \"kv site switch\" does");
-                    }
-                    return later(deadlineNanos, "the source is just changing", () -> prepare(deadlineNanos));
-                })
+        return client.newest(ANSWER)
+                .handle((newest, notLeading) -> newest != null
+                        ? OtherSite.<SetSite>refused("the site that this one follows still takes writes: have it"
+                                + " yield first, as \"kv site switch\" does")
+                        : self.later(deadlineNanos, "the source is just changing", () -> prepare(deadlineNanos)))
                 .thenCompose(Function.identity());
     }
 
-    private static boolean isSame(SiteRecord now, SiteRecord before) {
-        return now.getRole() == before.getRole() && now.getEpoch() == before.getEpoch();
+    private static boolean isSame(SiteState now, SiteState before) {
+        return now.record().getRole() == before.record().getRole() && now.epoch() == before.epoch();
     }
 
     /** Waits for the source's last revision to be applied here, then returns the change that makes this site lead. */
-    private CompletableFuture<SetSite> complete(Yielded last, SiteRecord site, long deadlineNanos) {
-        SiteRecord now = self.record();
-        if (!isSame(now, site)) {
+    private CompletableFuture<SetSite> complete(Yielded last, SiteState before, long deadlineNanos) {
+        SiteState here = self.state();
+        if (!isSame(here, before)) {
             return prepare(deadlineNanos);
         }
-        long missing = last.revision() - self.revision();
-        if (missing < 0) {
-            return OtherSite.refused("this site has " + -missing + " revisions that its source lacks");
-        }
-        if (missing > 0 || now.getCopiedRevision() > 0 || now.getCopyFirst()) {
-            return later(
-                    deadlineNanos,
-                    missing + " revisions of the source are not here yet",
-                    () -> complete(last, site, deadlineNanos));
-        }
-        Lead.Builder lead = Lead.newBuilder()
-                .setEpoch(Math.max(last.record().getEpoch(), now.getEpoch() + 1))
-                .addAllLeases(last.leases())
-                .setAllLeases(true);
-        if (last.follower() != 0) {
-            lead.setStandby(now.getSource().toBuilder().setClusterId(last.follower()))
-                    .setYielded(last.record());
-        }
-        return CompletableFuture.completedFuture(
-                ThisSite.changeOf(now).setLead(lead).build());
-    }
-
-    /** Tries again after a short pause, if there is time. */
-    private <T> CompletableFuture<T> later(long deadlineNanos, String missing, Supplier<CompletableFuture<T>> next) {
-        if (deadlineNanos - System.nanoTime() < TimeUnit.MILLISECONDS.toNanos(PAUSE_MILLIS)) {
-            return CompletableFuture.failedFuture(new KvException.Failed(KvError.SITE_NOT_READY, missing));
-        }
-        return CompletableFuture.supplyAsync(next, self.after(PAUSE_MILLIS)).thenCompose(Function.identity());
+        return SwitchRules.takeOver(here, last.source(), last.leases(), ThisSite.freshTimeline())
+                .map(CompletableFuture::completedFuture)
+                .orElseGet(() -> self.later(
+                        deadlineNanos,
+                        (last.source().revision() - here.revision()) + " revisions of the source are not here yet",
+                        () -> complete(last, before, deadlineNanos)));
     }
 }

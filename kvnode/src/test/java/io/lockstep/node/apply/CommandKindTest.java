@@ -46,21 +46,22 @@ class CommandKindTest {
         UPDATE_MEMBER           root     CLUSTER    0 1
         PROMOTE_MEMBER          root     CLUSTER    0 1
         ADVANCE_MEMBER          anybody  CLUSTER    0 1
-        AUTH_ENABLE             root     OTHER      0 1
-        AUTH_DISABLE            root     OTHER      0 1
+        AUTH_ENABLE             root     USERS      0 1
+        AUTH_DISABLE            root     USERS      0 1
         LOG_IN                  anybody  OTHER      0 1
-        USER_ADD                root     OTHER      0 1
-        USER_CHANGE_PASSWORD    root     OTHER      0 1
-        USER_DELETE             root     OTHER      0 1
-        USER_GRANT_ROLE         root     OTHER      0 1
-        USER_REVOKE_ROLE        root     OTHER      0 1
-        ROLE_ADD                root     OTHER      0 1
-        ROLE_DELETE             root     OTHER      0 1
-        ROLE_GRANT_PERMISSION   root     OTHER      0 1
-        ROLE_REVOKE_PERMISSION  root     OTHER      0 1
+        USER_ADD                root     USERS      0 1
+        USER_CHANGE_PASSWORD    root     USERS      0 1
+        USER_DELETE             root     USERS      0 1
+        USER_GRANT_ROLE         root     USERS      0 1
+        USER_REVOKE_ROLE        root     USERS      0 1
+        ROLE_ADD                root     USERS      0 1
+        ROLE_DELETE             root     USERS      0 1
+        ROLE_GRANT_PERMISSION   root     USERS      0 1
+        ROLE_REVOKE_PERMISSION  root     USERS      0 1
         SET_SITE                root     CLUSTER    0 2
         FOLLOW                  anybody  KEYS       0 2
         PLACE                   anybody  KEYS       0 2
+        COPY_USERS              anybody  OTHER      0 3
         """;
 
     @TempDir

@@ -167,7 +167,9 @@ class SitesTest {
         long shared = leads.getSharedRevision();
         assertThat(leads.getRecord().getEpoch()).isEqualTo(1);
         assertThat(leads.getSourceRevision()).isPositive();
-        assertThat(Calls.put(b.channel(0), "new", "1")).isEqualTo(shared + 1_000_000_001);
+        assertThat(Calls.put(b.channel(0), "new", "1"))
+                .isGreaterThan(shared + 1_000_000_000)
+                .isLessThan(1L << 53);
         assertThat(writers.acknowledged().keySet()).anyMatch(revision -> revision <= shared);
 
         a.restart(0);
@@ -263,17 +265,20 @@ class SitesTest {
         }
     }
 
-    /** What it has may exist nowhere else, so a person decides. */
     @Test
-    void standby_whoseSourceWasSuperseded_saysWhomToFollow() {
+    void standby_whoseSourceWasSuperseded_followsThePromotedSite() {
         try (EmbeddedCluster c = EmbeddedCluster.start(1)) {
             follow(b, a.endpoints(), false);
             follow(c, a.endpoints(), false);
             awaitKnown(a, b);
+            awaitKnown(a, c);
             promote(b, true);
             awaitRole(a, Role.SUPERSEDED);
+
+            Calls.put(b.channel(0), "new", "1");
+
             await().atMost(PATIENCE)
-                    .until(() -> status(c).getLink().getProblem().contains("kv site follow " + b.endpoint(0)));
+                    .until(() -> Calls.staleGet(c.channel(0), "new").equals("1"));
         }
     }
 

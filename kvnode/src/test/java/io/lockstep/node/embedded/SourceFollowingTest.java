@@ -124,12 +124,6 @@ class SourceFollowingTest {
                 .compact(CompactionRequest.newBuilder().setRevision(revision).build());
     }
 
-    private static void awaitProblem(EmbeddedCluster standby, String part) {
-        await().atMost(PATIENCE)
-                .pollInterval(Duration.ofMillis(20))
-                .until(() -> SiteCalls.status(standby).getLink().getProblem().contains(part));
-    }
-
     private static long fill(EmbeddedCluster site, int keys, String value) {
         long revision = 0;
         for (int i = 0; i < keys; i++) {
@@ -192,7 +186,7 @@ class SourceFollowingTest {
     }
 
     @Test
-    void sourceThatLacksMostKeys_doesNotEmptyItsStandby() {
+    void sourceThatReplacedMostKeys_isCopiedWithoutAnOperator() {
         try (EmbeddedCluster a = EmbeddedCluster.start(1);
                 EmbeddedCluster b = EmbeddedCluster.start(1)) {
             SiteCalls.follow(b, a.endpoints(), false);
@@ -205,9 +199,6 @@ class SourceFollowingTest {
             compact(a, fill(a, 1, "2"));
             b.restart(0);
 
-            awaitProblem(b, "lacks more than half of the 10 keys");
-            assertThat(Calls.staleGet(b.channel(0), "k5")).isEqualTo("1");
-            SiteCalls.follow(b, a.endpoints(), true);
             awaitSame(a, b, Calls.put(a.channel(0), "last", "1"));
         }
     }

@@ -3,32 +3,37 @@ package io.lockstep.node.rpc;
 import io.lockstep.proto.log.SetSite;
 import io.lockstep.proto.site.FollowSiteRequest;
 import io.lockstep.proto.site.LeadSiteRequest;
+import io.lockstep.proto.site.RegisterSiteRequest;
 import io.lockstep.proto.site.Site;
+import io.lockstep.proto.site.SiteStatusResponse;
+import io.lockstep.proto.site.SiteUsers;
+import io.lockstep.proto.site.SiteUsersRequest;
 import io.lockstep.proto.site.SourceLink;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /** Other sites, as a test says that they are. */
 public final class FakeSites implements Sites {
     public volatile SourceLink link = SourceLink.getDefaultInstance();
-
     /** What the next requests become, in their order; after that nothing needs to be changed. */
     public final Queue<SetSite> changes = new ArrayDeque<>();
 
     @Override
-    public SourceLink link() {
-        return link;
-    }
-
-    @Override
-    public String problem() {
-        return "";
+    public SiteStatusResponse.Builder status() {
+        SiteStatusResponse.Builder status = SiteStatusResponse.newBuilder();
+        return link.equals(SourceLink.getDefaultInstance()) ? status : status.setLink(link);
     }
 
     @Override
     public CompletableFuture<SourceLink> linkOfLeader() {
         return CompletableFuture.completedFuture(link);
+    }
+
+    @Override
+    public <T> CompletableFuture<T> afterFirstCheck(long deadlineNanos, Supplier<CompletableFuture<T>> work) {
+        return work.get();
     }
 
     @Override
@@ -42,13 +47,38 @@ public final class FakeSites implements Sites {
     }
 
     @Override
-    public CompletableFuture<SetSite> lead(LeadSiteRequest request, long deadlineNanos) {
+    public CompletableFuture<SetSite> lead(LeadSiteRequest request, SourceLink before, long deadlineNanos) {
         return next();
     }
 
     @Override
-    public SetSite register(Site standby) {
+    public SetSite decline(long yieldedEpoch) {
         return poll();
+    }
+
+    @Override
+    public SetSite detach() {
+        return poll();
+    }
+
+    @Override
+    public CompletableFuture<String> leave(Site source) {
+        return CompletableFuture.completedFuture("");
+    }
+
+    @Override
+    public SetSite finishUpgrade() {
+        return poll();
+    }
+
+    @Override
+    public CompletableFuture<SetSite> register(RegisterSiteRequest request) {
+        return next();
+    }
+
+    @Override
+    public boolean isUpToDate(SiteUsersRequest request, SiteUsers users) {
+        return false;
     }
 
     private CompletableFuture<SetSite> next() {

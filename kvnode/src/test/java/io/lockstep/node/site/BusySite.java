@@ -61,6 +61,11 @@ final class BusySite implements Standby {
     }
 
     @Override
+    public CompletableFuture<Newest> verify(SourceClient source) {
+        return source.newest(Link.ANSWER_TIMEOUT);
+    }
+
+    @Override
     public long keyCount() {
         return 0;
     }

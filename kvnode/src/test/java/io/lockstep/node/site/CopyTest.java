@@ -32,11 +32,4 @@ class CopyTest {
         assertThat(site.placed).extracting(Place::getPreviousPieces).containsExactly(0L, 1L, 2L);
         assertThat(site.placed.get(2).hasComplete()).isTrue();
     }
-
-    @Test
-    void sourceThatLacksMostKeys_isRefused_butNotForWhatAnEarlierTryHasCopied() {
-        assertThat(Copy.isTooMuch(5, 10)).isFalse();
-        assertThat(Copy.isTooMuch(6, 10)).isTrue();
-        assertThat(Copy.isTooMuch(6, 0)).isFalse();
-    }
 }

@@ -3,6 +3,7 @@ package io.lockstep.node.site;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.lockstep.node.apply.ClusterLevel;
 import io.lockstep.node.apply.CommandResult;
 import io.lockstep.node.config.SiteAccess;
 import io.lockstep.node.rpc.FakeNode;
@@ -10,6 +11,7 @@ import io.lockstep.proto.log.Command;
 import io.lockstep.proto.log.SetSite;
 import io.lockstep.proto.site.SiteRecord;
 import io.lockstep.proto.site.SiteRecord.Role;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -20,9 +22,13 @@ import org.junit.jupiter.api.Test;
 class PromotionTest {
     private final FakeNode node = new FakeNode();
     private final List<Command> proposed = new ArrayList<>();
-    private final ThisSite self = new ThisSite(1, node::acquire, this::propose, () -> {
-        throw new AssertionError("nothing has to wait");
-    });
+    private final ThisSite self = new ThisSite(
+            new ThisSite.Setup(1, Duration.ZERO, 0, () -> new ClusterLevel(2, List.of())),
+            node::acquire,
+            this::propose,
+            () -> {
+                throw new AssertionError("nothing has to wait");
+            });
     private final FollowedSite others = new FollowedSite(SiteAccess.NONE, null);
     private final Promotion promotion = new Promotion(self, others, new TakeOver(self, others));
 
@@ -41,7 +47,7 @@ class PromotionTest {
                 .setEpoch(4)
                 .setCopiedRevision(50)
                 .build();
-        return promotion.prepare(force, System.nanoTime() + TimeUnit.SECONDS.toNanos(5));
+        return promotion.prepare(force, 0, System.nanoTime() + TimeUnit.SECONDS.toNanos(5));
     }
 
     @Test

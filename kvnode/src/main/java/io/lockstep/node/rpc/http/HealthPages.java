@@ -14,9 +14,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /** {@code /health}, {@code /livez} and {@code /readyz}: bodies and codes are etcd's, since probes compare them. */
 final class HealthPages {
+    /** The checks of {@code /readyz}, as in etcd. */
+    static final List<String> READY =
+            List.of("data_corruption", "serializable_read", "linearizable_read", "non_learner");
+
     private final NodeServices services;
 
     HealthPages(NodeServices services) {
@@ -35,6 +40,10 @@ final class HealthPages {
         }
         if (!serializable && services.status().leaderId() == 0) {
             return CompletableFuture.completedFuture(unhealthy("RAFT NO LEADER"));
+        }
+        String role = serializable ? "" : SitePages.obstacle(services);
+        if (!role.isEmpty()) {
+            return CompletableFuture.completedFuture(unhealthy("SITE " + role));
         }
         CompletableFuture<String> read = serializable ? serializableRead() : linearizableRead(call);
         return read.thenApply(failure -> failure.isEmpty() ? health("true", "") : unhealthy("RANGE ERROR:" + failure));
@@ -66,10 +75,14 @@ final class HealthPages {
                         : List.of("serializable_read", "progress"));
     }
 
-    /** Whether calls may be sent here. */
+    /** Whether calls may be sent here. The check that etcd lacks is only listed when it fails. */
     CompletableFuture<HttpAnswer> ready(HttpRequestIn request, RpcCall call) {
         return probe(
-                request, call, List.of("data_corruption", "serializable_read", "linearizable_read", "non_learner"));
+                request,
+                call,
+                SitePages.obstacle(services).isEmpty()
+                        ? READY
+                        : Stream.concat(READY.stream(), Stream.of("site")).toList());
     }
 
     /** One check of a probe by its own path, such as {@code /readyz/linearizable_read}. */
@@ -114,6 +127,7 @@ final class HealthPages {
                                 ? "alarm activated: CORRUPT"
                                 : "");
             case "serializable_read" -> serializableRead();
+            case "site" -> CompletableFuture.completedFuture(SitePages.obstacle(services));
             case "progress" ->
                 CompletableFuture.completedFuture(services.status().stall());
             case "linearizable_read" -> linearizableRead(call);

@@ -7,6 +7,7 @@ import io.lockstep.node.rpc.NodeServices;
 import io.lockstep.node.rpc.RpcCall;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -22,19 +23,21 @@ final class Site implements Pages {
         HealthPages health = new HealthPages(services);
         String version = version();
         logLevel = new LogLevelPage(new Authorization(services), services.care());
-        pages = Map.of(
-                "/health", health::health,
-                "/livez", health::live,
-                "/livez/serializable_read", (in, call) -> health.single("serializable_read", in, call),
-                "/readyz", health::ready,
-                "/readyz/data_corruption", (in, call) -> health.single("data_corruption", in, call),
-                "/readyz/serializable_read", (in, call) -> health.single("serializable_read", in, call),
-                "/readyz/linearizable_read", (in, call) -> health.single("linearizable_read", in, call),
-                "/readyz/non_learner", (in, call) -> health.single("non_learner", in, call),
+        SitePages role = new SitePages(services);
+        pages = new HashMap<>();
+        pages.put("/health", health::health);
+        pages.put("/livez", health::live);
+        pages.put("/livez/serializable_read", (in, call) -> health.single("serializable_read", in, call));
+        pages.put("/readyz", health::ready);
+        for (String check : HealthPages.READY) {
+            pages.put("/readyz/" + check, (in, call) -> health.single(check, in, call));
+        }
+        pages.put("/site/leader", role::leader);
+        pages.put("/site/standby", role::standby);
+        pages.put(
                 "/version",
-                        (in, call) ->
-                                CompletableFuture.completedFuture(HttpAnswer.json(HttpResponseStatus.OK, version)),
-                "/metrics", new MetricsPage(services.metrics(), pool));
+                (in, call) -> CompletableFuture.completedFuture(HttpAnswer.json(HttpResponseStatus.OK, version)));
+        pages.put("/metrics", new MetricsPage(services.metrics(), pool));
     }
 
     /** Exactly etcd's two fields, three numbers each: there are clients that hand all of them on as arguments. */

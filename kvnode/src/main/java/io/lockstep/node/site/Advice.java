@@ -1,0 +1,161 @@
+package io.lockstep.node.site;
+
+import io.lockstep.node.apply.SiteRules;
+import io.lockstep.node.site.SiteState.Software;
+import io.lockstep.node.site.SourceRules.Step;
+import io.lockstep.proto.site.Site;
+import io.lockstep.proto.site.SiteRecord.Role;
+import io.lockstep.proto.timeline.Relation;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tells the operator of a site what is wrong, and what to do. Pure. Whenever no site may be accepting writes, the last
+ * command in a line ends that (invariant T5).
+ *
+ * @param look what the source of this site answered
+ * @param next what the source's own source answered, if the source neither leads nor follows this site
+ * @param heardRevision see {@link PromotionRules#objection}
+ */
+record Advice(SiteState here, Look look, Look next, long heardRevision) {
+    /**
+     * Returns the line for a site that does not lead; empty if all is well.
+     *
+     * @param stalled why no changes arrive, as far as replication has noticed; empty if it has not
+     */
+    String problem(String stalled) {
+        SiteState source = look.site();
+        if (here.record().getPromoting()) {
+            return "this site is being promoted, and leads once the lease of its source has ended";
+        }
+        if (here.record().getRole() == Role.SUPERSEDED) {
+            return ofSuperseded();
+        }
+        if (source == null) {
+            return (stalled.isEmpty() ? look.failure() : stalled) + ifItIsLost();
+        }
+        if (!source.leads()) {
+            return source.follows(here) ? ofUnfinishedSwitch(source) : ofDeposed(source);
+        }
+        if (!look.serves()) {
+            return "the source has lost its majority" + ifItIsLost();
+        }
+        return SourceRules.check(here, source, true) instanceof Step.Refuse refused
+                ? refused.why() + choice(source)
+                : stalled;
+    }
+
+    private String promote() {
+        return Commands.promote(
+                here.site(), PromotionRules.objection(here, look, heardRevision).isPresent());
+    }
+
+    private String ifItIsLost() {
+        return "; if it is lost, run " + promote();
+    }
+
+    /** This site may be the last good copy, so the first advice is to keep it, unless the source has taken over. */
+    private String choice(SiteState source) {
+        boolean hasTakenOver = here.relationTo(source).kind() == Relation.Kind.PARTED
+                && source.record().getPromotedEpoch() > 0;
+        return hasTakenOver
+                ? ": " + rejoin(source.site())
+                : ": to keep this site's data and lead with it, run " + promote() + "; to give it up for the source's, "
+                        + Commands.follow(here.site(), source.site(), true);
+    }
+
+    private String rejoin(Site leader) {
+        return Commands.lost(here.site()) + " lists the changes that only this site has, and "
+                + Commands.follow(here.site(), leader, true) + " saves them and makes it a standby";
+    }
+
+    private String ofSuperseded() {
+        SiteState source = look.site();
+        String name = OtherSite.name(here.record().getSource());
+        if (source != null && look.serves()) {
+            return name + " has taken over: " + rejoin(source.site());
+        }
+        SiteState leader = next.site();
+        if (leader != null && next.serves()) {
+            return name + " has taken over, and now " + leader.name() + " leads: " + rejoin(leader.site());
+        }
+        return name + " has taken over, but "
+                + (source == null ? "can't be asked (" + look.why() + ")" : "does not lead")
+                + "; if no other site leads, run " + promote();
+    }
+
+    private String ofUnfinishedSwitch(SiteState source) {
+        if (source.hasYieldedTo(here)) {
+            return SwitchRules.obstacle(here, source)
+                    .map(why ->
+                            "no site accepts writes, and " + why + "; to lead with this site's data, run " + promote())
+                    .orElseGet(() -> ofSuccessor(here, source));
+        }
+        if (here.hasYieldedTo(source) && SwitchRules.obstacle(source, here).isEmpty()) {
+            return ofSuccessor(source, here);
+        }
+        return "no site accepts writes, because this site and " + source.name()
+                + " follow each other; to lead with this site's data, run " + promote();
+    }
+
+    private static String ofSuccessor(SiteState successor, SiteState yielded) {
+        String unfinished = "a switch is unfinished, so no site accepts writes until " + successor.name();
+        return successor.revision() < yielded.revision() || successor.isCopying()
+                ? unfinished + " has all changes; to take it back, run " + Commands.abort(yielded.site())
+                : unfinished + " takes over; if it can't reach the other site, run "
+                        + Commands.promote(successor.site(), true);
+    }
+
+    private String ofDeposed(SiteState source) {
+        String other = OtherSite.name(source.record().getSource());
+        SiteState leader = next.site();
+        if (leader == null || !next.serves()) {
+            return "the source does not lead any more, and " + other + " does not lead yet or can't be reached from"
+                    + " here; if no other site leads, run " + promote();
+        }
+        return FollowRules.moveOn(here, source, next).equals(SiteState.NO_CHANGE)
+                ? "the source does not lead any more, but " + other + " does: " + rejoin(leader.site())
+                : "";
+    }
+
+    /** Returns the line for a leading site that knows another one to accept writes as well. */
+    static String ofRival(SiteState here, Site listed, SiteState other, String refusal) {
+        return other.name() + " accepts writes as well, which nobody merges"
+                + (refusal.isEmpty() ? "" : " (it does not let this site stop it: " + refusal + ")")
+                + ": make it a standby with " + Commands.follow(other.site(), here.site(), true)
+                + ", or if it is another cluster by now, run " + Commands.forget(here.site(), listed);
+    }
+
+    /** Returns the line for a leading site whose standby has turned to another site. */
+    static String ofStrayStandby(SiteState here, Site listed, SiteState standby) {
+        return "the standby " + standby.name() + " does not follow this site: " + OtherSite.whoLeads(standby)
+                + "; if that is intended, run " + Commands.forget(here.site(), listed);
+    }
+
+    /** Returns the line for a leading site that {@link Fence} keeps from serving. */
+    static String ofFence(SiteState here, Site standby) {
+        return "this site accepts no writes, because its standby " + OtherSite.name(standby)
+                + " has not confirmed it within --site-lease; if that site is not being promoted, run "
+                + Commands.forget(here.site(), standby);
+    }
+
+    /** Returns what the operator should know before the next switch or promotion. */
+    static List<String> warnings(SiteState here, @Nullable SiteState source) {
+        List<String> warnings = new ArrayList<>();
+        boolean knowsOthers = here.record().hasSource()
+                || !SiteRules.sitesKnownTo(here.record()).isEmpty();
+        if (knowsOthers && here.software() != Software.CURRENT) {
+            warnings.add(
+                    "this site has no timelines, so it tells histories apart only by samples of their content; once"
+                            + " all its members are upgraded for good, run " + Commands.finishUpgrade(here.site()));
+        }
+        if (source != null
+                && source.fitness().getAuthEnabled()
+                && !here.fitness().getAuthEnabled()) {
+            warnings.add("the source has auth on and this site has not, so anybody can read all keys here: enable it,"
+                    + " or copy the users with " + Commands.followWithUsers(here.site(), source.site()));
+        }
+        return warnings;
+    }
+}

@@ -1,0 +1,101 @@
+package io.lockstep.proto.timeline;
+
+import io.lockstep.proto.site.History;
+import io.lockstep.proto.site.SiteRecord;
+import io.lockstep.proto.site.Timeline;
+import java.util.List;
+
+/**
+ * How the history of one store relates to that of another. Every decision about sites rests on this comparison.
+ *
+ * <p><b>Problem.</b> Equal revisions don't mean equal contents. A wiped cluster has its old id, and counts from 1 again.
+ * After a promotion, two sites continue from the same revision.
+ *
+ * <p><b>Rule.</b> Each store lists the timelines that its revisions came from. Only one site ever writes a timeline, so
+ * two stores that list the same one agree up to the revision at which either has left it.
+ *
+ * <p>An example: {@code a} has timeline 7 up to revision 120. {@code b} has timeline 7 and then timeline 9, which
+ * branches off at revision 100. They have parted after revision 100, and only {@code a} has its changes 101 to 120.
+ *
+ * @param sharedRevision the newest revision up to which both stores have the same changes; 0 if none is known
+ * @param isProven false if {@code sharedRevision} holds only provided that the stores had the same history at all
+ */
+public record Relation(Relation.Kind kind, long sharedRevision, boolean isProven) {
+    /**
+     * Takes the place of a source's cluster id in its standby's record, once the source has lost changes without
+     * beginning a new timeline. No cluster has this id, so the source stays refused until an operator decides, even if
+     * its revisions grow past the standby's. This needs no command of feature level 3, and release 0.2.0 obeys it too.
+     */
+    public static final long DISTRUSTED = -1;
+
+    private Relation(Kind kind, long sharedRevision) {
+        this(kind, sharedRevision, true);
+    }
+
+    /** The first store, as compared with the second. */
+    public enum Kind {
+        /** The second store has every change of the first, and perhaps more. */
+        BEHIND,
+        /** The first store has every change of the second, and more. */
+        AHEAD,
+        /** Each store has revisions that the other one lacks. */
+        PARTED,
+        /** The second store began empty, and has none of the first one's timelines. */
+        UNRELATED,
+        /** The lists don't tell: a store is an etcd, or has revisions from before its list began. */
+        UNKNOWN
+    }
+
+    /** Compares two stores by their timelines. */
+    public static Relation of(History mine, History theirs) {
+        List<Timeline> own = mine.getTimelinesList();
+        List<Timeline> other = theirs.getTimelinesList();
+        if (mine.getRevision() <= Timelines.EMPTY) {
+            return new Relation(Kind.BEHIND, mine.getRevision());
+        }
+        int position = Timelines.lastShared(own, other);
+        if (position < 0) {
+            boolean isListed = Timelines.end(own, -1, mine.getRevision()) < mine.getRevision();
+            boolean beganEmpty = Timelines.end(other, -1, Long.MAX_VALUE) <= Timelines.EMPTY;
+            return new Relation(isListed && beganEmpty ? Kind.UNRELATED : Kind.UNKNOWN, 0);
+        }
+        long shared = Math.min(
+                Timelines.end(own, position, mine.getRevision()),
+                Timelines.end(other, Timelines.lastShared(other, own), theirs.getRevision()));
+        if (shared == mine.getRevision()) {
+            return new Relation(Kind.BEHIND, shared);
+        }
+        return new Relation(shared == theirs.getRevision() ? Kind.AHEAD : Kind.PARTED, shared);
+    }
+
+    /**
+     * Compares two sites. If their timelines don't tell, the second one's record of its newest promotion may: it has
+     * none of the revisions that it skipped.
+     */
+    public static Relation of(SiteRecord mine, long myRevision, SiteRecord theirs, long theirRevision) {
+        Relation byTimelines = of(history(mine, myRevision), history(theirs, theirRevision));
+        boolean mayBeRolledBack = mine.getSource().getClusterId() == DISTRUSTED
+                || (mine.getRole() == SiteRecord.Role.SUPERSEDED
+                        && theirs.getFormerSource().getClusterId() == DISTRUSTED);
+        if (mayBeRolledBack && myRevision > Timelines.EMPTY && byTimelines.kind != Kind.UNRELATED) {
+            return new Relation(Kind.UNKNOWN, 0); // a timeline that was written twice proves nothing
+        }
+        boolean wasSkipped = myRevision > theirs.getSharedRevision() && myRevision < theirs.getFirstRevision() - 1;
+        return byTimelines.kind == Kind.UNKNOWN && wasSkipped
+                ? new Relation(Kind.PARTED, theirs.getSharedRevision(), false)
+                : byTimelines;
+    }
+
+    /** Returns what a site with this record holds at this revision. */
+    public static History history(SiteRecord record, long revision) {
+        return History.newBuilder()
+                .addAllTimelines(record.getTimelinesList())
+                .setRevision(revision)
+                .build();
+    }
+
+    /** Whether the first store is known to hold changes that the second one lacks. */
+    public boolean hasOwnChanges() {
+        return kind != Kind.BEHIND && kind != Kind.UNKNOWN;
+    }
+}
