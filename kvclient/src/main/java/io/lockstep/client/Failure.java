@@ -68,7 +68,11 @@ record Failure(
     private static final List<String> OF_A_STANDBY = List.of(
             "lockstep: this site follows another one",
             "lockstep: another site has taken over",
+            "lockstep: this site may have been replaced",
             "lockstep: the site that this one follows does not answer");
+
+    /** Begins the refusal of a change of sites that may succeed later. The caller decides how long to try. */
+    static final String SITE_NOT_READY = "lockstep: the site that takes over is not ready";
 
     /** What netty adds for its authors: the name of the system call, and the bytes that were no TLS. */
     private static final Pattern NOISE =
@@ -123,7 +127,7 @@ record Failure(
     }
 
     private static boolean isRefusal(Status status, String text) {
-        if (BEFORE_PROPOSING.contains(text) || isOfStandby(text)) {
+        if (BEFORE_PROPOSING.contains(text) || isOfStandby(text) || text.startsWith(SITE_NOT_READY)) {
             return true;
         }
         return switch (status.getCode()) {
@@ -147,6 +151,9 @@ record Failure(
 
     private static Retry retryOf(Status status, String text, boolean handedOver) {
         Status.Code code = status.getCode();
+        if (text.startsWith(SITE_NOT_READY)) {
+            return Retry.NEVER;
+        }
         if (text.equals(LEARNER) || text.equals(NO_LEADER)) {
             return Retry.NEXT_ENDPOINT;
         }

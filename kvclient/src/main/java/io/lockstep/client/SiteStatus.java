@@ -3,9 +3,12 @@ package io.lockstep.client;
 import io.lockstep.proto.site.SiteRecord;
 import io.lockstep.proto.site.SiteStatusResponse;
 import io.lockstep.proto.site.SourceLink;
+import io.lockstep.proto.site.Timeline;
+import io.lockstep.proto.timeline.Timelines;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * How a site stands to others, as one of its members knows it.
@@ -22,8 +25,12 @@ import java.util.Optional;
  * @param copiedRevision the revision of the source that is being copied, because this site was too far behind to follow.
  *     Until the copy is complete, reads see the state before it. 0: there is no copy in progress
  * @param link what the member knows about the source; empty: the site does not follow one
- * @param problem of a site that leads: one line that says why somebody has to act, since the site from which it took over
- *     accepts writes as well; empty: nothing is wrong, as far as is known
+ * @param problem of a site that does not follow one: one line that says why somebody has to act, and how; empty: nothing
+ *     is wrong, as far as is known
+ * @param others further sites with the same history, such as a lost one that may return
+ * @param timeline the id of the newest timeline, as an unsigned number; 0: the site keeps no timelines
+ * @param detached whether the site leads because it was detached from its source
+ * @param warnings what the operator should know before the next switch or promotion, a line each
  */
 public record SiteStatus(
         long clusterId,
@@ -36,7 +43,41 @@ public record SiteStatus(
         long sharedRevision,
         long copiedRevision,
         Optional<Link> link,
-        Optional<String> problem) {
+        Optional<String> problem,
+        List<Site> others,
+        long timeline,
+        boolean detached,
+        List<String> warnings) {
+    /** Without what release 0.3.0 has added. */
+    public SiteStatus(
+            long clusterId,
+            long member,
+            long revision,
+            Role role,
+            long epoch,
+            Optional<Site> source,
+            List<Site> standbys,
+            long sharedRevision,
+            long copiedRevision,
+            Optional<Link> link,
+            Optional<String> problem) {
+        this(
+                clusterId,
+                member,
+                revision,
+                role,
+                epoch,
+                source,
+                standbys,
+                sharedRevision,
+                copiedRevision,
+                link,
+                problem,
+                List.of(),
+                0,
+                false,
+                List.of());
+    }
 
     /** Without {@code problem}. */
     public SiteStatus(
@@ -142,6 +183,8 @@ public record SiteStatus(
 
     public SiteStatus {
         standbys = List.copyOf(standbys);
+        others = List.copyOf(others);
+        warnings = List.copyOf(warnings);
     }
 
     static SiteStatus of(SiteStatusResponse wire) {
@@ -162,7 +205,21 @@ public record SiteStatus(
                 record.getSharedRevision(),
                 record.getCopiedRevision(),
                 wire.hasLink() ? Optional.of(Link.of(wire.getLink())) : Optional.empty(),
-                text(wire.getProblem()));
+                text(wire.getProblem()),
+                Stream.concat(record.getOthersList().stream(), Stream.of(record.getFormerSource()))
+                        .filter(site -> site.getEndpointsCount() > 0)
+                        .map(Site::of)
+                        .toList(),
+                Timelines.newestId(record.getTimelinesList()),
+                isDetached(record),
+                wire.getWarningsList());
+    }
+
+    private static boolean isDetached(SiteRecord record) {
+        int count = record.getTimelinesCount();
+        return !record.hasSource()
+                && count > 0
+                && record.getTimelines(count - 1).getCause() == Timeline.Cause.DETACH;
     }
 
     /** How many revisions of the source this member lacks, as far as it knows; 0 at a site that leads. */

@@ -63,9 +63,13 @@ final class SiteSwitch {
         }
         long lookedNanos = System.nanoTime();
         CompletableFuture<SiteStatus> there = from.sites().statusInner();
-        to.sites().statusInner().whenComplete((here, failure) -> {
+        to.sites().current().thenApply(SiteStatus::of).whenComplete((here, failure) -> {
             if (here == null) {
                 again(failure);
+                return;
+            }
+            if (here.role() == Role.SUPERSEDED) {
+                refuse("this site is no standby: " + here.problem().orElse("another one has taken over from it"));
                 return;
             }
             there.whenComplete((other, unheard) -> {
@@ -101,7 +105,10 @@ final class SiteSwitch {
         } else if (isCutOff(here)) {
             onSilence(
                     lookedNanos,
-                    "this site does not reach the other one, so it could not take over"
+                    (here.link().filter(Link::connected).isPresent()
+                                    ? "this site receives no changes"
+                                    : "this site does not reach the other one")
+                            + ", so it could not take over"
                             + here.link()
                                     .flatMap(Link::problem)
                                     .map(text -> ": " + text)
@@ -115,7 +122,10 @@ final class SiteSwitch {
     }
 
     private static boolean isCutOff(SiteStatus here) {
-        return here.link().filter(link -> link.copies() && !link.connected()).isPresent();
+        return here.link()
+                .filter(link ->
+                        (link.copies() && !link.connected()) || link.problem().isPresent())
+                .isPresent();
     }
 
     /** Looks again, unless the other site has been out of reach for too long. */
@@ -175,7 +185,7 @@ final class SiteSwitch {
     private void finish(SiteStatus here) {
         if (here.role() != Role.LEADS) {
             lead();
-        } else if (here.epoch() > 0) {
+        } else if (here.epoch() > 0 && !here.detached()) {
             succeed(here.revision());
         } else {
             refuse("this site leads already, and has never followed another one");
@@ -225,7 +235,8 @@ final class SiteSwitch {
         }
         String text =
                 "the other site may have stopped accepting writes, and this one does not lead yet: it takes over as"
-                        + " soon as it has everything; repeat the call to wait for that (" + known.getMessage() + ")";
+                        + " soon as it has everything; repeat the call to wait for that, or abort the switch ("
+                        + known.getMessage() + ")";
         return Failure.unknown(known.code(), text).toException(known.made());
     }
 
@@ -233,7 +244,7 @@ final class SiteSwitch {
         return causeOf(failure) instanceof ClientException known && known.code() == Status.Code.UNIMPLEMENTED;
     }
 
-    private static Throwable causeOf(Throwable failure) {
+    static Throwable causeOf(Throwable failure) {
         Throwable cause = failure.getCause();
         return failure instanceof CompletionException && cause != null ? cause : failure;
     }

@@ -1,14 +1,20 @@
 package io.lockstep.client;
 
+import io.grpc.Status;
+import io.lockstep.proto.site.DetachSiteRequest;
+import io.lockstep.proto.site.FinishUpgradeRequest;
 import io.lockstep.proto.site.FollowSiteRequest;
 import io.lockstep.proto.site.LeadSiteRequest;
 import io.lockstep.proto.site.LeadSiteResponse;
 import io.lockstep.proto.site.RegisterSiteRequest;
 import io.lockstep.proto.site.SiteStatusRequest;
+import io.lockstep.proto.site.SiteStatusResponse;
 import io.lockstep.proto.site.SitesGrpc;
+import io.lockstep.proto.timeline.Relation;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -17,7 +23,60 @@ import java.util.concurrent.CompletableFuture;
  * where auth is on. Thread safe; nothing blocks.
  */
 public final class Sites {
+    private static final SiteStatusRequest CURRENT = SiteStatusRequest.newBuilder()
+            .setLinearizable(true)
+            .setLinkOfLeader(true)
+            .build();
+
     private final KvClient client;
+
+    /** How a site begins to follow another one. */
+    public enum FollowOption {
+        /** Follow although this site has changes that the source lacks. They are deleted: save them first. */
+        FORCE,
+        /**
+         * Don't follow yet, but check that {@link #FORCE} would work. If it would delete changes, this site stops
+         * accepting writes, so that they can be saved. Release 0.2.0 ignores this option.
+         */
+        KEEP_CHANGES,
+        /** Take users and roles from the source, from now on. They replace this site's own. */
+        WITH_USERS,
+        /** Stop taking users and roles from the source. This site keeps those that it has. */
+        OWN_USERS
+    }
+
+    /**
+     * How the history of this site relates to that of another one.
+     *
+     * @param kind whether either site has changes that the other one lacks
+     * @param sharedRevision the newest revision up to which both have the same changes; 0: none is known
+     * @param proven false if the sites have no timeline in common, and {@code sharedRevision} only comes from the other
+     *     site's record of its promotion
+     */
+    public record Comparison(Comparison.Kind kind, long sharedRevision, boolean proven) {
+        /** This site, as compared with the other one. */
+        public enum Kind {
+            /** The other site has every change of this one, and perhaps more. */
+            BEHIND,
+            /** This site has every change of the other one, and more. */
+            AHEAD,
+            /** Each site has revisions that the other one lacks. */
+            PARTED,
+            /** The sites have no history in common. */
+            UNRELATED,
+            /** A site keeps no timelines, or has begun to keep them too late to tell. */
+            UNKNOWN
+        }
+
+        static Comparison of(SiteStatusResponse here, SiteStatusResponse there) {
+            Relation relation = Relation.of(
+                    here.getRecord(),
+                    here.getHeader().getRevision(),
+                    there.getRecord(),
+                    there.getHeader().getRevision());
+            return new Comparison(Kind.valueOf(relation.kind().name()), relation.sharedRevision(), relation.isProven());
+        }
+    }
 
     /**
      * A planned switch that has succeeded.
@@ -72,7 +131,23 @@ public final class Sites {
                 .thenApply(SiteStatus::of);
     }
 
-    /** The same, as this member knows it. Tried once. */
+    /** Returns the status with everything that this site has committed, and with its leader's link. */
+    CompletableFuture<SiteStatusResponse> current() {
+        return client.localRead(SitesGrpc.getStatusMethod(), CURRENT);
+    }
+
+    /**
+     * Compares the histories of two sites by their timelines. Each site needs a majority of its members.
+     *
+     * @param other a client of the other site, which must not be an etcd
+     */
+    public CompletableFuture<Comparison> compare(KvClient other) {
+        // In this order, a standby that follows meanwhile does not seem to be ahead of its source.
+        return client.outer(current()
+                .thenCompose(here -> other.sites().current().thenApply(there -> Comparison.of(here, there))));
+    }
+
+    /** How this site stands to others, as this member knows it. Tried once. */
     public CompletableFuture<SiteStatus> status(Endpoint member) {
         return client.outer(statusInner(member));
     }
@@ -93,11 +168,31 @@ public final class Sites {
     }
 
     CompletableFuture<SiteStatus> followInner(List<Endpoint> source, boolean force) {
-        FollowSiteRequest request = FollowSiteRequest.newBuilder()
+        return followInner(source, force ? Set.of(FollowOption.FORCE) : Set.of());
+    }
+
+    /** As {@link #follow(List, boolean)}, with more options. */
+    public CompletableFuture<SiteStatus> follow(List<Endpoint> source, Set<FollowOption> options) {
+        return client.outer(followInner(source, options));
+    }
+
+    private CompletableFuture<SiteStatus> followInner(List<Endpoint> source, Set<FollowOption> options) {
+        boolean keeps = options.contains(FollowOption.KEEP_CHANGES);
+        FollowSiteRequest.Builder request = FollowSiteRequest.newBuilder()
                 .addAllEndpoints(source.stream().map(Endpoint::url).toList())
-                .setForce(force)
-                .build();
-        return client.write(SitesGrpc.getFollowMethod(), request).thenApply(SiteStatus::of);
+                .setKeepChanges(keeps)
+                .setForce(options.contains(FollowOption.FORCE) && !keeps);
+        if (options.contains(FollowOption.WITH_USERS) || options.contains(FollowOption.OWN_USERS)) {
+            request.setWithUsers(options.contains(FollowOption.WITH_USERS));
+        }
+        return client.write(SitesGrpc.getFollowMethod(), request.build()).thenApply(wire -> {
+            if (request.getWithUsers() && !keeps && !wire.getRecord().getCopiesUsers()) {
+                throw client.refusal(
+                        Status.Code.FAILED_PRECONDITION,
+                        "this site follows, but can't copy users: upgrade all its members to 0.3.0 first");
+            }
+            return SiteStatus.of(wire);
+        });
     }
 
     /**
@@ -118,28 +213,62 @@ public final class Sites {
     }
 
     /**
-     * Has this site accept writes although the one that it follows is lost. What never arrived here is missing, see
-     * {@link Promoted}. Refused while the other site still answers.
+     * Takes back an unfinished switch between this site and the other one: the site that has yielded leads again, and
+     * nothing is lost. Repeat the call after any failure.
      *
-     * @param force promote even then, or while a copy of the other site is incomplete: the copy is undone first
+     * @param other a client of the other site of the switch
+     * @return the status of the site that leads again
+     */
+    public CompletableFuture<SiteStatus> abortSwitch(KvClient other) {
+        return client.outer(SwitchAbort.between(client, other));
+    }
+
+    /**
+     * Makes this standby independent, for example for a drill. It accepts writes, and its source continues to lead.
+     * Nothing is merged later. Does nothing at a site that leads.
+     */
+    public CompletableFuture<SiteStatus> detach() {
+        return client.outer(client.write(SitesGrpc.getDetachMethod(), DetachSiteRequest.getDefaultInstance())
+                .thenApply(SiteStatus::of));
+    }
+
+    /**
+     * Makes an upgraded cluster use the newest feature level, and so timelines. Its members can't go back to an older
+     * release afterwards. Refused until all of them are upgraded.
+     */
+    public CompletableFuture<SiteStatus> finishUpgrade() {
+        return client.outer(client.write(SitesGrpc.getFinishUpgradeMethod(), FinishUpgradeRequest.getDefaultInstance())
+                .thenApply(SiteStatus::of));
+    }
+
+    /**
+     * Has this site accept writes although the one that it follows is lost. What never arrived here is missing, see
+     * {@link Promoted}. Refused while the other site still answers. If that site has {@code --site-lease}, the call
+     * waits until the lease has ended.
+     *
+     * @param force promote even then, or if this site has received nothing, or while a copy of the other site is incomplete: the copy is undone first
      */
     public CompletableFuture<Promoted> promote(boolean force) {
         return client.outer(promoteInner(force));
     }
 
     CompletableFuture<Promoted> promoteInner(boolean force) {
-        return lead(LeadSiteRequest.newBuilder()
-                        .setPromote(true)
-                        .setForce(force)
-                        .build())
-                .thenApply(Promoted::of);
+        LeadSiteRequest request =
+                LeadSiteRequest.newBuilder().setPromote(true).setForce(force).build();
+        // The server holds each call for as long as it can, and the lease has a limit, so this ends.
+        return lead(request)
+                .thenApply(Promoted::of)
+                .exceptionallyCompose(failure -> SiteSwitch.causeOf(failure) instanceof ClientException known
+                                && known.reason().startsWith(Failure.SITE_NOT_READY + ": the promotion waits")
+                        ? promoteInner(force)
+                        : CompletableFuture.failedFuture(SiteSwitch.causeOf(failure)));
     }
 
     /**
-     * Removes a standby that is gone for good from those that this site knows and asks. One that still follows
+     * Removes a site that is gone for good from those that this site knows and asks. One that still follows
      * introduces itself again.
      *
-     * @param clusterId of the standby
+     * @param clusterId of that site
      */
     public CompletableFuture<SiteStatus> forget(long clusterId) {
         RegisterSiteRequest request = RegisterSiteRequest.newBuilder()
