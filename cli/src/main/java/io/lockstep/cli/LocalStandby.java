@@ -47,7 +47,7 @@ final class LocalStandby {
         SiteLook look = new SiteLook(console);
         try (KvClient standby = client(site)) {
             SiteStatus status = look.of(standby).status();
-            if (status.role() == Role.LEADS && status.epoch() == 0) {
+            if (status.role() == Role.LEADS && status.epoch() == 0 && !status.detached()) {
                 standby.sync().followSite(source(look), false);
             }
             SiteView now = awaitCaughtUp(standby, look, patience);

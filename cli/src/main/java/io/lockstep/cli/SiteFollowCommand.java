@@ -3,29 +3,37 @@ package io.lockstep.cli;
 import io.lockstep.cli.cluster.ClusterFile;
 import io.lockstep.cli.cluster.LocalSite;
 import io.lockstep.cli.output.Text;
+import io.lockstep.client.DefiniteFailure;
 import io.lockstep.client.Endpoint;
 import io.lockstep.client.KvClient;
+import io.lockstep.client.Sites.FollowOption;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(
         name = "follow",
-        description = "Has this site follow another one: it becomes a copy, and takes no writes of its own.",
+        description = "Makes this site a standby of another one: it becomes a copy, and accepts no writes of its own.",
         footer = {
             "",
-            "The other site may also be an etcd 3.4 or newer. The members of this site connect to it, with the"
-                    + " --site-...",
-            "settings of \"kv node\".",
+            "The other site may also be an etcd 3.4 or newer. The members of this site connect to it with the",
+            "--site-... settings of \"kv node\".",
+            "",
+            "With --force, this site stops accepting writes, and the changes that only it has are saved in a file before",
+            "they are deleted. \"kv site replay\" writes such a file back.",
             "",
             "Examples:",
-            "  kv site follow 10.0.0.1:2379,10.0.0.2:2379 --endpoints 10.1.0.1:2379",
-            "  kv site follow b --site a --force      sites of \"kv up\"; what a alone has is deleted"
+            "  kv site follow 10.0.0.1:2379,10.0.0.2:2379 --endpoints 10.1.0.1:2379 --with-users",
+            "  kv site follow b --site a --force      sites of \"kv up\""
         })
-final class SiteFollowCommand extends ClientCommand {
+final class SiteFollowCommand extends SiteCommand {
     @Parameters(
             index = "0",
             paramLabel = "HOST:PORT[,...]",
@@ -34,10 +42,32 @@ final class SiteFollowCommand extends ClientCommand {
                             + " \"kv up\".")
     String source = "";
 
-    @Option(
-            names = "--force",
-            description = "Although this site has keys of its own: those that the other one lacks are" + " deleted.")
+    @Option(names = "--force", description = "Follow although this site has changes that the other one lacks.")
     boolean force;
+
+    @Option(
+            names = "--save",
+            paramLabel = "FILE",
+            description = "Where --force saves those changes. Default: lost-TIME.jsonl in this folder.")
+    @Nullable
+    String save;
+
+    @Option(names = "--discard", description = "With --force: delete those changes without saving them.")
+    boolean discard;
+
+    @Option(names = "--yes", description = "Don't ask at a terminal before changes are deleted.")
+    boolean yes;
+
+    @Option(
+            names = "--with-users",
+            description = "Take users and roles from the other site from now on. They replace this site's own.")
+    boolean withUsers;
+
+    @Option(names = "--own-users", description = "Stop taking users and roles from the other site.")
+    boolean ownUsers;
+
+    @Mixin
+    OtherSite other = new OtherSite();
 
     SiteFollowCommand(Console console) {
         super(console);
@@ -45,6 +75,16 @@ final class SiteFollowCommand extends ClientCommand {
 
     @Override
     void check() {
+        if ((save != null || discard) && !force) {
+            throw CommandFailed.usage(
+                    (discard ? "--discard" : "--save") + " needs --force; without it nothing is deleted");
+        }
+        if (save != null && discard) {
+            throw CommandFailed.usage("--save and --discard contradict each other: give one of them");
+        }
+        if (withUsers && ownUsers) {
+            throw CommandFailed.usage("--with-users and --own-users contradict each other: give one of them");
+        }
         endpoints();
     }
 
@@ -74,11 +114,49 @@ final class SiteFollowCommand extends ClientCommand {
     }
 
     @Override
-    int run(KvClient client, Text out) {
-        client.sync().followSite(endpoints(), force);
+    void change(KvClient client, Text out) {
+        Set<FollowOption> options = EnumSet.noneOf(FollowOption.class);
+        if (withUsers || ownUsers) {
+            options.add(withUsers ? FollowOption.WITH_USERS : FollowOption.OWN_USERS);
+        }
+        if (force) {
+            keepOwnChanges(client, options);
+            options.add(FollowOption.FORCE);
+        }
+        Waiting.on(client.sites().follow(endpoints(), options));
         SiteLook look = new SiteLook(console());
-        out.line(look.name(client.endpoints()) + " follows " + look.name(endpoints())
-                + " from now on: \"kv site status\" says how far it is");
-        return CommandFailed.DONE;
+        out.line(look.name(client.endpoints()) + " follows " + look.name(endpoints()) + " from now on: "
+                + advice(client, "status") + " says how far it is");
+    }
+
+    private void keepOwnChanges(KvClient client, Set<FollowOption> options) {
+        String where = other.endpoints == null ? urls(endpoints()) : other.endpoints;
+        try (OwnChanges own = new OwnChanges(client, () -> other.open(where, connection, console()), console())) {
+            if (!own.mayExist()) {
+                return;
+            }
+            String question =
+                    own.describe() + ". Delete them here" + (discard ? "?" : ", after saving them in a file?");
+            if (!yes && !Question.isAgreed(question, console())) {
+                throw new CommandFailed("nothing was changed");
+            }
+            if (!discard) {
+                stopWrites(client, options);
+                own.save(save).ifPresent(saved -> print(console().text().line(saved)));
+            }
+        }
+    }
+
+    private void stopWrites(KvClient client, Set<FollowOption> options) {
+        Set<FollowOption> keep = EnumSet.of(FollowOption.KEEP_CHANGES);
+        keep.addAll(options);
+        try {
+            Waiting.on(client.sites().follow(endpoints(), keep));
+        } catch (DefiniteFailure refused) {
+            // That is the answer of release 0.2.0, which can't stop its writes without following.
+            if (!refused.reason().contains("has keys of its own")) {
+                throw refused;
+            }
+        }
     }
 }

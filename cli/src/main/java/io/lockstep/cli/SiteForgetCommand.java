@@ -4,12 +4,14 @@ import io.lockstep.cli.output.Text;
 import io.lockstep.client.Endpoint;
 import io.lockstep.client.KvClient;
 import io.lockstep.client.Site;
+import io.lockstep.client.SiteStatus;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 @Command(
         name = "forget",
-        description = "Has the site that leads forget a standby that is gone for good.",
+        description = "Makes the leading site forget a standby, or a lost site, that is gone for good.",
         footer = {
             "",
             "One that still follows comes back by itself.",
@@ -18,7 +20,7 @@ import picocli.CommandLine.Parameters;
             "  kv site forget b",
             "  kv site forget 10.1.0.1:2379           as \"kv site status\" names it"
         })
-final class SiteForgetCommand extends ClientCommand {
+final class SiteForgetCommand extends SiteCommand {
     @Parameters(index = "0", paramLabel = "SITE", description = "Its name, or the client port of one of its members.")
     String standby = "";
 
@@ -27,16 +29,20 @@ final class SiteForgetCommand extends ClientCommand {
     }
 
     @Override
-    int run(KvClient client, Text out) {
+    void change(KvClient client, Text out) {
         SiteLook look = new SiteLook(console());
         String wanted = Bytes.text(standby);
-        for (Site known : look.of(client).status().standbys()) {
+        SiteStatus status = look.of(client).status();
+        for (Site known : Stream.concat(status.standbys().stream(), status.others().stream())
+                .toList()) {
             boolean isMeant = look.name(known.endpoints()).equals(wanted)
-                    || known.endpoints().stream().map(Endpoint::toString).anyMatch(wanted::equals);
+                    || known.endpoints().stream()
+                            .map(Endpoint::toString)
+                            .anyMatch(wanted.replaceFirst("^https?://", "").split(",", -1)[0]::equals);
             if (isMeant) {
                 Waiting.on(client.sites().forget(known.clusterId()));
                 out.line(wanted + " is forgotten");
-                return CommandFailed.DONE;
+                return;
             }
         }
         throw new CommandFailed(

@@ -3,9 +3,11 @@ package io.lockstep.cli;
 import io.lockstep.cli.output.SitePrinter;
 import io.lockstep.cli.output.SiteView;
 import io.lockstep.cli.output.Text;
+import io.lockstep.client.ClientException;
 import io.lockstep.client.KvClient;
 import io.lockstep.client.SiteStatus;
 import io.lockstep.client.SiteStatus.Role;
+import io.lockstep.client.Sites.Comparison;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -66,15 +68,39 @@ final class SiteLostCommand extends ClientCommand {
         SiteLook look = new SiteLook(console());
         SiteView site = look.of(client);
         try (KvClient leads = other.open(site.status(), connection, console())) {
-            SiteStatus there = look.of(leads).status();
             String name = look.name(leads.endpoints());
-            if (follows(site.status(), there)) {
+            SiteStatus there = leader(look, leads, name);
+            Comparison comparison = Waiting.on(client.sites().compare(leads));
+            if (comparison.kind() == Comparison.Kind.BEHIND) {
+                note("nothing to list: " + name + " has every change of this site");
+                return CommandFailed.DONE;
+            }
+            if (comparison.kind() != Comparison.Kind.UNKNOWN) {
+                return list(client, comparison.sharedRevision(), Optional.of(leads));
+            }
+            if (follows(site.status(), there) && site.problem().isEmpty()) {
                 note("nothing to list: this site is a standby of " + name);
                 return CommandFailed.DONE;
             }
-            return list(
-                    client, sharedRevision(site.status(), site.status().revision(), there, name), Optional.of(leads));
+            return list(client, sharedRevision(site.status(), there, name), Optional.of(leads));
         }
+    }
+
+    private static SiteStatus leader(SiteLook look, KvClient leads, String name) {
+        SiteStatus there;
+        try {
+            there = look.of(leads).status();
+        } catch (ClientException silent) {
+            throw new CommandFailed(name + " can't be asked what it has (" + silent.reason() + "): name the site that"
+                    + " leads now with --other-endpoints, or the last shared revision with --since");
+        }
+        if (there.role() != Role.LEADS) {
+            throw new CommandFailed(name + " does not lead: name the site that does, with --other-endpoints"
+                    + there.source()
+                            .map(next -> " " + SiteCommand.urls(next.endpoints()))
+                            .orElse(""));
+        }
+        return there;
     }
 
     /** With --since, the list needs the other site only where history is compacted. An etcd knows no other site. */
@@ -98,15 +124,9 @@ final class SiteLostCommand extends ClientCommand {
         return CommandFailed.DONE;
     }
 
-    /** The last revision that the other site has from this one. Fails rather than guesses: an empty list says that nothing was lost. */
-    private static long sharedRevision(SiteStatus here, long newest, SiteStatus there, String name) {
-        if (there.role() != Role.LEADS) {
-            throw new CommandFailed(
-                    name + " does not lead: if another site has taken over, name it with --other-endpoints");
-        }
-        // Sites remember only the newest promotion. A later one has revisions that this site never reached.
-        boolean isOfLaterPromotion = here.role() != Role.FOLLOWS && there.sharedRevision() > newest;
-        if (there.sharedRevision() == 0 || isOfLaterPromotion) {
+    /** Without timelines, sites remember only the newest promotion. Fails rather than guesses: an empty list says that nothing was lost. */
+    private static long sharedRevision(SiteStatus here, SiteStatus there, String name) {
+        if (there.sharedRevision() != here.revision()) {
             throw new CommandFailed(name + " does not know the last revision that came from this site:"
                     + " give it with --since, as \"kv site promote\" printed it");
         }

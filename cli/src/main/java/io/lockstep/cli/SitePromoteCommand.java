@@ -13,7 +13,7 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "promote",
-        description = "Has this site lead with what it has, since the one that it follows is lost.",
+        description = "Makes this site lead with the data that it has, because the one that it follows is lost.",
         footer = {
             "",
             "First says what is missing here. Refused while the other site still answers: then use \"kv site switch\","
@@ -24,13 +24,14 @@ import picocli.CommandLine.Option;
             "  kv site promote --site b",
             "  kv site lost --site a                  later, when a runs again: what b never received"
         })
-final class SitePromoteCommand extends ClientCommand {
+final class SitePromoteCommand extends SiteCommand {
     @Option(
             names = "--force",
-            description = "Even if the other site answers, or while it is being copied: then back to the state before.")
+            description =
+                    "Even if the other site answers, if nothing has arrived from it, or while it is being copied; an unfinished copy is undone.")
     boolean force;
 
-    @Option(names = "--yes", description = "Don't ask at a terminal whether to go on.")
+    @Option(names = "--yes", description = "Don't ask at a terminal whether to continue.")
     boolean yes;
 
     SitePromoteCommand(Console console) {
@@ -38,11 +39,11 @@ final class SitePromoteCommand extends ClientCommand {
     }
 
     @Override
-    int run(KvClient client, Text out) {
+    void change(KvClient client, Text out) {
         SiteView site = new SiteLook(console()).of(client);
         if (site.status().role() == Role.LEADS) {
             out.line(SitePrinter.line(site));
-            return CommandFailed.DONE;
+            return;
         }
         long revision = site.status().revision();
         long newest = site.status().link().map(link -> link.newestRevision()).orElse(0L);
@@ -55,7 +56,6 @@ final class SitePromoteCommand extends ClientCommand {
         out.line(site.name() + " leads, in epoch " + done.epoch() + ". Its next revision is "
                 + SitePrinter.number(done.revision() + 1) + "; up to " + SitePrinter.number(done.sharedRevision())
                 + " it has the changes of " + site.other());
-        return CommandFailed.DONE;
     }
 
     /** Like "a was at revision 89,315 when last heard, 2.1 s ago; 1,203 revisions are missing here". */

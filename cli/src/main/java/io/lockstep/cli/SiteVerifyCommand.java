@@ -1,8 +1,12 @@
 package io.lockstep.cli;
 
 import io.lockstep.cli.output.Compared;
+import io.lockstep.cli.output.SitePrinter;
 import io.lockstep.cli.output.Text;
+import io.lockstep.client.ClientException;
 import io.lockstep.client.KvClient;
+import io.lockstep.client.SiteStatus;
+import io.lockstep.client.Sites.Comparison;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -30,10 +34,37 @@ final class SiteVerifyCommand extends ClientCommand {
     @Override
     int run(KvClient client, Text out) {
         SiteLook look = new SiteLook(console());
-        try (KvClient there = other.open(look.of(client).status(), connection, console())) {
+        SiteStatus here = look.of(client).status();
+        try (KvClient there = other.open(here, connection, console())) {
+            requireSameHistory(client, here, there);
             Compared result = new StoreComparison(client, there).run();
             result.print(out, output.format, look.name(client.endpoints()), look.name(there.endpoints()));
             return result.isEqual() ? CommandFailed.DONE : CommandFailed.FAILED;
+        }
+    }
+
+    /** Two sites that have parted may still agree at the revision that is compared. */
+    private static void requireSameHistory(KvClient client, SiteStatus here, KvClient there) {
+        Comparison comparison;
+        try {
+            comparison = Waiting.on(client.sites().compare(there));
+        } catch (ClientException noTimelines) {
+            return; // an etcd has none, and any other failure shows again when the keys are compared
+        }
+        boolean differs = switch (comparison.kind()) {
+            case PARTED -> true;
+            case UNRELATED -> here.role() != SiteStatus.Role.LEADS; // separate clusters may well be equal
+            case AHEAD ->
+                here.role() != SiteStatus.Role.LEADS
+                        && here.link().flatMap(SiteStatus.Link::problem).isPresent();
+            case BEHIND, UNKNOWN -> false;
+        };
+        if (differs) {
+            throw new CommandFailed((comparison.sharedRevision() == 0
+                            ? "the sites have no history in common"
+                            : "the sites have parted after revision " + SitePrinter.number(comparison.sharedRevision()))
+                    + ": " + SiteCommand.advice(client, "lost --other-endpoints " + SiteCommand.urls(there.endpoints()))
+                    + " lists what only this one has");
         }
     }
 }

@@ -184,8 +184,16 @@ final class Machines implements AutoCloseable {
             String[] words = arguments.stream()
                     .map(word -> word.equals(settings) ? settingsFile() : reachable(word))
                     .toArray(String[]::new);
-            return new KvRun(Map.of("LOCKSTEP_ENDPOINTS", reachable("127.0.0.1:2379")), root)
-                    .runWithInput(input, words);
+            return here().runWithInput(input, words);
+        }
+
+        /** Runs a command whose addresses are real ones, such as one that a message advises. */
+        KvRun.Result kvAsTyped(String... words) {
+            return here().run(words);
+        }
+
+        private KvRun here() {
+            return new KvRun(Map.of("LOCKSTEP_ENDPOINTS", reachable("127.0.0.1:2379")), root);
         }
 
         KvRun.Result kv(String... words) {

@@ -179,4 +179,32 @@ final class RecoveryPageTest {
         assertThat(n1.kv("snapshot", "save", "b.db", "--data-dir", "absent").err())
                 .contains(n1.file("/absent") + ": no such file or folder");
     }
+
+    @Test
+    @Tag("full")
+    void site_lostAndBack_losesNoWriteAndLeadsAgain() throws Exception {
+        Machine a = machines.cluster("10.0.0", 1).get(0);
+        Machine b = machines.cluster("10.1.0", 1).get(0);
+        a.done("put", "k", "v");
+        b.done("site", "follow", "10.0.0.1:2379");
+        b.done("get", "k");
+        b.stop();
+        a.done("put", "unsent", "w");
+        a.powerOff();
+        b.start();
+        b.awaitMembers(1);
+
+        assertThat(page.attempt("how the sites stand", b, "").out()).contains(" follows ");
+        page.run("promote", b);
+        b.done("put", "new", "x");
+        a.start();
+        a.awaitMembers(1);
+        assertThat(page.run("rejoin", a)).contains("1 written");
+        a.done("get", "new");
+        page.run("switch back", a);
+
+        a.done("put", "k", "again");
+        assertThat(value(a, "unsent") + value(a, "new")).isEqualTo("w\nx\n");
+        assertThat(page.attempt("abort", a, "").out()).contains("no switch is under way");
+    }
 }

@@ -19,7 +19,7 @@ final class SiteLostTest {
     Path directory;
 
     @Test
-    void lost_afterMoreSitesHaveTakenOver_listsTheChangesOrSaysHow() {
+    void lost_afterMoreSitesHaveTakenOver_listsTheChanges() {
         try (EmbeddedCluster a = EmbeddedCluster.start(1);
                 EmbeddedCluster b = EmbeddedCluster.start(1);
                 EmbeddedCluster c = EmbeddedCluster.start(1)) {
@@ -42,7 +42,7 @@ final class SiteLostTest {
             c.kill(0);
             done(b, "site promote");
 
-            assertThat(lost(a, b).err()).contains("give it with --since");
+            assertThat(lost(a, b).out()).contains("\"key\":\"missing\"");
         }
     }
 

@@ -23,8 +23,7 @@ public record SitePrinter(Format format) {
         out.line(line(site));
         site.standbys().forEach(standby -> out.line(line(standby)));
         Stream.concat(Stream.of(site), site.standbys().stream())
-                .map(SiteView::warning)
-                .filter(text -> !text.isEmpty())
+                .flatMap(each -> each.warnings().stream())
                 .forEach(text -> out.line("warning: " + text));
         if (!site.problem().isEmpty()) {
             out.line("problem: " + site.problem());
@@ -37,7 +36,9 @@ public record SitePrinter(Format format) {
         String revision = "revision " + number(status.revision());
         return switch (status.role()) {
             case LEADS ->
-                site.name() + " leads: " + revision
+                site.name()
+                        + (status.detached() ? " is detached, and leads: " : " leads: ")
+                        + revision
                         + (site.standbys().isEmpty() && site.silent().isEmpty() ? "; no site follows it" : "");
             case FOLLOWS -> site.name() + " follows " + site.other() + ": " + revision + distance(site);
             case SUPERSEDED -> site.name() + " takes no writes, since " + site.other() + " has taken over: " + revision;
@@ -80,6 +81,7 @@ public record SitePrinter(Format format) {
                 .text("role", status.role().name())
                 .number("epoch", status.epoch())
                 .unsigned("cluster_id", status.clusterId())
+                .unsigned("timeline", status.timeline())
                 .raw("revision", status.revision())
                 .number("shared_revision", status.sharedRevision())
                 .number("copied_revision", status.copiedRevision());
@@ -94,7 +96,7 @@ public record SitePrinter(Format format) {
         site.stalenessMillis().ifPresent(millis -> json.raw("staleness_millis", millis));
         return json.array("standbys", site.standbys(), SitePrinter::json)
                 .texts("silent", site.silent())
-                .text("warning", site.warning())
+                .text("warning", String.join("; ", site.warnings()))
                 .text("problem", site.problem());
     }
 

@@ -4,6 +4,7 @@ import io.lockstep.client.SiteStatus;
 import io.lockstep.client.SiteStatus.Link;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.stream.Stream;
 
 /**
  * How a site stands to others, for a person.
@@ -27,7 +28,9 @@ public record SiteView(
         return switch (status.role()) {
             case LEADS -> status.problem().orElseGet(this::problemOfStandbys);
             case FOLLOWS -> link();
-            case SUPERSEDED -> other + " has taken over: what it never received is listed by \"kv site lost\"";
+            case SUPERSEDED ->
+                status.problem()
+                        .orElse(other + " has taken over: what it never received is listed by \"kv site lost\"");
         };
     }
 
@@ -47,13 +50,19 @@ public record SiteView(
                 .orElse("");
     }
 
-    /** What somebody should know before a promotion; empty: nothing. */
-    String warning() {
+    /** What somebody should know before a promotion. */
+    List<String> warnings() {
+        return Stream.concat(
+                        Stream.of(unregistered()), status.warnings().stream().map(text -> name + ": " + text))
+                .filter(text -> !text.isEmpty())
+                .toList();
+    }
+
+    private String unregistered() {
         return status.link()
                 .flatMap(Link::unregistered)
-                .map(why ->
-                        other + " will not find out if " + name + " is promoted, since it does not let it register ("
-                                + why + "): give that user the role root there")
+                .map(why -> other + " will not find out if " + name
+                        + " is promoted, since it does not let it register (" + why + ")")
                 .orElse("");
     }
 }

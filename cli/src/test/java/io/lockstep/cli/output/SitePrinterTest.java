@@ -63,8 +63,7 @@ final class SitePrinterTest {
                 999,
                 Optional.of("no permission"));
         String warning =
-                "warning: a will not find out if b is promoted, since it does not let it register (no permission):"
-                        + " give that user the role root there\n";
+                "warning: a will not find out if b is promoted, since it does not let it register (no permission)\n";
 
         assertThat(printed(Format.simple, follower(0, link)))
                 .isEqualTo("b follows a: revision 88,112, 0 behind, at most 41 ms stale\n" + warning);

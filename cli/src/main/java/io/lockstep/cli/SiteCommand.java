@@ -1,0 +1,39 @@
+package io.lockstep.cli;
+
+import io.lockstep.cli.output.Text;
+import io.lockstep.client.Endpoint;
+import io.lockstep.client.KvClient;
+import io.lockstep.client.UnknownOutcome;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** A command that changes the role of a site. */
+abstract class SiteCommand extends ClientCommand {
+    SiteCommand(Console console) {
+        super(console);
+    }
+
+    abstract void change(KvClient client, Text out);
+
+    @Override
+    final int run(KvClient client, Text out) {
+        try {
+            change(client, out);
+            return CommandFailed.DONE;
+        } catch (UnknownOutcome unknown) {
+            throw new CommandFailed(unknown.reason() + "; " + advice(client, "status")
+                    + " shows how the sites stand, and what to do. It is safe to repeat this command");
+        }
+    }
+
+    /** Returns a site command in quotes, with the options that send it to this site. */
+    static String advice(KvClient site, String words) {
+        return "\"kv site " + words + " --endpoints " + urls(site.endpoints()) + "\"";
+    }
+
+    static String urls(List<Endpoint> endpoints) {
+        return endpoints.stream()
+                .map(endpoint -> (endpoint.tls() ? "https://" : "") + endpoint)
+                .collect(Collectors.joining(","));
+    }
+}
