@@ -100,6 +100,12 @@ spec:
                   if [ -e "$LOCKSTEP_DATA_DIR/raft/founding" ] || ! timeout 5 {{ $serves }} 2> /dev/null; then state=new; fi ;;
                 *) export LOCKSTEP_INITIAL_CLUSTER="$LOCKSTEP_INITIAL_CLUSTER,$self" ;;
               esac
+              {{- if eq $founders 1 }}
+              # An only founder that has lost its disk must ask the members that came later.
+              if [ $state = existing ] && [ "$LOCKSTEP_INITIAL_CLUSTER" = "$self" ]; then
+                export LOCKSTEP_INITIAL_CLUSTER="$self{{ range list 1 2 }},{{ $name }}-{{ . }}={{ $peers }}://{{ $name }}-{{ . }}.{{ $domain }}:2380{{ end }}"
+              fi
+              {{- end }}
               exec kv node --initial-cluster-state=$state "$@"
             - kv
           args:
