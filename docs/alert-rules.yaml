@@ -26,6 +26,12 @@ groups:
         annotations:
           summary: "{{ $labels.job }}: the alarm {{ $labels.alarm }} is raised, so writes are refused"
           description: "NOSPACE: free space, then \"kv alarm disarm\". CORRUPT: replace the member that \"kv alarm list\" names, then disarm."
+      - alert: LockstepTwoSitesLead
+        expr: max by (job) (lockstep_site_two_leaders{job=~"lockstep(-.+)?"}) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.job }}: another site accepts writes too, so their data drifts apart"
+          description: "Send all clients to one site. \"kv site status\" names the other one."
       - alert: LockstepNearlyFull
         expr: >-
           etcd_mvcc_db_total_size_in_bytes{job=~"lockstep(-.+)?"} > 0.95 * (etcd_server_quota_backend_bytes{job=~"lockstep(-.+)?"} > 0)

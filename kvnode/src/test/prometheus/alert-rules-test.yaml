@@ -91,6 +91,7 @@ tests:
       - {series: 'process_start_time_seconds{job="lockstep",instance="n1"}', values: "1x40 2x10 3x10 4x60"}
       - {series: 'lockstep_accepted_writes_lost_total{job="lockstep",instance="n1"}', values: "0x80 3x40"}
       - {series: 'lockstep_member_stalled{job="lockstep",instance="n2"}', values: "1x88 0 1x30"}
+      - {series: 'lockstep_site_two_leaders{job="lockstep",instance="n1"}', values: "1x120"}
       - {series: 'lockstep_members_changing{job="lockstep",instance="n1"}', values: "1x120"}
       - {series: 'lockstep_certificate_end_time_seconds{job="lockstep",instance="n1",port="client"}', values: "1000000x120"}
       - {series: 'lockstep_certificate_end_time_seconds{job="lockstep",instance="n1",port="peer"}', values: "100000x120"}
@@ -104,6 +105,7 @@ tests:
           - {labels: '{alertname="LockstepCertificateEndsNow"}', value: 1}
           - {labels: '{alertname="LockstepMemberWithoutLeader"}', value: 1}
           - {labels: '{alertname="LockstepMemberStalled"}', value: 1}
+          - {labels: '{alertname="LockstepTwoSitesLead"}', value: 1}
           - {labels: '{alertname="LockstepLeaderChanges"}', value: 1}
           - {labels: '{alertname="LockstepFillsUp"}', value: 2}
           - {labels: '{alertname="LockstepSlowDisk"}', value: 1}
