@@ -165,7 +165,7 @@ final class MixedVersionsTest {
         assertThat(history).as(report).anyMatch(Operation::changedStore);
     }
 
-    private static int freePort() throws IOException {
+    static int freePort() throws IOException {
         try (ServerSocket socket = new ServerSocket(0)) {
             return socket.getLocalPort();
         }
@@ -185,7 +185,7 @@ final class MixedVersionsTest {
         versions[member] = version;
     }
 
-    private static void until(Callable<Boolean> done) {
+    static void until(Callable<Boolean> done) {
         long deadline = System.nanoTime() + PATIENCE.toNanos();
         Exception last = null;
         while (System.nanoTime() - deadline < 0) {
