@@ -50,6 +50,8 @@ final class TestRequest {
                 "clock-too-slow: by more; bounds and leases are void then",
                 "ring: each node hears two others only; with 5 nodes",
                 "sites: to the standby, and between two sites; promotion: the first site is lost; with -w sites",
+                "operator: restores, forced clusters, wiped disks, changed settings",
+                "operator-sites: the same to a whole site, aborted switches, promotions in a row; with -w sites",
                 "mixed: two at one time"
             })
     String nemesis = "partition,kill";
@@ -115,6 +117,15 @@ final class TestRequest {
         if (!Workloads.hasSites(workload)
                 && faults.stream().anyMatch(fault -> fault.group().isOfSites())) {
             throw new IllegalArgumentException("--nemesis: faults of two sites need the workload sites");
+        }
+        if (workload.equals("session") && faults.contains(FaultKind.CLUSTER_RESTORED)) {
+            throw new IllegalArgumentException(
+                    "--nemesis: a restored cluster refuses the sessions of the old one: leave cluster-restored out");
+        }
+        if (faults.stream().anyMatch(FaultKind::replacesLostMembers)
+                && faults.stream().anyMatch(fault -> fault.group() == FaultKind.Group.DAMAGE)) {
+            throw new IllegalArgumentException("--nemesis: leader-wiped and minority-wiped make the cluster replace"
+                    + " lost members, which the group damage expects it to refuse: run them separately");
         }
         if (nodes == 3 && faults.contains(FaultKind.PARTITION_RING)) {
             throw new IllegalArgumentException("--nemesis: of three nodes on a ring each hears both others: --nodes 5");

@@ -285,6 +285,11 @@ public final class Cluster implements AutoCloseable {
         return onEach(nodes, Member::isAlive, "does not run");
     }
 
+    /** Starts a node that is down with other values for some flags. Its next start has the usual ones. */
+    public void start(int node, Map<String, String> settings) throws IOException {
+        member(node).start(settings);
+    }
+
     /** Stops processes cleanly (SIGTERM). */
     public String stop(Collection<Integer> nodes) {
         return onEach(nodes, Member::stop, "did not end");

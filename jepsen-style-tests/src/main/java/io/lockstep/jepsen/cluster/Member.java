@@ -72,19 +72,37 @@ final class Member {
     }
 
     /** Starts the process if it does not run. */
-    synchronized void start() throws IOException {
+    void start() throws IOException {
+        start(Map.of());
+    }
+
+    /** The same with other values for some flags, this time only. */
+    synchronized void start(Map<String, String> settings) throws IOException {
         if (isAlive()) {
             return;
         }
         noteSurprise();
         List<String> full = new ArrayList<>(hostPrefix);
-        full.addAll(command);
+        full.addAll(commandWith(settings));
         ProcessBuilder builder = Shell.process(full);
         builder.environment().remove("JAVA_TOOL_OPTIONS");
         builder.environment().putAll(environment);
         lives.add(Life.since(System.nanoTime()));
         server = ServerProcess.start(builder, log);
         expectedDown = false;
+    }
+
+    private List<String> commandWith(Map<String, String> settings) {
+        List<String> changed = new ArrayList<>(command);
+        settings.forEach((flag, value) -> {
+            int at = changed.indexOf(flag);
+            if (at < 0) {
+                changed.add(flag + "=" + value);
+            } else {
+                changed.set(at + 1, value);
+            }
+        });
+        return changed;
     }
 
     /** Sends SIGTERM, and waits for the end. Returns false if the process did not run, or does not end. */

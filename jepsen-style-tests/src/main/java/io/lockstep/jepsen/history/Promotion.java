@@ -6,7 +6,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The standby was promoted while the site that it followed was lost. Times are of the harness' clock.
  *
- * @param nodes those of the old primary are numbered up to this
+ * @param nodes those of the first site are numbered up to this
+ * @param ofFirstSite whether the first site was promoted, so that the old primary is the second one
  * @param sharedRevision the newest that the standby had of the other site
  * @param skipped how many revisions are left out, as the old primary may have used them
  * @param sentNanos before it was asked for
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record Promotion(
         int nodes,
+        boolean ofFirstSite,
         long sharedRevision,
         long skipped,
         long sentNanos,
@@ -41,7 +43,7 @@ public record Promotion(
     }
 
     public boolean isOfOldPrimary(Operation operation) {
-        return operation.node() <= nodes;
+        return ofFirstSite ? operation.node() > nodes : operation.node() <= nodes;
     }
 
     /** Whether the old primary may have answered without the other site, though that led already. */

@@ -66,7 +66,7 @@ public final class Matrix {
                 Group group = groups.get((row + shift) % groups.size());
                 if (isOfUse(workload, group)) {
                     long seed = (long) SEEDS * (round + 1) + 100L * row + group.ordinal();
-                    Cell cell = Cell.of(workload, group.label(), SOAK_SECONDS, seed);
+                    Cell cell = Cell.of(workload, group.label(), seconds(group), seed);
                     boolean withFive = group == Group.RING || (cells.size() + round) % FIVE_EVERY == 0;
                     Driver driver = Workloads.runsOn(workload, DRIVERS.get((cells.size() + round) % DRIVERS.size()));
                     cells.add((withFive ? cell.withNodes(5) : cell).by(driver));
@@ -76,10 +76,20 @@ public final class Matrix {
         return cells;
     }
 
+    /** The operator's actions take long, and each is to come once. */
+    private static int seconds(Group group) {
+        return switch (group) {
+            case OPERATOR -> 5 * SOAK_SECONDS;
+            case OPERATOR_SITES -> 8 * SOAK_SECONDS;
+            default -> SOAK_SECONDS;
+        };
+    }
+
     /** Who compacts needs nobody else to, and where clocks are too wrong, nothing can be said of how long something takes. */
     private static boolean isOfUse(String workload, Group group) {
         return switch (group) {
-            case SITES, PROMOTION -> Workloads.hasSites(workload);
+            case SITES, PROMOTION, OPERATOR_SITES -> Workloads.hasSites(workload);
+            case OPERATOR -> !workload.equals("session"); // a restored cluster refuses older sessions
             case COMPACT -> !workload.equals("compaction");
             case CLOCK_TOO_SLOW -> !Workloads.isAboutTime(workload);
             default -> true;

@@ -155,20 +155,25 @@ final class ClusterFaults {
             return true;
         });
         cluster.join(node);
-        return problems
-                + within(
-                        Nemesis.RECOVERY,
-                        "n" + node + " does not get going",
-                        () -> cluster.health()
-                                .status(node)
-                                .filter(NodeStatus::knowsLeader)
-                                .isPresent())
-                + within(Nemesis.RECOVERY, "n" + node + " has no vote", () -> isSettled(cluster));
+        return problems + awaitLeader(cluster, node) + awaitVotes(cluster);
     }
 
-    /** Whether every member that is to vote does; etcd has no such metric, and gives the vote at once. */
-    private static boolean isSettled(Cluster cluster) throws IOException {
-        return metric(cluster, Aim.leader(cluster), CHANGING) == 0;
+    static String awaitLeader(Cluster cluster, int node) {
+        return within(
+                Nemesis.RECOVERY,
+                "n" + node + " does not get going",
+                () -> cluster.health()
+                        .status(node)
+                        .filter(NodeStatus::knowsLeader)
+                        .isPresent());
+    }
+
+    /** Waits until every member that is to vote does; etcd has no such metric, and gives the vote at once. */
+    static String awaitVotes(Cluster cluster) {
+        return within(Nemesis.RECOVERY, "a new member has no vote", () -> {
+            Optional<Integer> leader = cluster.health().leader();
+            return leader.isPresent() && metric(cluster, leader.get(), CHANGING) == 0;
+        });
     }
 
     /** 0 if there is none of this name. */

@@ -136,14 +136,29 @@ public enum FaultKind {
     SWITCH_IN_KILL(Group.SITES, Aim.OPEN, false, Together.of(KILL_LEADER, SITE_SWITCH)),
     SWITCH_IN_STANDBY_KILL(Group.SITES, Aim.OPEN, false, Together.of(STANDBY_KILL_LEADER, SITE_SWITCH)),
     SITE_DEAD(Group.PROMOTION, Aim.OPEN, false, LostSite::dead),
-    SITE_UNREACHABLE(Group.PROMOTION, Aim.OPEN, false, LostSite::unreachable);
+    SITE_UNREACHABLE(Group.PROMOTION, Aim.OPEN, false, LostSite::unreachable),
+
+    CLUSTER_RESTORED(Group.OPERATOR, Aim.ALL, false, OperatorFaults::restored),
+    CLUSTER_FORCED(Group.OPERATOR, Aim.ALL, false, OperatorFaults::forced),
+    LEADER_WIPED(Group.OPERATOR, Aim.LEADER, true, OperatorFaults::wiped),
+    MINORITY_WIPED(Group.OPERATOR, Aim.MINORITY, true, OperatorFaults::wiped),
+    SETTINGS_OF_ONE(Group.OPERATOR, Aim.LEADER_OR_ONE, true, OperatorFaults::changedSettings),
+    SETTINGS_OF_ALL(Group.OPERATOR, Aim.ALL, false, OperatorFaults::changedSettings),
+
+    STANDBY_RESTORED(Group.OPERATOR_SITES, Aim.OPEN, true, SiteRepairs::standbyRestored),
+    STANDBY_SEEDED(Group.OPERATOR_SITES, Aim.ONE, true, SiteRepairs::standbySeeded),
+    STANDBY_FORCED(Group.OPERATOR_SITES, Aim.OPEN, true, SiteFaults.atStandby(CLUSTER_FORCED)),
+    STANDBY_WIPED(Group.OPERATOR_SITES, Aim.OPEN, true, SiteRepairs::standbyWiped),
+    SOURCE_WIPED(Group.OPERATOR_SITES, Aim.ALL, false, WipedSource::new),
+    SWITCH_ABORTED(Group.OPERATOR_SITES, Aim.OPEN, false, SiteRepairs::switchAborted),
+    PROMOTIONS_IN_A_ROW(Group.OPERATOR_SITES, Aim.OPEN, false, LostSite::inARow);
 
     /** What the servers are told to allow for: a clock that shows 0.82 s for a second is off by 22 %. */
     public static final int DRIFT_PERCENT = 25;
 
     /**
-     * A word for all of them, but for clocks at other rates, which change what may be promised, what takes five nodes, and what takes two
-     * sites.
+     * A word for all of them, but for clocks at other rates, which change what may be promised, what takes five nodes, what takes two
+     * sites, and the operator's actions, whose members replace lost ones by themselves.
      */
     private static final String ALL = "all";
 
@@ -173,7 +188,11 @@ public enum FaultKind {
         /** To two sites, of which the second follows the first. */
         SITES(Gear.STANDBY),
         /** The first site is lost. */
-        PROMOTION(Gear.STANDBY);
+        PROMOTION(Gear.STANDBY),
+        /** What an operator does on a bad day. */
+        OPERATOR,
+        /** The same with two sites. */
+        OPERATOR_SITES(Gear.STANDBY);
 
         private final List<Gear> gear;
 
@@ -188,11 +207,11 @@ public enum FaultKind {
 
         /** Whether it is done to two sites. */
         public boolean isOfSites() {
-            return this == SITES || this == PROMOTION;
+            return gear.contains(Gear.STANDBY);
         }
 
         private boolean isSpecial() {
-            return this == CLOCK || this == CLOCK_TOO_SLOW || this == RING || isOfSites();
+            return this == CLOCK || this == CLOCK_TOO_SLOW || this == RING || this == OPERATOR || isOfSites();
         }
     }
 
@@ -250,6 +269,25 @@ public enum FaultKind {
         return group == Group.CLOCK_TOO_SLOW;
     }
 
+    /** True if a site is promoted, so that acknowledged writes are lost. */
+    public boolean losesWrites() {
+        return group == Group.PROMOTION || this == PROMOTIONS_IN_A_ROW;
+    }
+
+    /** True if all members run with {@code --replace-lost-members} for it. */
+    public boolean replacesLostMembers() {
+        return this == LEADER_WIPED || this == MINORITY_WIPED;
+    }
+
+    /** How long a plan waits for the operator to undo it. Other faults are undone in a moment. */
+    int repairMillis() {
+        return switch (group) {
+            case OPERATOR -> 8_000;
+            case OPERATOR_SITES -> 14_000;
+            default -> 0;
+        };
+    }
+
     /** What the members must be started with. */
     public List<Gear> gear() {
         return group.gear;
@@ -258,7 +296,7 @@ public enum FaultKind {
     /** Whether it can be done to other servers than ours. */
     public boolean isForAnyServer() {
         return switch (group) {
-            case CRASH, DAMAGE, STOPS, WALL, CLOCK, CLOCK_TOO_SLOW, SITES, PROMOTION -> false;
+            case CRASH, DAMAGE, STOPS, WALL, CLOCK, CLOCK_TOO_SLOW, SITES, PROMOTION, OPERATOR, OPERATOR_SITES -> false;
             case DISK -> this == DISK_FULL || this == DISK_FROZEN || this == DISK_READ_ONLY;
             // etcd takes the second, too.
             case MEMBERS -> this != MEMBERS_AT_ONCE;
@@ -271,6 +309,7 @@ public enum FaultKind {
         return switch (group) {
             case SNAPSHOT, CRASH, DAMAGE -> server.snapshots().flags();
             case CLOCK, CLOCK_TOO_SLOW -> List.of("--max-clock-drift=" + DRIFT_PERCENT);
+            case OPERATOR -> replacesLostMembers() ? List.of("--replace-lost-members=true") : List.of();
             default -> List.of();
         };
     }

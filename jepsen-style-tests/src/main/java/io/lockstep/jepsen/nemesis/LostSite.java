@@ -17,9 +17,14 @@ final class LostSite implements Fault {
     /** So long it writes what the standby does not hear of. */
     private static final int AHEAD_MILLIS = 800;
 
+    /** The first site, which knows the other one. */
+    private final Cluster sites;
+    /** The site that is lost. */
     private final Cluster cluster;
+
     private final Cluster standby;
     private final boolean dead;
+    private final boolean switchesBack;
     private long sharedRevision;
     private long skipped;
     private long sentNanos = Promotion.NEVER;
@@ -27,29 +32,58 @@ final class LostSite implements Fault {
     private long followsNanos = Promotion.NEVER;
     private List<Promotion.Lost> lost = List.of();
 
-    private LostSite(Cluster cluster, boolean dead) {
-        this.cluster = cluster;
-        this.standby = cluster.standby().cluster();
+    private LostSite(Cluster sites, Cluster lost, boolean dead, boolean switchesBack) {
+        this.sites = sites;
+        this.cluster = lost;
+        this.standby = lost == sites ? sites.standby().cluster() : sites;
         this.dead = dead;
+        this.switchesBack = switchesBack;
     }
 
     /** All of its members die. */
     static Fault dead(Cluster cluster, List<Integer> nodes) {
-        return new LostSite(cluster, true);
+        return new LostSite(cluster, cluster, true, true);
     }
 
     /** It lives on and can't be reached: until the sites hear each other again, both take writes. */
     static Fault unreachable(Cluster cluster, List<Integer> nodes) {
-        return new LostSite(cluster, false);
+        return new LostSite(cluster, cluster, false, true);
+    }
+
+    /** The first site is lost and returns as the standby. Then the second one is lost, with no planned switch in between. */
+    static Fault inARow(Cluster cluster, List<Integer> nodes, int pick) {
+        Fault first = new LostSite(cluster, cluster, pick % 2 == 0, false);
+        Fault second = new LostSite(cluster, cluster.standby().cluster(), pick / 2 % 2 == 0, false);
+        return new Fault() {
+            @Override
+            public String begin() throws IOException {
+                return first.begin();
+            }
+
+            @Override
+            public String last(long millis) throws IOException {
+                return first.last(millis) + first.end() + second.begin() + second.last(millis);
+            }
+
+            @Override
+            public String end() throws IOException {
+                return second.end();
+            }
+
+            @Override
+            public String detail() {
+                return first.detail() + second.detail();
+            }
+        };
     }
 
     @Override
     public String begin() throws IOException {
-        String problems = cluster.standby().cable().cut();
+        String problems = sites.standby().cable().cut();
         Pause.millis(AHEAD_MILLIS);
         if (dead) {
             problems += cluster.kill(cluster.nodes());
-            problems += cluster.standby().cable().mend();
+            problems += sites.standby().cable().mend();
         }
         problems += ClusterFaults.within(Nemesis.RECOVERY, "the standby was not promoted", () -> {
             sentNanos = Math.min(sentNanos, System.nanoTime());
@@ -69,20 +103,26 @@ final class LostSite implements Fault {
     @Override
     public String end() throws IOException {
         try {
-            return comeBack() + SiteFaults.handOver(standby, cluster, false);
+            return comeBack() + (switchesBack ? SiteFaults.handOver(standby, cluster, false) : "");
         } finally {
             if (sentNanos != Promotion.NEVER) {
-                cluster.standby()
+                sites.standby()
                         .promoted(new Promotion(
-                                cluster.size(), sharedRevision, skipped, sentNanos, endedNanos, followsNanos, lost));
+                                sites.size(),
+                                standby == sites,
+                                sharedRevision,
+                                skipped,
+                                sentNanos,
+                                endedNanos,
+                                followsNanos,
+                                lost));
             }
         }
     }
 
     private String comeBack() throws IOException {
-        String problems = dead
-                ? cluster.start(cluster.nodes())
-                : cluster.standby().cable().mend();
+        String problems =
+                dead ? cluster.start(cluster.nodes()) : sites.standby().cable().mend();
         problems += ClusterFaults.within(
                 Nemesis.RECOVERY,
                 "the old primary does not notice that another site has taken over",

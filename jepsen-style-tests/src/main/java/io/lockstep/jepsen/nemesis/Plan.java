@@ -44,7 +44,7 @@ public record Plan(List<Step> steps) {
                 break;
             }
             steps.add(new Step(kind, at, lasting, random.nextInt(Integer.MAX_VALUE)));
-            at += lasting + random.nextInt(MIN_QUIET_MILLIS, MAX_QUIET_MILLIS);
+            at += lasting + kind.repairMillis() + random.nextInt(MIN_QUIET_MILLIS, MAX_QUIET_MILLIS);
         }
         return new Plan(steps);
     }

@@ -83,7 +83,7 @@ final class SiteFaults {
         return status(cluster).getRecord().getRole();
     }
 
-    private static Site site(Cluster cluster) {
+    static Site site(Cluster cluster) {
         return Site.newBuilder()
                 .setClusterId(status(cluster).getHeader().getClusterId())
                 .addAllEndpoints(cluster.urls())

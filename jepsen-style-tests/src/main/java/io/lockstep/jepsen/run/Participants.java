@@ -22,7 +22,7 @@ record Participants(List<Participant> all) implements AutoCloseable {
         List<String> hosts =
                 cluster.nodesOfAllSites().stream().map(cluster::host).toList();
         long seed = options.seed();
-        boolean losesWrites = options.faults().stream().anyMatch(fault -> fault.group() == FaultKind.Group.PROMOTION);
+        boolean losesWrites = options.faults().stream().anyMatch(FaultKind::losesWrites);
         return new Participants(
                 switch (options.workload()) {
                     case SitesWorkload.NAME ->

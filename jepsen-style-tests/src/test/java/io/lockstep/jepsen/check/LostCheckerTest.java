@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lockstep.jepsen.history.Consistency;
 import io.lockstep.jepsen.history.Promotion;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** a acknowledges revisions 2 and 3, b has only the first of them and is promoted. */
@@ -22,7 +23,7 @@ final class LostCheckerTest {
     }
 
     private EventLog log() {
-        return promotions().log(java.util.List.of(sites.changes), FIRST);
+        return promotions().log(List.of(sites.changes), FIRST);
     }
 
     private CheckResult check() {
@@ -46,6 +47,42 @@ final class LostCheckerTest {
     void whatIsLost_isNotListed_isInvalid() {
         sites.kept(2, "k1").kept(FIRST, "k3").write(B, FIRST, "k3");
         assertThat(check().problems()).singleElement().asString().startsWith("lost, and listed as []");
+    }
+
+    @Test
+    void promotionBack_lostWriteOfTheSecondSite_mustBeListed() {
+        sites.listed(3, "k2")
+                .kept(2, "k1")
+                .kept(FIRST, "k3")
+                .write(B, FIRST, "k3")
+                .write(B, FIRST + 1, "k4");
+        Promotion.Lost change = new Promotion.Lost(FIRST + 1, "k4", created("k4", FIRST + 1), null);
+        assertThat(checkPromotionBack(List.of(change)).problems()).isEmpty();
+        assertThat(checkPromotionBack(List.of()).problems())
+                .singleElement()
+                .asString()
+                .startsWith("lost, and listed as []");
+    }
+
+    @Test
+    void promotionBack_firstSiteUsesASkippedRevision_isInvalid() {
+        sites.listed(3, "k2")
+                .kept(2, "k1")
+                .kept(FIRST, "k3")
+                .write(B, FIRST, "k3")
+                .write(A, FIRST + 1, "k4");
+        assertThat(checkPromotionBack(List.of()).problems())
+                .singleElement()
+                .asString()
+                .startsWith("the new primary used a revision");
+    }
+
+    /** Then b is lost after its first write, and a is promoted. */
+    private CheckResult checkPromotionBack(List<Promotion.Lost> lost) {
+        Promotion back =
+                new Promotion(3, true, FIRST, TwoSites.SKIPPED, sites.now(), Promotion.NEVER, Promotion.NEVER, lost);
+        Promotions both = new Promotions(List.of(promotions().all().get(0), back));
+        return LostChecker.check(sites.history, both, both.log(List.of(sites.changes), FIRST), 0);
     }
 
     @Test

@@ -80,7 +80,7 @@ final class TwoSites {
 
     /** a was lost since then, and b has nothing newer than the shared revision. */
     Promotions promotion(long sharedRevision, long sentNanos, long endedNanos) {
-        return new Promotions(
-                List.of(new Promotion(3, sharedRevision, SKIPPED, sentNanos, endedNanos, Promotion.NEVER, lost)));
+        return new Promotions(List.of(
+                new Promotion(3, false, sharedRevision, SKIPPED, sentNanos, endedNanos, Promotion.NEVER, lost)));
     }
 }

@@ -14,14 +14,24 @@ import org.junit.jupiter.api.Test;
 final class MatrixTest {
     @Test
     void smoke_timeAndSeedOfEachCell_haveRoomForEveryFaultThatItNames() {
-        for (Cell cell : Matrix.SMOKE) {
-            List<FaultKind> named = FaultKind.parse(cell.faults());
-            assertThat(Plan.of(cell.seed(), named, Duration.ofSeconds(cell.seconds()))
-                            .steps())
-                    .as(cell.toString())
-                    .extracting(Plan.Step::kind)
-                    .containsAll(named);
-        }
+        Matrix.SMOKE.forEach(MatrixTest::assertPlansEveryFault);
+    }
+
+    @Test
+    void soak_cellsOfOperatorsActions_haveTimeForEachOfThem() {
+        assertThat(Matrix.everything(0))
+                .filteredOn(cell -> cell.faults().startsWith("operator"))
+                .isNotEmpty()
+                .allSatisfy(MatrixTest::assertPlansEveryFault);
+    }
+
+    private static void assertPlansEveryFault(Cell cell) {
+        List<FaultKind> named = FaultKind.parse(cell.faults());
+        assertThat(Plan.of(cell.seed(), named, Duration.ofSeconds(cell.seconds()))
+                        .steps())
+                .as(cell.toString())
+                .extracting(Plan.Step::kind)
+                .containsAll(named);
     }
 
     @Test
@@ -30,7 +40,7 @@ final class MatrixTest {
                 Matrix.everything(2).stream().map(MatrixTest::valid).toList();
         assertThat(Totals.of(results))
                 .contains("Every workload was run under every group of faults.")
-                .contains("| register | 20 | 30000 to 30019 | 200 | 20 | 20 | 0 | 0 |");
+                .contains("| register | 21 | 30000 to 30022 | 210 | 21 | 21 | 0 | 0 |");
         assertThat(Totals.of(results.subList(1, results.size()))).contains("Never run: register/partition\n");
     }
 

@@ -21,7 +21,7 @@ final class PlanTest {
     @Test
     void plan_longEnough_hasEveryKindAndEndsInTime() {
         for (long seed = 0; seed < 100; seed++) {
-            Duration time = Duration.ofMinutes(12);
+            Duration time = Duration.ofMinutes(15);
             List<Plan.Step> steps = Plan.of(seed, ALL, time).steps();
             assertThat(new HashSet<>(steps.stream().map(Plan.Step::kind).toList()))
                     .hasSize(ALL.size());

@@ -1,0 +1,134 @@
+package io.lockstep.jepsen.nemesis;
+
+import io.lockstep.jepsen.cluster.Backup;
+import io.lockstep.jepsen.cluster.Cluster;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+
+/** What an operator does to one cluster on a bad day. Each action has the newest data at hand, so none may lose a write. */
+final class OperatorFaults {
+    /** The settings of a node that has never run. */
+    static final Map<String, String> AS_NEW = Map.of("--initial-cluster-state", "new");
+
+    private OperatorFaults() {}
+
+    /** All members die. The cluster is restored from the data directory with the highest revision. */
+    static Fault restored(Cluster cluster, List<Integer> nodes) {
+        return Fault.of(() -> cluster.kill(nodes), () -> restore(cluster, Backup.newestOfStopped(cluster), List.of()));
+    }
+
+    /**
+     * Restores and starts a cluster that is down.
+     *
+     * @param source the client URLs of the site to follow, if any
+     */
+    static String restore(Cluster cluster, Backup backup, List<String> source) throws IOException {
+        backup.restore(cluster, source);
+        return cluster.start(cluster.nodes()) + cluster.health().awaitReady(Nemesis.RECOVERY);
+    }
+
+    /** All members die. The one with the highest revision continues alone, and the others join it without their data. */
+    static Fault forced(Cluster cluster, List<Integer> nodes) {
+        return Fault.of(() -> cluster.kill(nodes), () -> {
+            int survivor = Backup.newestOfStopped(cluster).node();
+            List<Integer> alone = List.of(survivor);
+            StringBuilder problems = new StringBuilder();
+            cluster.start(survivor, Map.of("--force-new-cluster", "true"));
+            problems.append(ClusterFaults.awaitLeader(cluster, survivor));
+            // The setting acts again only after a start without it.
+            problems.append(cluster.stop(alone))
+                    .append(cluster.start(alone))
+                    .append(ClusterFaults.awaitLeader(cluster, survivor));
+            for (int node : nodes) {
+                if (node != survivor) {
+                    problems.append(ClusterFaults.comeBack(cluster, survivor, node));
+                }
+            }
+            return problems.toString();
+        });
+    }
+
+    /** Members lose their disks and start again at once. With {@code --replace-lost-members} they rejoin as new members. */
+    static Fault wiped(Cluster cluster, List<Integer> nodes) {
+        Map<Integer, Long> members = members(cluster, nodes);
+        return Fault.of(
+                () -> {
+                    String problems = cluster.kill(nodes);
+                    for (int node : nodes) {
+                        cluster.empty(node);
+                        cluster.start(node, AS_NEW);
+                    }
+                    return problems;
+                },
+                () -> {
+                    String problems = cluster.health().awaitReady(Nemesis.RECOVERY);
+                    members(cluster, nodes).forEach((node, member) -> {
+                        if (member.equals(members.get(node))) {
+                            cluster.wrong("n" + node + " came back without its data as the same member");
+                        }
+                    });
+                    return problems + ClusterFaults.awaitVotes(cluster);
+                });
+    }
+
+    private static Map<Integer, Long> members(Cluster cluster, List<Integer> nodes) {
+        Map<Integer, Long> members = new HashMap<>();
+        nodes.forEach(node -> members.put(node, ClusterFaults.member(cluster, node)));
+        return members;
+    }
+
+    /** Members restart with other values for the settings that count only at the first start, and later with the usual ones. */
+    static Fault changedSettings(Cluster cluster, List<Integer> nodes, int pick) {
+        Map<Integer, Long> members = members(cluster, nodes);
+        SplittableRandom random = new SplittableRandom(pick);
+        Map<Integer, Map<String, String>> changes = new TreeMap<>();
+        nodes.forEach(node -> changes.put(node, someChanges(cluster, node, random)));
+        return new Fault() {
+            @Override
+            public String begin() throws IOException {
+                String problems = cluster.stop(nodes);
+                for (int node : nodes) {
+                    cluster.start(node, changes.getOrDefault(node, Map.of()));
+                }
+                return problems;
+            }
+
+            @Override
+            public String end() throws IOException {
+                String outage = cluster.health().awaitWrites(Nemesis.RECOVERY);
+                if (!outage.isEmpty()) {
+                    cluster.wrong("with the settings " + changes + ": " + outage);
+                } else if (!members(cluster, nodes).equals(members)) {
+                    cluster.wrong("with the settings " + changes + " a node became another member");
+                }
+                return cluster.stop(nodes) + cluster.start(nodes);
+            }
+
+            @Override
+            public String detail() {
+                return ", " + changes.values().stream().map(Map::keySet).toList();
+            }
+        };
+    }
+
+    /** At least one. */
+    private static Map<String, String> someChanges(Cluster cluster, int node, SplittableRandom random) {
+        List<Map.Entry<String, String>> all = List.of(
+                Map.entry("--name", "renamed-" + node),
+                Map.entry("--initial-cluster", cluster.name(node) + "=" + cluster.peerUrl(node)),
+                Map.entry("--initial-cluster-token", "changed-" + node),
+                Map.entry("--initial-cluster-state", random.nextBoolean() ? "existing" : "new"));
+        int chosen = random.nextInt(1, 1 << all.size());
+        Map<String, String> changes = new TreeMap<>();
+        for (int bit = 0; bit < all.size(); bit++) {
+            if ((chosen >> bit & 1) == 1) {
+                changes.put(all.get(bit).getKey(), all.get(bit).getValue());
+            }
+        }
+        return changes;
+    }
+}

@@ -1,0 +1,134 @@
+package io.lockstep.jepsen.nemesis;
+
+import io.lockstep.client.KvClient;
+import io.lockstep.client.SiteStatus;
+import io.lockstep.jepsen.client.NodeClient;
+import io.lockstep.jepsen.client.SiteOperator;
+import io.lockstep.jepsen.cluster.Backup;
+import io.lockstep.jepsen.cluster.Cluster;
+import io.lockstep.jepsen.cluster.Gate;
+import io.lockstep.proto.site.Site;
+import io.lockstep.proto.site.SiteRecord.Role;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionException;
+
+/** What an operator does to one of two sites. No write may be lost, and in the end the first site leads again. */
+final class SiteRepairs {
+    private SiteRepairs() {}
+
+    /** The standby dies, and is restored with {@code --follow} from the data directory of one of its members. */
+    static Fault standbyRestored(Cluster cluster, List<Integer> nodes) {
+        Cluster standby = cluster.standby().cluster();
+        return Fault.of(
+                () -> standby.kill(standby.nodes()),
+                () -> OperatorFaults.restore(standby, Backup.newestOfStopped(standby), cluster.urls()));
+    }
+
+    /** The same from a backup of its source, which continues to write. */
+    static Fault standbySeeded(Cluster cluster, List<Integer> nodes) {
+        Cluster standby = cluster.standby().cluster();
+        return Fault.of(
+                () -> standby.kill(standby.nodes()),
+                () -> OperatorFaults.restore(standby, Backup.ofRunning(cluster, nodes.get(0)), cluster.urls()));
+    }
+
+    /** The standby loses all disks, and leads an empty store until it is made to follow again. */
+    static Fault standbyWiped(Cluster cluster, List<Integer> nodes) {
+        Cluster standby = cluster.standby().cluster();
+        long beganNanos = System.nanoTime();
+        return Fault.of(() -> startEmpty(standby), () -> {
+            String problems;
+            try (SiteOperator operator = new SiteOperator(standby.host(1), Gate.OPERATOR_PORT)) {
+                problems = ClusterFaults.within(Nemesis.RECOVERY, "the empty standby does not follow", () -> {
+                    operator.follow(cluster.urls(), false);
+                    return true;
+                });
+                problems += awaitReadsOfOperator(standby);
+            } finally {
+                new Gate(standby).open();
+            }
+            cluster.forgets(SiteFaults.revision(cluster), beganNanos); // it has no history from before its copy
+            return problems;
+        });
+    }
+
+    /** Bootstraps a site again, under its old cluster id. It is another store, so only the operator and the other site may reach it. */
+    static String startEmpty(Cluster site) throws IOException {
+        List<Integer> running = site.nodes().stream().filter(site::isAlive).toList();
+        String problems = site.kill(running);
+        new Gate(site).closeToClients();
+        for (int node : site.nodes()) {
+            site.empty(node);
+        }
+        for (int node : site.nodes()) {
+            Map<String, String> settings = new HashMap<>(OperatorFaults.AS_NEW);
+            settings.put(
+                    "--listen-client-urls",
+                    site.urls().get(node - 1) + ",http://" + site.host(node) + ":" + Gate.OPERATOR_PORT);
+            site.start(node, settings);
+        }
+        return problems + awaitReadsOfOperator(site);
+    }
+
+    private static String awaitReadsOfOperator(Cluster site) {
+        StringBuilder problems = new StringBuilder();
+        for (int node : site.nodes()) {
+            try (NodeClient client = new NodeClient(site.host(node), Gate.OPERATOR_PORT)) {
+                problems.append(ClusterFaults.within(
+                        Nemesis.RECOVERY, "wiped n" + node + " answers no read", client::answersRead));
+            }
+        }
+        return problems.toString();
+    }
+
+    /** The first site yields, but the standby can't reach it and so can't take over. The operator takes the switch back. */
+    static Fault switchAborted(Cluster cluster, List<Integer> nodes) {
+        Cluster standby = cluster.standby().cluster();
+        Gate gate = new Gate(cluster);
+        return Fault.of(
+                () -> ClusterFaults.within(Nemesis.RECOVERY, "a site does not yield", () -> {
+                    if (SiteFaults.role(cluster) == Role.LEADS) {
+                        // A standby that has noticed the gate is no successor, so each attempt closes it afresh.
+                        gate.open();
+                        var unused = standby.health().awaitReads(Nemesis.RECOVERY);
+                        Site successor = SiteFaults.site(standby);
+                        try (SiteOperator operator = cluster.siteOperator()) {
+                            gate.closeTo(standby);
+                            operator.yieldTo(successor);
+                        }
+                    }
+                    return true;
+                }),
+                () -> {
+                    try {
+                        return abort(cluster, standby);
+                    } finally {
+                        gate.open();
+                    }
+                });
+    }
+
+    private static String abort(Cluster cluster, Cluster standby) {
+        if (SiteFaults.role(cluster) == Role.LEADS || SiteFaults.role(standby) == Role.LEADS) {
+            return "no switch was under way";
+        }
+        try (KvClient here = clientOf(cluster);
+                KvClient there = clientOf(standby)) {
+            return ClusterFaults.within(Nemesis.RECOVERY, "the switch is not taken back", () -> {
+                try {
+                    return SiteFaults.role(cluster) == Role.LEADS
+                            || here.sites().abortSwitch(there).join().role() == SiteStatus.Role.LEADS;
+                } catch (CompletionException e) {
+                    throw new IOException(e.getMessage(), e);
+                }
+            });
+        }
+    }
+
+    private static KvClient clientOf(Cluster site) {
+        return KvClient.builder().endpoints(site.urls().toArray(String[]::new)).build();
+    }
+}

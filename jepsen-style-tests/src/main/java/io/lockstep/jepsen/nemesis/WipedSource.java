@@ -1,0 +1,106 @@
+package io.lockstep.jepsen.nemesis;
+
+import io.lockstep.jepsen.client.CallException;
+import io.lockstep.jepsen.client.NodeClient;
+import io.lockstep.jepsen.client.Parallel;
+import io.lockstep.jepsen.client.SiteOperator;
+import io.lockstep.jepsen.cluster.Backup;
+import io.lockstep.jepsen.cluster.Cluster;
+import io.lockstep.jepsen.cluster.Gate;
+import io.lockstep.jepsen.history.Action;
+import io.lockstep.jepsen.workload.SitesWorkload;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The site that leads loses all disks, and comes back as an empty store with its old addresses and cluster id. That store writes until it
+ * has passed the standby's revision, and the standby must take nothing from it. Then the site is restored from a backup of its old disks.
+ */
+final class WipedSource implements Fault {
+    /** After a promotion the standby's revision is out of reach. */
+    private static final Duration MAX_WRITING = Duration.ofSeconds(10);
+
+    private static final int WRITERS = 8;
+    private static final int REVISIONS_AHEAD = 20;
+    /** If the standby took it, the checkers would find a value that no client wrote. */
+    private static final Action FOREIGN = new Action.Write(SitesWorkload.SOME_KEY, "of another store");
+
+    private final Cluster cluster;
+    private final Cluster standby;
+    private final List<Integer> nodes;
+    /** Raised by the writers, read by the nemesis thread. */
+    private final AtomicLong written = new AtomicLong();
+
+    private @Nullable Backup backup;
+
+    WipedSource(Cluster cluster, List<Integer> nodes) {
+        this.cluster = cluster;
+        this.standby = cluster.standby().cluster();
+        this.nodes = nodes;
+    }
+
+    @Override
+    public String begin() throws IOException {
+        String problems = cluster.kill(nodes);
+        backup = Backup.newestOfStopped(cluster);
+        return problems + SiteRepairs.startEmpty(cluster);
+    }
+
+    @Override
+    public String last(long millis) throws IOException {
+        long newest = backup().revision();
+        long deadline = System.nanoTime() + MAX_WRITING.toNanos();
+        try (NodeClient client = new NodeClient(cluster.host(1), Gate.OPERATOR_PORT)) {
+            Parallel.each(
+                    IntStream.range(0, WRITERS).boxed().toList(),
+                    writer -> writeUpTo(client, newest + REVISIONS_AHEAD, deadline));
+        }
+        String problems = Fault.super.last(millis)
+                + ClusterFaults.within(Nemesis.RECOVERY, "the standby does not report a wiped source", this::isRefused);
+        long reached = SiteFaults.revision(standby);
+        if (reached > newest) {
+            cluster.wrong(
+                    "the standby took changes of a wiped source: it is at revision " + reached + ", not " + newest);
+        }
+        return problems + (written.get() > 0 ? "" : "the wiped source took no write");
+    }
+
+    private void writeUpTo(NodeClient client, long revision, long deadlineNanos) {
+        while (written.get() < revision && System.nanoTime() - deadlineNanos < 0) {
+            try {
+                written.accumulateAndGet(
+                        client.perform(FOREIGN, MAX_WRITING.toMillis()).revision(), Math::max);
+            } catch (CallException e) {
+                return;
+            }
+        }
+    }
+
+    /** A standby that does not reach its source has a problem too, which proves nothing. */
+    private boolean isRefused() {
+        try (SiteOperator operator = standby.siteOperator()) {
+            return operator.status().getLink().getProblem().contains("another store");
+        }
+    }
+
+    private Backup backup() {
+        return Objects.requireNonNull(backup, "no backup was saved");
+    }
+
+    @Override
+    public String end() throws IOException {
+        String problems = cluster.kill(nodes);
+        new Gate(cluster).open();
+        return problems + OperatorFaults.restore(cluster, backup(), List.of());
+    }
+
+    @Override
+    public String detail() {
+        return ", wiped at revision " + backup().revision() + " and written up to " + written;
+    }
+}
