@@ -18,7 +18,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The site that leads loses all disks, and comes back as an empty store with its old addresses and cluster id. That store writes until it
+ * The site that leads loses all disks, and comes back as an empty store with its first addresses and cluster id. That store writes until it
  * has passed the standby's revision, and the standby must take nothing from it. Then the site is restored from a backup of its old disks.
  */
 final class WipedSource implements Fault {
@@ -84,7 +84,8 @@ final class WipedSource implements Fault {
     /** A standby that does not reach its source has a problem too, which proves nothing. */
     private boolean isRefused() {
         try (SiteOperator operator = standby.siteOperator()) {
-            return operator.status().getLink().getProblem().contains("another store");
+            String problem = operator.status().getLink().getProblem();
+            return problem.contains("another store") || problem.contains("another cluster");
         }
     }
 
