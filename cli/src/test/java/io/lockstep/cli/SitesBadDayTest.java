@@ -176,7 +176,7 @@ final class SitesBadDayTest {
         b.stop();
         b.start();
 
-        String status = awaitText(b, "to give it up", "site", "status");
+        String status = awaitText(b, "if the source is right, run", "site", "status");
         assertThat(keys(b)).isEqualTo("lost");
         String saved = obey(b, status, "site follow");
         assertThat(Files.readString(savedFile(saved))).contains("\"key\":\"lost\"");
@@ -453,7 +453,7 @@ final class SitesBadDayTest {
 
         awaitText(a, "may have been replaced", "put", "late", "v", "--command-timeout", "1s");
         assertThat(a.kv("get", "k", "--command-timeout", "1s").err()).contains("may have been replaced");
-        assertThat(code(a, "/site/leader")).isEqualTo(503);
+        assertThat(List.of(code(a, "/site/leader"), code(a, "/readyz"), code(a, "/health"))).containsOnly(503);
         obey(a, awaitText(a, "accepts no writes", "site", "status"), "site forget");
         put(a, "again");
     }

@@ -99,6 +99,11 @@ final class NodeSites implements Sites {
     }
 
     @Override
+    public boolean isFenced() {
+        return replication.lead.isFenced();
+    }
+
+    @Override
     public <T> CompletableFuture<T> afterFirstCheck(long deadlineNanos, Supplier<CompletableFuture<T>> work) {
         return replication.lead.afterFirstCheck(deadlineNanos, work);
     }
@@ -153,8 +158,8 @@ final class NodeSites implements Sites {
     void register(LiveMetrics metrics, ReplicatedState state) {
         metrics.gauge(
                 "lockstep_site_leads",
-                "1 if this site leads and accepts writes; 0 at a standby, at a superseded site, and behind a closed fence.",
-                () -> replication.lead.acceptsWrites() ? 1 : 0);
+                "1 if this site leads and accepts writes; 0 at a standby, at a superseded site, and while its site lease has run out.",
+                () -> role() == Role.LEADS && !isFenced() ? 1 : 0);
         metrics.gauge(
                 "lockstep_site_superseded",
                 "1 if another site has taken over from this one.",

@@ -24,6 +24,9 @@ public interface Sites {
     /** Returns the leader's link to the source, since the leader copies the changes; if it is silent, this member's. */
     CompletableFuture<SourceLink> linkOfLeader();
 
+    /** Whether this site leads, but serves nothing because a standby has not confirmed it within the site lease. */
+    boolean isFenced();
+
     /** Runs the work once this member has asked the other sites whether one of them has taken over. */
     <T> CompletableFuture<T> afterFirstCheck(long deadlineNanos, Supplier<CompletableFuture<T>> work);
 

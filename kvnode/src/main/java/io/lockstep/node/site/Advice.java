@@ -55,14 +55,17 @@ record Advice(SiteState here, Look look, Look next, long heardRevision) {
         return "; if it is lost, run " + promote();
     }
 
-    /** This site may be the last good copy, so the first advice is to keep it, unless the source has taken over. */
+    /** This site may be the last good copy, so the last advice is to keep it, unless the source has taken over. */
     private String choice(SiteState source) {
         boolean hasTakenOver = here.relationTo(source).kind() == Relation.Kind.PARTED
                 && source.record().getPromotedEpoch() > 0;
-        return hasTakenOver
-                ? ": " + rejoin(source.site())
-                : ": to keep this site's data and lead with it, run " + promote() + "; to give it up for the source's, "
-                        + Commands.follow(here.site(), source.site(), true);
+        if (hasTakenOver) {
+            return ": " + rejoin(source.site());
+        }
+        String giveUp = source.revision() > here.revision()
+                ? "run " + Commands.follow(here.site(), source.site(), true)
+                : "start this site again with empty data directories";
+        return ": if the source is right, " + giveUp + "; to keep this site's data and lead with it, run " + promote();
     }
 
     private String rejoin(Site leader) {

@@ -100,7 +100,7 @@ final class FollowRules {
         }
         if (source.revision() == here.revision()) {
             throw OtherSite.refusal("both sites are at revision " + here.revision()
-                    + ", and a copy needs a newer one: write any key there first");
+                    + ", and a copy needs a newer one: write any key at " + source.name() + " first");
         }
         if (source.revision() < here.revision()) {
             throw OtherSite.refusal("revisions can't go back: this site is at " + here.revision() + ", the other one"

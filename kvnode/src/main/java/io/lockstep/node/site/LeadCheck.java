@@ -157,9 +157,9 @@ public final class LeadCheck implements AutoCloseable {
         return seen().stream().anyMatch(Peer.Seen::leadsToo);
     }
 
-    /** Whether this site leads, and no fence keeps it from accepting writes. */
-    public boolean acceptsWrites() {
-        return others.record().getRole() == Role.LEADS && unconfirmed() == null;
+    /** Whether the fence keeps this site from serving. */
+    public boolean isFenced() {
+        return unconfirmed() != null;
     }
 
     /** Returns a line for the operator of a leading site, or an empty string if all is well. */

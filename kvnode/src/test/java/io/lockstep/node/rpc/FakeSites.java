@@ -32,6 +32,11 @@ public final class FakeSites implements Sites {
     }
 
     @Override
+    public boolean isFenced() {
+        return false;
+    }
+
+    @Override
     public <T> CompletableFuture<T> afterFirstCheck(long deadlineNanos, Supplier<CompletableFuture<T>> work) {
         return work.get();
     }

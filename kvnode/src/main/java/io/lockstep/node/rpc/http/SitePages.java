@@ -26,6 +26,9 @@ final class SitePages {
         if (record.getRole() == Role.SUPERSEDED) {
             return "another site has taken over: " + SiteRefusal.addresses(record);
         }
+        if (services.sites().isFenced()) {
+            return "a standby has not confirmed this site within --site-lease";
+        }
         return record.getRole() == Role.FOLLOWS && (record.getCopyFirst() || isEmpty(services, record))
                 ? "this standby has no copy of its source yet"
                 : "";
