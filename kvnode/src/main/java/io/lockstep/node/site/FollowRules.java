@@ -105,7 +105,7 @@ final class FollowRules {
         if (source.revision() < here.revision()) {
             throw OtherSite.refusal("revisions can't go back: this site is at " + here.revision() + ", the other one"
                     + " only at " + source.revision()
-                    + "; save this site's data with \"kv snapshot save\", and start it"
+                    + "; wait until that one is ahead, or save this site's data with \"kv snapshot save\", and start it"
                     + " again with empty data directories");
         }
     }

@@ -44,6 +44,9 @@ final class Following implements Attempt, SourceWatch.Listener {
     /** The source's newest timeline when its history was checked. */
     private long sourceTimeline;
 
+    /** False behind a proxy that passes on only etcd's services: its watches name timelines that can't be looked up. */
+    private boolean namesTimelines;
+
     /** Whether the source has accepted the watch. */
     private boolean accepted;
 
@@ -86,6 +89,7 @@ final class Following implements Attempt, SourceWatch.Listener {
             return;
         }
         sourceTimeline = newest.timeline();
+        namesTimelines = !newest.etcd();
         watch = early == null ? null : early.continueFor(this, firstRevision + 1);
         if (watch != null) {
             accepted = true;
@@ -127,7 +131,7 @@ final class Following implements Attempt, SourceWatch.Listener {
                 accepted |= !answer.getCanceled();
                 awaitsAnswer = false;
                 movedNanos = System.nanoTime();
-                if (answer.getTimeline() != sourceTimeline) {
+                if (namesTimelines && answer.getTimeline() != sourceTimeline) {
                     interrupt(""); // the events may be of another history: the next attempt checks that first
                 }
                 feed.onAnswer(answer);

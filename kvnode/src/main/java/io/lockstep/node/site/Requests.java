@@ -66,6 +66,9 @@ public final class Requests {
         return others.visit(
                 endpoints,
                 client -> client.status(THOROUGH, ANSWER).handle((status, failure) -> {
+                    if (failure != null && OtherSite.reason(failure).equals(KvError.NO_LEADER.text())) {
+                        throw new KvException.Failed(KvError.SITE_NOT_READY, "it has no leader at the moment");
+                    }
                     if (failure != null) {
                         throw OtherSite.refusal("this site could not follow " + OtherSite.name(successor)
                                 + " after the switch: " + OtherSite.reason(failure));

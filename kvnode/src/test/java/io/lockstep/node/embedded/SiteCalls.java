@@ -2,6 +2,7 @@ package io.lockstep.node.embedded;
 
 import static org.awaitility.Awaitility.await;
 
+import io.lockstep.node.error.KvError;
 import io.lockstep.proto.site.FollowSiteRequest;
 import io.lockstep.proto.site.LeadSiteRequest;
 import io.lockstep.proto.site.LeadSiteResponse;
@@ -50,10 +51,14 @@ final class SiteCalls {
                 .build();
     }
 
+    /** Repeats the request while the successor is not ready, as the client does. */
     static SiteRecord yieldTo(EmbeddedCluster site, EmbeddedCluster successor) {
-        return sites(site)
-                .yield(YieldSiteRequest.newBuilder().setTo(site(successor)).build())
-                .getRecord();
+        YieldSiteRequest request =
+                YieldSiteRequest.newBuilder().setTo(site(successor)).build();
+        return await().atMost(PATIENCE)
+                .pollDelay(Duration.ZERO)
+                .ignoreExceptionsMatching(failure -> String.valueOf(failure.getMessage()).contains(KvError.SITE_NOT_READY.text()))
+                .until(() -> sites(site).yield(request).getRecord(), record -> true);
     }
 
     static LeadSiteResponse lead(EmbeddedCluster site) {

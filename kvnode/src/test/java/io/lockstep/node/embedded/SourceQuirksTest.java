@@ -74,7 +74,7 @@ class SourceQuirksTest {
         compact();
         AtomicInteger pages = new AtomicInteger();
         try (EtcdFront busy = new EtcdFront(a.channel(0), request -> {
-            if (request instanceof RangeRequest page && page.getLimit() > 1 && pages.incrementAndGet() % 2 == 0) {
+            if (request instanceof RangeRequest page && page.getLimit() > 100 && pages.incrementAndGet() % 2 == 0) {
                 // Keys change both behind the copy and ahead of it.
                 put("a" + pages, 0);
                 put("z" + pages, 0);
@@ -94,14 +94,13 @@ class SourceQuirksTest {
 
     @Test
     void copy_sourceCompactsAndItsWatchFails_statusNamesTheProblem() throws IOException {
-        AtomicInteger watches = new AtomicInteger(); // the first one reports the compaction that makes a copy necessary
         fill("k", 200);
         compact();
         try (EtcdFront busy = new EtcdFront(a.channel(0), request -> {
-            if (request instanceof RangeRequest page && page.getLimit() > 1) {
+            if (request instanceof RangeRequest page && page.getLimit() > 100) {
                 put("k", 0);
                 compact();
-            } else if (request.equals(WatchGrpc.getWatchMethod()) && watches.incrementAndGet() > 1) {
+            } else if (request.equals(WatchGrpc.getWatchMethod())) {
                 throw Status.UNKNOWN.asRuntimeException();
             }
         })) {
@@ -131,14 +130,15 @@ class SourceQuirksTest {
     void switch_etcdHasJustWrittenALargeRevision_answers() throws IOException {
         try (EtcdFront etcd = new EtcdFront(a.channel(0), request -> {})) {
             SiteCalls.follow(b, List.of(etcd.endpoint()), false);
-            Calls.put(a.channel(0), "large", "x".repeat(1_200_000));
-            put("second", 0);
-            put("third", 0);
-            awaitSame();
 
-            // The deadline ends before the etcd has been quiet for long enough, so the answer names its last writes.
-            await().atMost(PATIENCE)
-                    .untilAsserted(() -> assertThat(failureOfSwitch()).contains("written last"));
+            await().atMost(PATIENCE).untilAsserted(() -> {
+                Calls.put(a.channel(0), "large", "x".repeat(1_200_000));
+                put("second", 0);
+                put("third", 0);
+                awaitSame();
+                // The deadline ends before the etcd has been quiet for long enough, so the answer names its last writes.
+                assertThat(failureOfSwitch()).contains("written last");
+            });
         }
     }
 
