@@ -1,5 +1,7 @@
 package io.lockstep.cli;
 
+import io.lockstep.cli.output.SitePrinter;
+import io.lockstep.cli.output.SiteView;
 import io.lockstep.cli.output.Text;
 import io.lockstep.client.Endpoint;
 import io.lockstep.client.KvClient;
@@ -23,6 +25,17 @@ abstract class SiteCommand extends ClientCommand {
         } catch (UnknownOutcome unknown) {
             throw new CommandFailed(unknown.reason() + "; " + advice(client, "status")
                     + " shows how the sites stand, and what to do. It is safe to repeat this command");
+        }
+    }
+
+    /** A script must not take a cluster that was never a standby, or was wiped, for one that has taken over. */
+    static void requireRelated(SiteView leading) {
+        if (leading.status().epoch() == 0 && leading.status().standbys().isEmpty()) {
+            throw new CommandFailed(
+                    leading.name() + " has taken over from no site, and is no standby: it has only its own"
+                            + " data, at revision "
+                            + SitePrinter.number(leading.status().revision())
+                            + "; send the command to the standby, with its --site or --endpoints");
         }
     }
 

@@ -42,6 +42,7 @@ final class SitePromoteCommand extends SiteCommand {
     void change(KvClient client, Text out) {
         SiteView site = new SiteLook(console()).of(client);
         if (site.status().role() == Role.LEADS) {
+            requireRelated(site);
             out.line(SitePrinter.line(site));
             return;
         }

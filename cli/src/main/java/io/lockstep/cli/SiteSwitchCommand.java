@@ -58,6 +58,7 @@ final class SiteSwitchCommand extends SiteCommand {
             return;
         }
         if (site.status().role() == Role.LEADS) {
+            requireRelated(site);
             out.line(SitePrinter.line(look.withStandbys(site, other, connection)));
             site.status()
                     .standbys()

@@ -391,6 +391,7 @@ final class SitesBadDayTest {
         Machine a = site("10.0.0");
         put(a, "k");
         Machine b = site("10.1.0");
+        assertThat(b.kv("site", "promote").err()).contains("is no standby");
         alarm(b, AlarmRequest.AlarmAction.ACTIVATE);
         b.done("site", "follow", A);
         awaitText(b, "1 behind", "site", "status");
@@ -453,7 +454,8 @@ final class SitesBadDayTest {
 
         awaitText(a, "may have been replaced", "put", "late", "v", "--command-timeout", "1s");
         assertThat(a.kv("get", "k", "--command-timeout", "1s").err()).contains("may have been replaced");
-        assertThat(List.of(code(a, "/site/leader"), code(a, "/readyz"), code(a, "/health"))).containsOnly(503);
+        assertThat(List.of(code(a, "/site/leader"), code(a, "/readyz"), code(a, "/health")))
+                .containsOnly(503);
         obey(a, awaitText(a, "accepts no writes", "site", "status"), "site forget");
         put(a, "again");
     }

@@ -57,7 +57,8 @@ final class SiteCalls {
                 YieldSiteRequest.newBuilder().setTo(site(successor)).build();
         return await().atMost(PATIENCE)
                 .pollDelay(Duration.ZERO)
-                .ignoreExceptionsMatching(failure -> String.valueOf(failure.getMessage()).contains(KvError.SITE_NOT_READY.text()))
+                .ignoreExceptionsMatching(
+                        failure -> String.valueOf(failure.getMessage()).contains(KvError.SITE_NOT_READY.text()))
                 .until(() -> sites(site).yield(request).getRecord(), record -> true);
     }
 

@@ -136,7 +136,8 @@ class SourceQuirksTest {
                 put("second", 0);
                 put("third", 0);
                 awaitSame();
-                // The deadline ends before the etcd has been quiet for long enough, so the answer names its last writes.
+                // The deadline ends before the etcd has been quiet for long enough, so the answer names its last
+                // writes.
                 assertThat(failureOfSwitch()).contains("written last");
             });
         }
