@@ -145,8 +145,8 @@
 # Holds the password of site-user and nothing else.
 #site-password-file:
 
-# This site serves only while each standby has confirmed it within this time. Then it never accepts
-# a write after a standby has been promoted. 3s to 10m.
+# This site serves only while each standby has confirmed it within this time. So it stops before a
+# standby is promoted. 3s to 10m.
 #site-lease:
 
 # What is logged: this and worse.

@@ -344,11 +344,12 @@ final class SitesBadDayTest {
         Machine b = standby("10.1.0", a);
         Machine c = standby("10.2.0", a);
         await().atMost(Machines.PATIENCE).until(() -> record(c).getOthersCount() == 1);
+        c.stop();
         a.powerOff();
         b.done("site", "promote");
         long first = put(b, "only-b");
-        assertThat(c.kv("site", "promote").err()).contains("leads already");
         b.powerOff();
+        c.start();
 
         c.done("site", "promote");
 
@@ -356,6 +357,24 @@ final class SitesBadDayTest {
         b.start();
         String status = awaitText(b, "lists the changes", "site", "status");
         assertThat(obey(b, status, "site lost")).contains("\"key\":\"only-b\"");
+    }
+
+    @Test
+    void furtherStandby_whoseSourceIsLost_followsThePromotedSite() throws IOException {
+        Machine a = site("10.0.0", "site-lease: 3s");
+        put(a, "k");
+        Machine b = standby("10.1.0", a);
+        Machine c = standby("10.2.0", a);
+        await().atMost(Machines.PATIENCE).until(() -> record(c).getOthersCount() + record(b).getOthersCount() == 2);
+        c.stop();
+        a.powerOff();
+
+        assertThat(b.kv("site", "promote").err()).contains("may have been promoted");
+        c.start();
+        b.done("site", "promote");
+
+        put(b, "new");
+        awaitText(c, "new", "get", "new");
     }
 
     private static SiteRecord record(Machine machine) {

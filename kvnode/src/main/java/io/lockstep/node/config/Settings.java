@@ -255,8 +255,8 @@ public final class Settings {
             "site-lease",
             ValueKind.time("3s", "10m"),
             null,
-            "This site serves only while each standby has confirmed it within this time. Then it never accepts a write"
-                    + " after a standby has been promoted.");
+            "This site serves only while each standby has confirmed it within this time. So it stops before a standby is"
+                    + " promoted.");
 
     public static final Setting<String> LOG_LEVEL = add(
             "log-level",

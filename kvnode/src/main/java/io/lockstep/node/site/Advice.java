@@ -1,5 +1,6 @@
 package io.lockstep.node.site;
 
+import java.util.Optional;
 import io.lockstep.node.apply.SiteRules;
 import io.lockstep.node.site.SiteState.Software;
 import io.lockstep.node.site.SourceRules.Step;
@@ -15,10 +16,10 @@ import org.jspecify.annotations.Nullable;
  * command in a line ends that (invariant T5).
  *
  * @param look what the source of this site answered
- * @param next what the source's own source answered, if the source neither leads nor follows this site
+ * @param others what the sites of {@link NextSource#candidates} answered
  * @param heardRevision see {@link PromotionRules#objection}
  */
-record Advice(SiteState here, Look look, Look next, long heardRevision) {
+record Advice(SiteState here, Look look, List<Look> others, long heardRevision) {
     /**
      * Returns the line for a site that does not lead; empty if all is well.
      *
@@ -32,11 +33,21 @@ record Advice(SiteState here, Look look, Look next, long heardRevision) {
         if (here.record().getRole() == Role.SUPERSEDED) {
             return ofSuperseded();
         }
+        Optional<SiteState> leader = leader();
+        if (leader.isPresent()) {
+            return NextSource.follow(here, look, leader.get()).equals(SiteState.NO_CHANGE)
+                    ? "the source does not lead any more, but " + leader.get().name() + " does: " + rejoin(leader.get().site())
+                    : "";
+        }
         if (source == null) {
-            return (stalled.isEmpty() ? look.failure() : stalled) + ifItIsLost();
+            return (stalled.isEmpty() ? look.failure() : stalled) + (look.reach() == Look.Reach.SILENT ? ifItIsLost() : "");
+        }
+        if (source.follows(here)) {
+            return ofUnfinishedSwitch(source);
         }
         if (!source.leads()) {
-            return source.follows(here) ? ofUnfinishedSwitch(source) : ofDeposed(source);
+            return "the source does not lead any more, and " + OtherSite.name(source.record().getSource())
+                    + " does not lead yet or can't be reached from here; if no other site leads, run " + promote();
         }
         if (!look.serves()) {
             return "the source has lost its majority" + ifItIsLost();
@@ -46,9 +57,15 @@ record Advice(SiteState here, Look look, Look next, long heardRevision) {
                 : stalled;
     }
 
+    Optional<SiteState> leader() {
+        return NextSource.leader(here, look, others);
+    }
+
     private String promote() {
         return Commands.promote(
-                here.site(), PromotionRules.objection(here, look, heardRevision).isPresent());
+                here.site(),
+                PromotionRules.objection(here, look, heardRevision).isPresent()
+                        || PromotionRules.objection(here, others).isPresent());
     }
 
     private String ifItIsLost() {
@@ -79,9 +96,13 @@ record Advice(SiteState here, Look look, Look next, long heardRevision) {
         if (source != null && look.serves()) {
             return name + " has taken over: " + rejoin(source.site());
         }
-        SiteState leader = next.site();
-        if (leader != null && next.serves()) {
-            return name + " has taken over, and now " + leader.name() + " leads: " + rejoin(leader.site());
+        if (look.reach() == Look.Reach.REFUSES) {
+            return name + " has taken over, and refuses this site (" + look.why() + "); once that is corrected, "
+                    + rejoin(here.record().getSource());
+        }
+        Optional<SiteState> leader = leader();
+        if (leader.isPresent()) {
+            return name + " has taken over, and now " + leader.get().name() + " leads: " + rejoin(leader.get().site());
         }
         return name + " has taken over, but "
                 + (source == null ? "can't be asked (" + look.why() + ")" : "does not lead")
@@ -108,18 +129,6 @@ record Advice(SiteState here, Look look, Look next, long heardRevision) {
                 ? unfinished + " has all changes; to take it back, run " + Commands.abort(yielded.site())
                 : unfinished + " takes over; if it can't reach the other site, run "
                         + Commands.promote(successor.site(), true);
-    }
-
-    private String ofDeposed(SiteState source) {
-        String other = OtherSite.name(source.record().getSource());
-        SiteState leader = next.site();
-        if (leader == null || !next.serves()) {
-            return "the source does not lead any more, and " + other + " does not lead yet or can't be reached from"
-                    + " here; if no other site leads, run " + promote();
-        }
-        return FollowRules.moveOn(here, source, next).equals(SiteState.NO_CHANGE)
-                ? "the source does not lead any more, but " + other + " does: " + rejoin(leader.site())
-                : "";
     }
 
     /** Returns the line for a leading site that knows another one to accept writes as well. */

@@ -26,7 +26,7 @@ final class CallFailure {
         Status status = Status.fromThrowable(KvException.causeOf(failure));
         String text = status.getDescription() == null ? status.getCode().name() : status.getDescription();
         if (text.equals(KvError.AUTH_FAILED.text())) {
-            return "it does not accept the name or the password of --site-user";
+            return "it does not accept the name in --site-user or the password in --site-password-file";
         }
         if (text.equals(KvError.USER_EMPTY.text())) {
             return "it has users, so this node needs --site-user and --site-password-file";

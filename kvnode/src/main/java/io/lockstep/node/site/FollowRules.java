@@ -9,7 +9,7 @@ import io.lockstep.proto.site.SiteRecord.Role;
 import io.lockstep.proto.timeline.Relation;
 import io.lockstep.proto.timeline.Timelines;
 
-/** Decides which site this one follows, and whether it has to become a copy of that site first. Pure. */
+/** Decides whether this site may follow the one that an operator names, and whether it has to become a copy first. Pure. */
 final class FollowRules {
     private FollowRules() {}
 
@@ -112,42 +112,5 @@ final class FollowRules {
 
     private static String afterWhich(Relation relation) {
         return relation.sharedRevision() == 0 ? "" : ", which changed after revision " + relation.sharedRevision();
-    }
-
-    /**
-     * Moves a standby whose source has stopped leading to the site that leads now, if that loses nothing. Without
-     * timelines this is likely only after a planned switch, and the content is compared before the first change.
-     *
-     * @param next the site that the source follows, or that has superseded it
-     */
-    static SetSite moveOn(SiteState here, SiteState source, Look next) {
-        SiteState leader = next.site();
-        if (leader == null
-                || !next.serves()
-                || here.record().getRole() != Role.FOLLOWS
-                || !here.follows(source)
-                || here.record().getPromoting()
-                || here.record().getCopyFirst()
-                || !hasAllOf(here, source, leader)) {
-            return SiteState.NO_CHANGE;
-        }
-        return here.change()
-                .setFollow(FollowSource.newBuilder()
-                        .setSource(leader.site())
-                        .setEpoch(Math.max(here.epoch(), leader.epoch())))
-                .build();
-    }
-
-    private static boolean hasAllOf(SiteState here, SiteState source, SiteState leader) {
-        if (here.sharesTimelineWith(leader)) {
-            return !here.relationTo(leader).hasOwnChanges()
-                    && !Timelines.areIndependent(here.timelines(), leader.timelines());
-        }
-        return source.record().getRole() == Role.FOLLOWS
-                && source.record().getSource().getClusterId() == leader.clusterId()
-                && !source.isCopying()
-                && !here.isCopying()
-                && !here.relationTo(leader).hasOwnChanges()
-                && leader.revision() >= here.revision();
     }
 }

@@ -1,5 +1,6 @@
 package io.lockstep.node.site;
 
+import io.lockstep.proto.site.Site;
 import io.lockstep.node.config.SiteAccess;
 import io.lockstep.node.loops.EventLoops;
 import io.lockstep.proto.site.SiteRecord;
@@ -93,6 +94,15 @@ public final class FollowedSite implements AutoCloseable {
     /** Asks any other site how it stands. Fails as {@link #visit} does. */
     CompletableFuture<Look> lookAt(List<String> endpoints, Duration timeout) {
         return visit(endpoints, other -> OtherSite.look(other, endpoints, timeout));
+    }
+
+    /** Asks all these sites at once. The future never fails. */
+    CompletableFuture<List<Look>> lookAtAll(List<Site> sites, Duration timeout) {
+        List<CompletableFuture<Look>> looks = sites.stream()
+                .map(site -> lookAt(site.getEndpointsList(), timeout).exceptionally(invalid -> Look.NOBODY))
+                .toList();
+        return CompletableFuture.allOf(looks.toArray(CompletableFuture[]::new))
+                .thenApply(done -> looks.stream().map(CompletableFuture::join).toList());
     }
 
     /**

@@ -33,7 +33,7 @@ public final class Promotion {
         if (here.leads()) {
             return CompletableFuture.completedFuture(SiteState.NO_CHANGE);
         }
-        CompletableFuture<List<Look>> rest = lookAtOthers(here);
+        CompletableFuture<List<Look>> rest = others.lookAtAll(SiteRules.sitesKnownTo(here.record()), ANSWER);
         return others.lookAtSource(here.record(), ANSWER)
                 .thenCompose(look -> rest.thenCompose(looks -> {
                     if (!force && !here.record().getPromoting()) {
@@ -57,14 +57,6 @@ public final class Promotion {
         return source != null
                 && source.hasYieldedTo(here)
                 && SwitchRules.obstacle(here, source).isEmpty();
-    }
-
-    private CompletableFuture<List<Look>> lookAtOthers(SiteState here) {
-        List<CompletableFuture<Look>> looks = SiteRules.sitesKnownTo(here.record()).stream()
-                .map(site -> others.lookAt(site.getEndpointsList(), ANSWER).exceptionally(invalid -> Look.NOBODY))
-                .toList();
-        return CompletableFuture.allOf(looks.toArray(CompletableFuture[]::new))
-                .thenApply(done -> looks.stream().map(CompletableFuture::join).toList());
     }
 
     private CompletableFuture<SetSite> lead(List<Look> looks, long deadlineNanos) {

@@ -72,11 +72,10 @@ final class PromotionRules {
 
     /** Returns why a promotion needs force, given what the sites other than the source have answered; empty if it does not. */
     static Optional<String> objection(SiteState here, List<Look> others) {
-        return others.stream()
+        Optional<String> leads = others.stream()
                 .filter(Look::serves)
                 .flatMap(look -> Stream.ofNullable(look.site()))
-                .filter(other -> here.sharesTimelineWith(other)
-                        && !Timelines.areIndependent(here.timelines(), other.timelines()))
+                .filter(other -> NextSource.isRelated(here, other))
                 .findFirst()
                 .map(leader -> leader.name() + " leads already: follow it with "
                         + Commands.follow(
@@ -84,6 +83,11 @@ final class PromotionRules {
                                 leader.site(),
                                 here.relationTo(leader).hasOwnChanges())
                         + "; with --force this site leads, and that one stops accepting writes");
+        boolean isInDoubt = here.record().getLeaseMillis() > 0 && others.stream().anyMatch(look -> look.site() == null);
+        return leads.or(() -> isInDoubt
+                ? Optional.of("another site of the same source can't be asked, and may have been promoted; make sure that"
+                        + " it accepts no writes, and use --force")
+                : Optional.empty());
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.lockstep.node.site;
 
+import java.util.Optional;
 import io.lockstep.node.site.SourceRules.Step;
 import io.lockstep.proto.log.SetSite;
 import io.lockstep.proto.site.SiteRecord;
@@ -97,40 +98,30 @@ public final class SourceCheck {
                     .thenCompose(self::propose);
         }
         return others.lookAtSource(here.record(), ANSWER)
-                .thenCompose(look -> lookBeyond(here, look).thenCompose(next -> {
-                    Advice advice =
-                            new Advice(here, look, next, follower.status().getNewestRevision());
+                .thenCompose(look -> others.lookAtAll(NextSource.candidates(here, look), ANSWER)
+                        .thenApply(rest -> new Advice(here, look, rest, follower.status().getNewestRevision())))
+                .thenCompose(advice -> {
                     Found before = current();
-                    found = new Found(
-                            advice,
-                            before != null && !before.advice().problem("").isEmpty());
-                    SiteState source = look.site();
-                    return source == null || here.record().getRole() != Role.FOLLOWS
-                            ? CompletableFuture.completedFuture(null)
-                            : act(advice, source).thenApply(done -> null);
-                }));
+                    found = new Found(advice, before != null && !before.advice().problem("").isEmpty());
+                    return act(advice).thenApply(done -> null);
+                });
     }
 
-    /** Asks the site that the source names, if the source has made way for a third one. */
-    private CompletableFuture<Look> lookBeyond(SiteState here, Look look) {
-        SiteState source = look.site();
-        if (source == null || source.leads() || source.follows(here)) {
-            return CompletableFuture.completedFuture(Look.NOBODY);
-        }
-        List<String> endpoints = source.record().getSource().getEndpointsList();
-        return others.lookAt(endpoints, ANSWER);
-    }
-
-    private CompletableFuture<?> act(Advice seen, SiteState source) {
+    private CompletableFuture<?> act(Advice seen) {
         SiteState here = seen.here();
+        SiteState source = seen.look().site();
+        Optional<SiteState> leader = seen.leader();
+        if (leader.isPresent()) {
+            return propose(
+                    NextSource.follow(here, seen.look(), leader.get()),
+                    "this site follows " + leader.get().name() + ", which leads now");
+        }
+        if (source == null || here.record().getRole() != Role.FOLLOWS) {
+            return CompletableFuture.completedFuture(null);
+        }
         if (source.hasYieldedTo(here)) {
             return takeOver.prepare(System.nanoTime() + TAKE_OVER_NANOS)
                     .thenCompose(change -> propose(change, "the source has yielded: this site leads from now on"));
-        }
-        if (!source.leads()) {
-            return propose(
-                    FollowRules.moveOn(here, source, seen.next()),
-                    "this site follows " + OtherSite.name(source.record().getSource()) + ", which leads now");
         }
         return others.client()
                 .<CompletableFuture<?>>map(
@@ -143,7 +134,7 @@ public final class SourceCheck {
         if (!step.change().equals(SiteState.NO_CHANGE)) {
             return follower.verify(client);
         }
-        if (!(step instanceof Step.Proceed) || source.software() == SiteState.Software.ETCD) {
+        if (!(step instanceof Step.Proceed) || !source.leads() || source.software() == SiteState.Software.ETCD) {
             return CompletableFuture.completedFuture(null);
         }
         return introduction

@@ -179,11 +179,10 @@ final class SimulatedMachines {
     Advice advice(SimulatedStore store) {
         SiteState here = store.state();
         Look look = look(store, store.record.getSource());
-        SiteState source = look.site();
-        Look next = source == null || source.leads() || source.follows(here)
-                ? Look.NOBODY
-                : look(store, source.record().getSource());
-        return new Advice(here, look, next, store.heardRevision);
+        List<Look> others = NextSource.candidates(here, look).stream()
+                .map(site -> look(store, site))
+                .toList();
+        return new Advice(here, look, others, store.heardRevision);
     }
 
     String stall(SimulatedStore store) {
@@ -200,6 +199,8 @@ final class SimulatedMachines {
         SiteState source = seen.look().site();
         if (here.record().getPromoting()) {
             finishPromotion(store, seen.look());
+        } else if (seen.leader().isPresent()) {
+            propose(store, NextSource.follow(here, seen.look(), seen.leader().get()), mayBeLate);
         } else if (source == null || here.record().getRole() != Role.FOLLOWS) {
             return;
         } else if (source.hasYieldedTo(here)) {
@@ -207,9 +208,7 @@ final class SimulatedMachines {
                 SwitchRules.takeOver(here, source, List.of(), fresh())
                         .ifPresent(lead -> propose(store, lead, mayBeLate));
             }
-        } else if (!source.leads()) {
-            propose(store, FollowRules.moveOn(here, source, seen.next()), mayBeLate);
-        } else if (verify(store, mayBeLate) != null
+        } else if (source.leads() && verify(store, mayBeLate) != null
                 && !source.record().getStandbysList().contains(here.site())
                 && (store.leaseMillis == 0
                         || Fence.objection(source, look(at(source.site()), here.site()))
