@@ -5,6 +5,7 @@ import io.lockstep.client.ClientException;
 import io.lockstep.client.KvClient;
 import io.lockstep.client.SiteStatus;
 import io.lockstep.client.Sites.Comparison;
+import io.lockstep.proto.failure.Reason;
 import io.lockstep.proto.timeline.Timelines;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -87,7 +88,7 @@ final class OwnChanges implements AutoCloseable {
                 return Optional.empty();
             }
         } catch (IOException | UncheckedIOException | ClientException | CommandFailed failed) {
-            throw notSaved(file + " can't be written: " + failed.getMessage());
+            throw notSaved(file + " can't be written: " + Reason.of(failed));
         }
         String changes = SitePrinter.number(count[0]) + " changes";
         return Optional.of(

@@ -82,6 +82,9 @@ final class SiteFollowCommand extends SiteCommand {
         if (save != null && discard) {
             throw CommandFailed.usage("--save and --discard contradict each other: give one of them");
         }
+        if ("-".equals(save)) {
+            throw CommandFailed.usage("--save needs a file; \"kv site lost\" writes the list to standard output");
+        }
         if (withUsers && ownUsers) {
             throw CommandFailed.usage("--with-users and --own-users contradict each other: give one of them");
         }
@@ -127,6 +130,9 @@ final class SiteFollowCommand extends SiteCommand {
         SiteLook look = new SiteLook(console());
         out.line(look.name(client.endpoints()) + " follows " + look.name(endpoints()) + " from now on: "
                 + advice(client, "status") + " says how far it is");
+        if (withUsers) {
+            out.line("Its users and roles replace those of this site.");
+        }
     }
 
     private void keepOwnChanges(KvClient client, Set<FollowOption> options) {

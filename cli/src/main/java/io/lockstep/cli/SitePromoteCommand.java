@@ -49,7 +49,19 @@ final class SitePromoteCommand extends SiteCommand {
         long revision = site.status().revision();
         long newest = site.status().link().map(link -> link.newestRevision()).orElse(0L);
         Optional<Duration> heard = site.status().link().flatMap(link -> link.heardAgo());
-        print(console().text().line(missing(site.other(), newest, revision, heard)));
+        // A source that answers and yet is not followed may have another history, so its revision says nothing.
+        boolean isRefused = site.status()
+                .link()
+                .filter(link -> link.connected() && link.problem().isPresent())
+                .isPresent();
+        print(console()
+                .text()
+                .line(
+                        isRefused
+                                ? site.other()
+                                        + " answers, but its changes don't arrive: what is missing after revision "
+                                        + SitePrinter.number(revision) + " is not known"
+                                : missing(site.other(), newest, revision, heard)));
         if (!yes && !Question.isAgreed("Have " + site.name() + " lead without that?", console())) {
             throw new CommandFailed("nothing was changed");
         }

@@ -14,7 +14,7 @@ final class StoppedCopy {
     static void save(Path directory, OutputFile target, Console console) throws IOException {
         try (StoppedMember member = StoppedMember.read(directory, target.workFolder())) {
             target.write(member::writeTo);
-            console.note("the backup ends at revision " + member.revision()
+            console.note("the backup ends at revision " + member.revision() + " and index " + member.lastIndex()
                     + (member.hasLog()
                             ? ", with all that this member's log holds"
                             : "; this member has no log, so its newest writes may be missing"));

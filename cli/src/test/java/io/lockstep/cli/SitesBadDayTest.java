@@ -365,7 +365,8 @@ final class SitesBadDayTest {
         put(a, "k");
         Machine b = standby("10.1.0", a);
         Machine c = standby("10.2.0", a);
-        await().atMost(Machines.PATIENCE).until(() -> record(c).getOthersCount() + record(b).getOthersCount() == 2);
+        await().atMost(Machines.PATIENCE)
+                .until(() -> record(c).getOthersCount() + record(b).getOthersCount() == 2);
         c.stop();
         a.powerOff();
 

@@ -131,6 +131,11 @@ public final class StoppedMember implements AutoCloseable {
         return state.revision();
     }
 
+    /** The index of the last entry of the log. It also counts changes of leases and users, which have no revision. */
+    public long lastIndex() {
+        return state.appliedIndex();
+    }
+
     long clusterId() {
         return clusterId;
     }

@@ -36,8 +36,11 @@ public record MemberPrinter(Format format) {
         out.line("LOCKSTEP_" + name + "=" + Go.quote(value));
     }
 
+    /** Leaves out other members that have not started: they have no name yet, and can't be asked. */
     private static String cluster(MemberAddResponse answer, String name) {
         return answer.getMembersList().stream()
+                .filter(member -> !member.getName().isEmpty()
+                        || member.getID() == answer.getMember().getID())
                 .flatMap(member -> member.getPeerURLsList().stream()
                         .map(url ->
                                 (member.getID() == answer.getMember().getID() ? name : member.getName()) + "=" + url))

@@ -1,6 +1,5 @@
 package io.lockstep.node.site;
 
-import java.util.Optional;
 import io.lockstep.node.apply.SiteRules;
 import io.lockstep.node.site.SiteState.Software;
 import io.lockstep.node.site.SourceRules.Step;
@@ -9,6 +8,7 @@ import io.lockstep.proto.site.SiteRecord.Role;
 import io.lockstep.proto.timeline.Relation;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,17 +36,20 @@ record Advice(SiteState here, Look look, List<Look> others, long heardRevision) 
         Optional<SiteState> leader = leader();
         if (leader.isPresent()) {
             return NextSource.follow(here, look, leader.get()).equals(SiteState.NO_CHANGE)
-                    ? "the source does not lead any more, but " + leader.get().name() + " does: " + rejoin(leader.get().site())
+                    ? "the source does not lead any more, but " + leader.get().name() + " does: "
+                            + rejoin(leader.get().site())
                     : "";
         }
         if (source == null) {
-            return (stalled.isEmpty() ? look.failure() : stalled) + (look.reach() == Look.Reach.SILENT ? ifItIsLost() : "");
+            return (stalled.isEmpty() ? look.failure() : stalled)
+                    + (look.reach() == Look.Reach.SILENT ? ifItIsLost() : "");
         }
         if (source.follows(here)) {
             return ofUnfinishedSwitch(source);
         }
         if (!source.leads()) {
-            return "the source does not lead any more, and " + OtherSite.name(source.record().getSource())
+            return "the source does not lead any more, and "
+                    + OtherSite.name(source.record().getSource())
                     + " does not lead yet or can't be reached from here; if no other site leads, run " + promote();
         }
         if (!look.serves()) {
@@ -102,7 +105,8 @@ record Advice(SiteState here, Look look, List<Look> others, long heardRevision) 
         }
         Optional<SiteState> leader = leader();
         if (leader.isPresent()) {
-            return name + " has taken over, and now " + leader.get().name() + " leads: " + rejoin(leader.get().site());
+            return name + " has taken over, and now " + leader.get().name() + " leads: "
+                    + rejoin(leader.get().site());
         }
         return name + " has taken over, but "
                 + (source == null ? "can't be asked (" + look.why() + ")" : "does not lead")

@@ -7,7 +7,6 @@ import io.lockstep.proto.log.SetSite;
 import io.lockstep.proto.site.FollowSiteRequest;
 import io.lockstep.proto.site.SiteRecord.Role;
 import io.lockstep.proto.timeline.Relation;
-import io.lockstep.proto.timeline.Timelines;
 
 /** Decides whether this site may follow the one that an operator names, and whether it has to become a copy first. Pure. */
 final class FollowRules {

@@ -1,8 +1,8 @@
 package io.lockstep.node.site;
 
-import io.lockstep.proto.site.Site;
 import io.lockstep.node.config.SiteAccess;
 import io.lockstep.node.loops.EventLoops;
+import io.lockstep.proto.site.Site;
 import io.lockstep.proto.site.SiteRecord;
 import java.time.Duration;
 import java.util.List;

@@ -1,18 +1,18 @@
 package io.lockstep.node.site;
 
-import java.util.ArrayList;
+import io.lockstep.node.apply.SiteRules;
 import io.lockstep.proto.log.FollowSource;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
-import java.util.Optional;
-import io.lockstep.proto.timeline.Relation;
 import io.lockstep.proto.log.SetSite;
 import io.lockstep.proto.site.Site;
 import io.lockstep.proto.site.SiteRecord;
-import io.lockstep.node.apply.SiteRules;
-import java.util.stream.Stream;
-import io.lockstep.proto.timeline.Timelines;
 import io.lockstep.proto.site.SiteRecord.Role;
+import io.lockstep.proto.timeline.Relation;
+import io.lockstep.proto.timeline.Timelines;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Finds the site that leads in place of a source that does not serve, and moves a standby there if that loses nothing. Pure. */
 final class NextSource {
@@ -37,7 +37,8 @@ final class NextSource {
         return candidates.stream()
                 .filter(Look::serves)
                 .flatMap(candidate -> Stream.ofNullable(candidate.site()))
-                .filter(other -> isNamedBy(look.site(), other) || (isRelated(here, other) && other.epoch() > here.epoch()))
+                .filter(other ->
+                        isNamedBy(look.site(), other) || (isRelated(here, other) && other.epoch() > here.epoch()))
                 .findFirst();
     }
 

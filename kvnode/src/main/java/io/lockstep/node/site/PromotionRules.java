@@ -83,10 +83,12 @@ final class PromotionRules {
                                 leader.site(),
                                 here.relationTo(leader).hasOwnChanges())
                         + "; with --force this site leads, and that one stops accepting writes");
-        boolean isInDoubt = here.record().getLeaseMillis() > 0 && others.stream().anyMatch(look -> look.site() == null);
+        boolean isInDoubt =
+                here.record().getLeaseMillis() > 0 && others.stream().anyMatch(look -> look.site() == null);
         return leads.or(() -> isInDoubt
-                ? Optional.of("another site of the same source can't be asked, and may have been promoted; make sure that"
-                        + " it accepts no writes, and use --force")
+                ? Optional.of(
+                        "another site of the same source can't be asked, and may have been promoted; make sure that"
+                                + " it accepts no writes, and use --force")
                 : Optional.empty());
     }
 

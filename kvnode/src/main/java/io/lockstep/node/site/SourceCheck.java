@@ -1,12 +1,12 @@
 package io.lockstep.node.site;
 
-import java.util.Optional;
 import io.lockstep.node.site.SourceRules.Step;
 import io.lockstep.proto.log.SetSite;
 import io.lockstep.proto.site.SiteRecord;
 import io.lockstep.proto.site.SiteRecord.Role;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -99,10 +99,13 @@ public final class SourceCheck {
         }
         return others.lookAtSource(here.record(), ANSWER)
                 .thenCompose(look -> others.lookAtAll(NextSource.candidates(here, look), ANSWER)
-                        .thenApply(rest -> new Advice(here, look, rest, follower.status().getNewestRevision())))
+                        .thenApply(rest ->
+                                new Advice(here, look, rest, follower.status().getNewestRevision())))
                 .thenCompose(advice -> {
                     Found before = current();
-                    found = new Found(advice, before != null && !before.advice().problem("").isEmpty());
+                    found = new Found(
+                            advice,
+                            before != null && !before.advice().problem("").isEmpty());
                     return act(advice).thenApply(done -> null);
                 });
     }

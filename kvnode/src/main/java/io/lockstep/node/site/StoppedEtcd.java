@@ -44,7 +44,10 @@ final class StoppedEtcd {
                 .thenCompose(newest -> {
                     long now = System.nanoTime();
                     if (standstill.isOver(newest.revision(), askedNanos, now)) {
-                        return leases.of(etcd, self).exceptionallyCompose(failure -> CompletableFuture.failedFuture(TakeOver.unreachable(failure))).thenApply(found -> new TakeOver.Yielded(stateOf(newest), found));
+                        return leases.of(etcd, self)
+                                .exceptionallyCompose(
+                                        failure -> CompletableFuture.failedFuture(TakeOver.unreachable(failure)))
+                                .thenApply(found -> new TakeOver.Yielded(stateOf(newest), found));
                     }
                     if (deadlineNanos - now < TimeUnit.MILLISECONDS.toNanos(PAUSE_MILLIS)) {
                         return CompletableFuture.failedFuture(new KvException.Failed(

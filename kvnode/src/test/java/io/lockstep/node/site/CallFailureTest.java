@@ -28,7 +28,8 @@ class CallFailureTest {
     @Test
     void refusedCaller_learnsWhichSettingIsWrong() {
         assertThat(refused(Status.Code.INVALID_ARGUMENT, KvError.AUTH_FAILED))
-                .isEqualTo("the source refuses this site: it does not accept the name in --site-user or the password in --site-password-file");
+                .isEqualTo(
+                        "the source refuses this site: it does not accept the name in --site-user or the password in --site-password-file");
         assertThat(refused(Status.Code.INVALID_ARGUMENT, KvError.USER_EMPTY))
                 .isEqualTo("the source refuses this site: it has users, so this node needs --site-user and"
                         + " --site-password-file");

@@ -208,7 +208,8 @@ final class SimulatedMachines {
                 SwitchRules.takeOver(here, source, List.of(), fresh())
                         .ifPresent(lead -> propose(store, lead, mayBeLate));
             }
-        } else if (source.leads() && verify(store, mayBeLate) != null
+        } else if (source.leads()
+                && verify(store, mayBeLate) != null
                 && !source.record().getStandbysList().contains(here.site())
                 && (store.leaseMillis == 0
                         || Fence.objection(source, look(at(source.site()), here.site()))
