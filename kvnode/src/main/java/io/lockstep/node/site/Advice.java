@@ -38,7 +38,7 @@ record Advice(SiteState here, Look look, List<Look> others, long heardRevision) 
             return NextSource.follow(here, look, leader.get()).equals(SiteState.NO_CHANGE)
                     ? "the source does not lead any more, but " + leader.get().name() + " does: "
                             + rejoin(leader.get().site())
-                    : "";
+                    : leader.get().name() + " has taken over from the source, and this site is about to follow it";
         }
         if (source == null) {
             return (stalled.isEmpty() ? look.failure() : stalled)
