@@ -1,6 +1,6 @@
 package io.lockstep.node;
 
-import io.lockstep.node.apply.SiteRules;
+import io.lockstep.node.apply.SiteRecords;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.read.Position;
@@ -35,7 +35,7 @@ record SourceRevision(FollowedSite site, LongSupplier revision, Duration patienc
 
     private static boolean isFollowed(Newest newest, SiteRecord record) {
         long cluster = record.getSource().getClusterId();
-        long timeline = SiteRules.followedTimeline(record);
+        long timeline = SiteRecords.followedTimeline(record);
         return (cluster == 0 || cluster == newest.clusterId()) && (timeline == 0 || timeline == newest.timeline());
     }
 

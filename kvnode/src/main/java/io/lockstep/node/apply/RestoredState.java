@@ -164,7 +164,7 @@ public final class RestoredState {
 
     /** Returns the new cluster's site record, which says whether it leads or follows. */
     private static SiteRecord site(SiteRecord before, long clusterId, long revision, Changes changes) {
-        SiteRules rules = new SiteRules(before, clusterId, revision);
+        RestoredSite rules = new RestoredSite(before, clusterId, revision);
         return switch (changes.cause()) {
             case MOVED -> before;
             case FORCED -> rules.forced();

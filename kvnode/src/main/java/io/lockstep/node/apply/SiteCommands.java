@@ -158,7 +158,7 @@ final class SiteCommands {
 
     /** Rejects changes that were fetched before this site learned of another timeline, to which they may not belong. */
     private void requireTimeline(long id) {
-        if (id != SiteRules.followedTimeline(record)) {
+        if (id != SiteRecords.followedTimeline(record)) {
             throw SiteRules.refused("this site follows another timeline by now");
         }
     }

@@ -15,9 +15,7 @@ import io.lockstep.proto.site.Timeline;
 import io.lockstep.proto.timeline.Relation;
 import io.lockstep.proto.timeline.Timelines;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -31,11 +29,6 @@ import java.util.stream.Stream;
 public final class SiteRules {
     /** A small limit is enough, because operators set up standbys by hand. */
     private static final int MAX_STANDBYS = 16;
-
-    /** Beyond this number the oldest timelines are dropped. A store that is older still is compared by its content. */
-    private static final int MAX_TIMELINES = 1_000;
-
-    private static final int MAX_OTHERS = 2 * MAX_STANDBYS;
 
     private final SiteRecord now;
     private final long clusterId;
@@ -87,7 +80,8 @@ public final class SiteRules {
         require(source.getClusterId() != clusterId, "a site can't follow itself");
         requireNotOver(change.getEpoch());
         // A copy replaces this site's history, so the record of the last promotion is dropped too.
-        SiteRecord.Builder follows = change.getCopyFirst() ? lasting() : withPromotion(lasting(), now);
+        SiteRecord.Builder follows =
+                change.getCopyFirst() ? SiteRecords.lasting(now) : withPromotion(SiteRecords.lasting(now), now);
         FollowTerms terms = change.getTerms();
         if (change.hasTerms()) {
             withOthers(follows, terms.getOthersList())
@@ -114,9 +108,9 @@ public final class SiteRules {
             requireNew(change.getEpoch());
         }
         requireNotOver(change.getEpoch());
-        SiteRecord.Builder superseded = lasting();
+        SiteRecord.Builder superseded = SiteRecords.lasting(now);
         if (now.getTimelinesCount() > 0) {
-            withOthers(superseded, sitesKnownTo(now));
+            withOthers(superseded, SiteRecords.sitesKnownTo(now));
         }
         return superseded.setRole(Role.SUPERSEDED).setEpoch(change.getEpoch()).setSource(change.getSource());
     }
@@ -155,7 +149,7 @@ public final class SiteRules {
         SiteRecord yielded = change.getYielded();
         Set<Long> named = Set.copyOf(List.of(
                 change.getStandby().getClusterId(), leads.getFormerSource().getClusterId()));
-        List<Site> others = Stream.concat(sitesKnownTo(now).stream(), yielded.getOthersList().stream())
+        List<Site> others = Stream.concat(SiteRecords.sitesKnownTo(now).stream(), yielded.getOthersList().stream())
                 .filter(site -> !named.contains(site.getClusterId()))
                 .toList();
         // The other site's list may be newer or longer. It replaces this site's only if it is known to cover it.
@@ -168,16 +162,11 @@ public final class SiteRules {
     }
 
     private SiteRecord.Builder withTimeline(SiteRecord.Builder leads, List<Timeline> earlier, Lead change) {
-        return leads.addAllTimelines(newest(earlier))
+        return leads.addAllTimelines(SiteRecords.newest(earlier))
                 .addTimelines(change.getTimeline().toBuilder()
                         .setEpoch(leads.getEpoch())
                         .setParentRevision(revision)
                         .setFirstRevision(revision + change.getSkippedRevisions() + 1));
-    }
-
-    /** Returns the timelines that stay when one is added. */
-    private static List<Timeline> newest(List<Timeline> timelines) {
-        return timelines.subList(Math.max(0, timelines.size() - MAX_TIMELINES + 1), timelines.size());
     }
 
     private SiteRecord.Builder withStandby(Site standby) {
@@ -205,7 +194,8 @@ public final class SiteRules {
         requireNotOver(change.getEpoch());
         // The proposer has checked this too, but the site may have received more changes since.
         require(
-                !relationTo(change.getTimelinesList(), needed(now, revision)).hasOwnChanges(),
+                !relationTo(change.getTimelinesList(), SiteRecords.needed(now, revision))
+                        .hasOwnChanges(),
                 "this site has changes that those timelines lack");
         SiteRecord.Builder next = withOthers(now.toBuilder(), change.getOthersList())
                 .setSource(change.getSource())
@@ -226,23 +216,6 @@ public final class SiteRules {
                         .addAllTimelines(timelines)
                         .setRevision(Long.MAX_VALUE)
                         .build());
-    }
-
-    /**
-     * Returns the history that a standby's source must have. That is the standby's own, including an unfinished copy.
-     * If an operator has ordered a copy, it is what the source held then.
-     */
-    public static History needed(SiteRecord standby, long revision) {
-        History held = standby.getCopyFirst() ? standby.getOrderedCopy() : Relation.history(standby, revision);
-        return held.toBuilder()
-                .setRevision(Math.max(held.getRevision(), standby.getCopiedRevision()))
-                .build();
-    }
-
-    /** Returns the id of the newest timeline that a standby has learned from its source; 0 if it knows none. */
-    public static long followedTimeline(SiteRecord standby) {
-        return Timelines.newestId(
-                standby.getCopyFirst() ? standby.getOrderedCopy().getTimelinesList() : standby.getTimelinesList());
     }
 
     private SiteRecord.Builder begin(Timeline timeline) {
@@ -282,81 +255,8 @@ public final class SiteRules {
         return next.clearCopyFirst().clearOrderedCopy().build();
     }
 
-    /**
-     * Returns the record of a cluster that is restored from a backup of this site, and leads. All members must come to
-     * the same record, so the new timeline has no id yet.
-     */
-    public SiteRecord restored(long skippedRevisions) {
-        List<Timeline> timelines = now.getTimelinesList();
-        if (timelines.isEmpty()) {
-            return SiteRecord.getDefaultInstance();
-        }
-        long epoch = timelines.get(timelines.size() - 1).getEpoch();
-        return SiteRecord.newBuilder()
-                .setEpoch(epoch)
-                .addAllTimelines(newest(timelines))
-                .addTimelines(Timeline.newBuilder()
-                        .setCause(Timeline.Cause.RESTORE)
-                        .setEpoch(epoch)
-                        .setParentRevision(revision)
-                        .setFirstRevision(revision + skippedRevisions + 1))
-                .build();
-    }
-
-    /**
-     * Returns the record after one member of this site has become a cluster of its own. It may lack the newest writes,
-     * so a leading site begins a timeline, as after a restore. It keeps its role, and the sites that it knows.
-     */
-    public SiteRecord forced() {
-        return now.getRole() == Role.LEADS
-                ? now.toBuilder()
-                        .clearTimelines()
-                        .addAllTimelines(restored(0).getTimelinesList())
-                        .build()
-                : now;
-    }
-
-    /** Returns the record of a cluster that is restored from a backup of this site, and follows these endpoints. */
-    public SiteRecord restoredToFollow(List<String> endpoints) {
-        // A standby has its source's revisions, so a backup of either one will do. If the backup is a standby's, the
-        // source's id is left unknown (0) for now.
-        long sourceId = now.getRole() == Role.LEADS ? clusterId : 0;
-        return lasting()
-                .setRole(Role.FOLLOWS)
-                .setEpoch(now.getEpoch())
-                .setSource(Site.newBuilder().setClusterId(sourceId).addAllEndpoints(endpoints))
-                .build();
-    }
-
-    /** Copies the fields that outlast a change of role. */
-    private SiteRecord.Builder lasting() {
-        return SiteRecord.newBuilder()
-                .addAllTimelines(now.getTimelinesList())
-                .addAllOthers(now.getOthersList())
-                .setLeaseMillis(now.getLeaseMillis())
-                .setCopiesUsers(now.getCopiesUsers());
-    }
-
-    /** Returns the sites that a record names, apart from its source. */
-    public static List<Site> sitesKnownTo(SiteRecord record) {
-        List<Site> known = new ArrayList<>(record.getStandbysList());
-        known.addAll(record.getOthersList());
-        if (record.hasFormerSource()) {
-            known.add(record.getFormerSource());
-        }
-        return known;
-    }
-
     private SiteRecord.Builder withOthers(SiteRecord.Builder record, List<Site> sites) {
-        return record.clearOthers().addAllOthers(distinct(sites, clusterId));
-    }
-
-    /** Returns each site once, without the one that has the given cluster id, and no more than a record may hold. */
-    public static List<Site> distinct(List<Site> sites, long without) {
-        Map<Long, Site> byId = new LinkedHashMap<>();
-        sites.forEach(site -> byId.putIfAbsent(site.getClusterId(), site));
-        byId.remove(without);
-        return byId.values().stream().limit(MAX_OTHERS).toList();
+        return record.clearOthers().addAllOthers(SiteRecords.distinct(sites, clusterId));
     }
 
     /**
@@ -372,7 +272,7 @@ public final class SiteRules {
 
     /** Stops the search for the given site, which is back or is forgotten. */
     private static SiteRecord.Builder returned(SiteRecord.Builder record, Site site) {
-        List<Site> others = distinct(record.getOthersList(), site.getClusterId());
+        List<Site> others = SiteRecords.distinct(record.getOthersList(), site.getClusterId());
         record.clearOthers().addAllOthers(others);
         return record.getFormerSource().getClusterId() == site.getClusterId() ? record.clearFormerSource() : record;
     }

@@ -1,6 +1,6 @@
 package io.lockstep.node.site;
 
-import io.lockstep.node.apply.SiteRules;
+import io.lockstep.node.apply.SiteRecords;
 import io.lockstep.node.site.SiteState.Software;
 import io.lockstep.node.site.SourceRules.Step;
 import io.lockstep.proto.site.Site;
@@ -160,7 +160,7 @@ record Advice(SiteState here, Look look, List<Look> others, long heardRevision) 
     static List<String> warnings(SiteState here, @Nullable SiteState source) {
         List<String> warnings = new ArrayList<>();
         boolean knowsOthers = here.record().hasSource()
-                || !SiteRules.sitesKnownTo(here.record()).isEmpty();
+                || !SiteRecords.sitesKnownTo(here.record()).isEmpty();
         if (knowsOthers && here.software() != Software.CURRENT) {
             warnings.add(
                     "this site has no timelines, so it tells histories apart only by samples of their content; once"

@@ -1,6 +1,6 @@
 package io.lockstep.node.site;
 
-import io.lockstep.node.apply.SiteRules;
+import io.lockstep.node.apply.SiteRecords;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.error.SiteRefusal;
@@ -129,7 +129,7 @@ public final class LeadCheck implements AutoCloseable {
 
     private synchronized CompletableFuture<Void> askAll() {
         SiteRecord record = others.record();
-        List<Site> named = record.getRole() == Role.LEADS && !closed ? SiteRules.sitesKnownTo(record) : List.of();
+        List<Site> named = record.getRole() == Role.LEADS && !closed ? SiteRecords.sitesKnownTo(record) : List.of();
         for (Site gone : List.copyOf(peers.keySet())) {
             if (!named.contains(gone)) {
                 Objects.requireNonNull(peers.remove(gone)).close();

@@ -1,7 +1,7 @@
 package io.lockstep.node.site;
 
 import io.lockstep.node.apply.CommandResult;
-import io.lockstep.node.apply.SiteRules;
+import io.lockstep.node.apply.SiteRecords;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.proto.log.Command;
@@ -25,13 +25,13 @@ record Link(Standby here, SourceClient source, SiteRecord record, LeaseTtls leas
         return now.getRole() == record.getRole()
                 && now.getEpoch() == record.getEpoch()
                 && now.getSource().equals(record.getSource())
-                && SiteRules.followedTimeline(now) == timeline()
+                && SiteRecords.followedTimeline(now) == timeline()
                 && (record.getCopyFirst() || !now.getCopyFirst());
     }
 
     /** The newest timeline that this site knew of when the attempt began. Each command names it. */
     long timeline() {
-        return SiteRules.followedTimeline(record);
+        return SiteRecords.followedTimeline(record);
     }
 
     /** Proposes a command. The future fails with {@link KvException} unless the command is known to be applied. */

@@ -1,6 +1,6 @@
 package io.lockstep.node.site;
 
-import io.lockstep.node.apply.SiteRules;
+import io.lockstep.node.apply.SiteRecords;
 import io.lockstep.proto.log.FollowSource;
 import io.lockstep.proto.log.SetSite;
 import io.lockstep.proto.site.Site;
@@ -28,8 +28,8 @@ final class NextSource {
         if (source != null && !source.leads()) {
             sites.add(source.record().getSource());
         }
-        sites.addAll(SiteRules.sitesKnownTo(here.record()));
-        return SiteRules.distinct(sites, here.clusterId());
+        sites.addAll(SiteRecords.sitesKnownTo(here.record()));
+        return SiteRecords.distinct(sites, here.clusterId());
     }
 
     /** Returns the candidate that the source has made way for, or that has taken over later in the same history. */

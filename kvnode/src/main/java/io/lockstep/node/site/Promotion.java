@@ -1,6 +1,6 @@
 package io.lockstep.node.site;
 
-import io.lockstep.node.apply.SiteRules;
+import io.lockstep.node.apply.SiteRecords;
 import io.lockstep.proto.log.SetSite;
 import java.time.Duration;
 import java.util.List;
@@ -33,7 +33,7 @@ public final class Promotion {
         if (here.leads()) {
             return CompletableFuture.completedFuture(SiteState.NO_CHANGE);
         }
-        CompletableFuture<List<Look>> rest = others.lookAtAll(SiteRules.sitesKnownTo(here.record()), ANSWER);
+        CompletableFuture<List<Look>> rest = others.lookAtAll(SiteRecords.sitesKnownTo(here.record()), ANSWER);
         return others.lookAtSource(here.record(), ANSWER)
                 .thenCompose(look -> rest.thenCompose(looks -> {
                     if (!force && !here.record().getPromoting()) {

@@ -1,6 +1,6 @@
 package io.lockstep.node.site;
 
-import io.lockstep.node.apply.SiteRules;
+import io.lockstep.node.apply.SiteRecords;
 import io.lockstep.proto.log.FollowTerms;
 import io.lockstep.proto.log.SetSite;
 import io.lockstep.proto.site.History;
@@ -101,7 +101,7 @@ record SiteState(Site site, long revision, SiteRecord record, SiteFitness fitnes
     FollowTerms.Builder terms() {
         return FollowTerms.newBuilder()
                 .setOrderedCopy(record.getOrderedCopy())
-                .addAllOthers(SiteRules.sitesKnownTo(record))
+                .addAllOthers(SiteRecords.sitesKnownTo(record))
                 .setCopiesUsers(record.getCopiesUsers());
     }
 }

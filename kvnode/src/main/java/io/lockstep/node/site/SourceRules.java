@@ -1,5 +1,6 @@
 package io.lockstep.node.site;
 
+import io.lockstep.node.apply.SiteRecords;
 import io.lockstep.node.apply.SiteRules;
 import io.lockstep.node.site.SiteState.Software;
 import io.lockstep.proto.log.FollowSource;
@@ -43,8 +44,8 @@ final class SourceRules {
         if (known == Relation.DISTRUSTED) {
             return refuse("the source has lost changes that this site has, or is another store");
         }
-        History needed =
-                SiteRules.needed(here.record().toBuilder().clearCopiedRevision().build(), here.revision());
+        History needed = SiteRecords.needed(
+                here.record().toBuilder().clearCopiedRevision().build(), here.revision());
         boolean sharesTimeline = Timelines.lastShared(needed.getTimelinesList(), source.timelines()) >= 0;
         if (known != 0 && known != source.clusterId() && !sharesTimeline) {
             return refuse("another cluster answers there: " + Long.toHexString(source.clusterId()) + " instead of "
@@ -96,7 +97,7 @@ final class SourceRules {
         long copied = here.record().getCopiedRevision();
         return copied > 0
                 && (copied > source.revision()
-                        || Relation.of(SiteRules.needed(here.record(), here.revision()), source.history())
+                        || Relation.of(SiteRecords.needed(here.record(), here.revision()), source.history())
                                 .hasOwnChanges());
     }
 
@@ -131,7 +132,7 @@ final class SourceRules {
                         .setSource(site)
                         .setEpoch(epoch)
                         .addAllTimelines(source.timelines())
-                        .addAllOthers(SiteRules.sitesKnownTo(source.record()))
+                        .addAllOthers(SiteRecords.sitesKnownTo(source.record()))
                         .setLeaseMillis(source.fitness().getLeaseMillis()))
                 .build();
         SiteRecord after = new SiteRules(record, here.clusterId(), here.revision()).after(learn);

@@ -2,7 +2,7 @@ package io.lockstep.node.site;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lockstep.node.apply.SiteRules;
+import io.lockstep.node.apply.SiteRecords;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.site.SimulatedStore.Change;
 import io.lockstep.node.site.SiteState.Software;
@@ -119,7 +119,7 @@ final class SimulatedMachines {
     /** As {@link LeadCheck} and {@link Peer}. */
     void askPeers(SimulatedStore store) {
         store.checked = true;
-        for (Site listed : store.leads() ? SiteRules.sitesKnownTo(store.record) : List.<Site>of()) {
+        for (Site listed : store.leads() ? SiteRecords.sitesKnownTo(store.record) : List.<Site>of()) {
             SimulatedStore other = at(listed);
             if (!reaches(store, other)) {
                 continue;
@@ -219,7 +219,7 @@ final class SimulatedMachines {
     }
 
     List<Look> lookAtOthers(SimulatedStore store) {
-        return SiteRules.sitesKnownTo(store.record).stream()
+        return SiteRecords.sitesKnownTo(store.record).stream()
                 .map(site -> look(store, site))
                 .toList();
     }
@@ -300,7 +300,7 @@ final class SimulatedMachines {
         boolean isOrdered = store.record.getCopyFirst();
         boolean isContained =
                 Stream.of(store.content, store.halfCopied).allMatch(own -> own == null || own.isIn(source.content));
-        if (!isOrdered && !isContained && SiteRules.followedTimeline(store.record) == 0) {
+        if (!isOrdered && !isContained && SiteRecords.followedTimeline(store.record) == 0) {
             store.undoCopy(); // Copy finds keys that contradict this site's
             propose(store, SourceRules.distrust(store.record), false);
             return;

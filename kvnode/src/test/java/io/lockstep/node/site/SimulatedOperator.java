@@ -1,6 +1,6 @@
 package io.lockstep.node.site;
 
-import io.lockstep.node.apply.SiteRules;
+import io.lockstep.node.apply.SiteRecords;
 import io.lockstep.node.site.SimulatedStore.Change;
 import io.lockstep.node.site.SiteState.Software;
 import io.lockstep.proto.log.SetSite;
@@ -94,7 +94,7 @@ final class SimulatedOperator {
     }
 
     void forget(SimulatedStore store, String address) {
-        for (Site known : SiteRules.sitesKnownTo(store.record)) {
+        for (Site known : SiteRecords.sitesKnownTo(store.record)) {
             if (known.getEndpoints(0).equals(address)) {
                 apply(store, Rivals.forget(store.state(), known));
                 SimulatedStore.Reign other = machines.at(known).reign;

@@ -2,6 +2,7 @@ package io.lockstep.node.site;
 
 import com.google.protobuf.TextFormat;
 import io.lockstep.node.apply.FeatureLevel;
+import io.lockstep.node.apply.RestoredSite;
 import io.lockstep.node.apply.SiteRules;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
@@ -105,6 +106,10 @@ final class SimulatedStore {
 
     SiteRules rules() {
         return new SiteRules(record, clusterId, revision);
+    }
+
+    RestoredSite asRestored() {
+        return new RestoredSite(record, clusterId, revision);
     }
 
     boolean leads() {

@@ -2,7 +2,7 @@ package io.lockstep.node.site;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lockstep.node.apply.SiteRules;
+import io.lockstep.node.apply.SiteRecords;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.site.SimulatedStore.Change;
 import io.lockstep.node.site.SiteState.Software;
@@ -161,8 +161,8 @@ class SitesSimulationTest {
             long bump = source.isEmpty() && random.nextBoolean() ? 1_000 : 0;
             SimulatedStore store = new SimulatedStore(old.address, random.nextLong(), Software.CURRENT, leaseMillis);
             store.record = source.isEmpty()
-                    ? backup.rules().restored(bump)
-                    : backup.rules().restoredToFollow(source);
+                    ? backup.asRestored().restored(bump)
+                    : backup.asRestored().restoredToFollow(source);
             store.content = backup.content;
             store.revision = backup.revision + bump;
             store.bootstrapRevision = store.revision;
@@ -178,7 +178,7 @@ class SitesSimulationTest {
                 store.content = last.parent;
                 store.revision--;
             }
-            store.record = store.rules().forced();
+            store.record = store.asRestored().forced();
             store.software = Software.CURRENT;
             store.bootstrapRevision = store.revision;
             store.promotingMillis = machines.nowMillis + LEASE_MILLIS;
@@ -245,7 +245,7 @@ class SitesSimulationTest {
         private void checkRivals(SimulatedStore one, SimulatedStore other) {
             boolean areRivals = one.state().sharesTimelineWith(other.state())
                     && !Timelines.areIndependent(one.record.getTimelinesList(), other.record.getTimelinesList());
-            assertThat(areRivals && machines.reaches(one, other) && names(SiteRules.sitesKnownTo(one.record), other))
+            assertThat(areRivals && machines.reaches(one, other) && names(SiteRecords.sitesKnownTo(one.record), other))
                     .as("T3: %s reaches %s, and both accept writes", one.address, other.address)
                     .isFalse();
         }
