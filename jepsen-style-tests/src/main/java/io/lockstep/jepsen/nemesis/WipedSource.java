@@ -46,7 +46,10 @@ final class WipedSource implements Fault {
 
     @Override
     public String begin() throws IOException {
-        String problems = cluster.kill(nodes);
+        // An empty standby has no change that a source could lack, so it would follow any store.
+        String problems = ClusterFaults.within(
+                Nemesis.RECOVERY, "the standby has received nothing", () -> SiteFaults.revision(standby) > 1);
+        problems += cluster.kill(nodes);
         backup = Backup.newestOfStopped(cluster);
         return problems + SiteRepairs.startEmpty(cluster);
     }
