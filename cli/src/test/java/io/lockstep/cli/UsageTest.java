@@ -74,7 +74,7 @@ final class UsageTest {
         get a --site b_c               | letters, digits and dashes
         status --site -b               | begins with no dash
         up --site abcdefghijklmnopqrstu | 1 to 20
-        site                           | status, follow, switch, promote, verify, lost, replay, forget
+        site                           | status, follow, switch, promote, detach, verify, lost, replay, forget
         site follow                    | HOST:PORT[,...]
         site follow http:/x            | endpoint "http:/x"
         site lost --since -1           | --since is -1
@@ -212,10 +212,12 @@ final class UsageTest {
                 "site follow",
                 "site switch",
                 "site promote",
+                "site detach",
                 "site verify",
                 "site lost",
                 "site replay",
                 "site forget",
+                "upgrade finish",
                 "lag",
                 "shell",
                 "check perf",

@@ -8,6 +8,7 @@ import io.lockstep.node.mvcc.ReadView;
 import io.lockstep.node.storage.Database;
 import io.lockstep.node.storage.Family;
 import io.lockstep.node.storage.StorageException;
+import io.lockstep.proto.failure.Reason;
 import io.lockstep.proto.site.SiteRecord;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -92,7 +93,7 @@ public final class ReplicatedState implements AutoCloseable {
         try {
             return new ReplicatedState(new StateSetup(config, listener, nanoTime, directory), background);
         } catch (StorageException | UncheckedIOException e) {
-            throw new StateOpenException(String.valueOf(e.getMessage()), e);
+            throw new StateOpenException(Reason.of(e), e);
         }
     }
 
