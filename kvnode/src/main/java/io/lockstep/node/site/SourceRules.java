@@ -59,9 +59,11 @@ final class SourceRules {
         Relation relation =
                 here.record().getCopyFirst() ? Relation.of(needed, source.history()) : here.relationTo(source);
         if (serves && source.revision() < needed.getRevision() && isSameStore(needed, source, relation)) {
+            // A wiped source has no timeline until all its members run. Its first one will tell it apart.
+            boolean isNew = needed.getTimelinesCount() > 0 && source.timelines().isEmpty();
             return new Step.Refuse(
                     "the source has gone back to revision " + source.revision() + ", from " + needed.getRevision(),
-                    distrust(here.record()));
+                    isNew ? SiteState.NO_CHANGE : distrust(here.record()));
         }
         if (relation.hasOwnChanges()) {
             return refuse(difference(relation));
