@@ -175,8 +175,11 @@ class SitesTest {
         a.restart(0);
         assertThatThrownBy(() -> Calls.put(a.channel(0), "old", "1")).hasMessageContaining("has taken over");
         assertThat(record(a).getSource().getEndpointsList()).isEqualTo(b.endpoints());
-        assertThatThrownBy(() -> follow(a, b.endpoints(), false)).hasMessageContaining("has keys of its own");
-        assertThat(follow(a, b.endpoints(), true).getRole()).isEqualTo(Role.FOLLOWS);
+        boolean hasLostWrites = status(a).getHeader().getRevision() > shared; // the last ones may all have arrived
+        if (hasLostWrites) {
+            assertThatThrownBy(() -> follow(a, b.endpoints(), false)).hasMessageContaining("has keys of its own");
+        }
+        assertThat(follow(a, b.endpoints(), hasLostWrites).getRole()).isEqualTo(Role.FOLLOWS);
         await().atMost(PATIENCE).until(() -> Calls.staleGet(a.channel(0), "new").equals("1"));
         assertThat(hash(a)).isEqualTo(hash(b));
     }
