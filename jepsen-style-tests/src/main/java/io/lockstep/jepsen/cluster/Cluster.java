@@ -371,6 +371,11 @@ public final class Cluster implements AutoCloseable {
         member(node).leave(sinceNanos);
     }
 
+    /** Notes that a node's process, which was no member when it started, is one from now on. */
+    public void hasJoined(int node) {
+        member(node).hasJoined();
+    }
+
     /** Deletes the data of a node that is down. */
     public void empty(int node) throws IOException {
         member(node).disk.clear();

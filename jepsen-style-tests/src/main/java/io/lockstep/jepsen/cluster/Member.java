@@ -172,6 +172,11 @@ final class Member {
         }
     }
 
+    /** For the checkers a new life begins, although the process is the same. */
+    synchronized void hasJoined() {
+        lives.add(Life.since(System.nanoTime()));
+    }
+
     /** Sends SIGSTOP, and waits until the kernel shows the process as stopped. */
     synchronized boolean pause() {
         return isAlive() && signal("STOP") && awaitStopped(true);

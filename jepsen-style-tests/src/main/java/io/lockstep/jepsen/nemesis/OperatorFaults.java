@@ -61,12 +61,14 @@ final class OperatorFaults {
                     for (int node : nodes) {
                         cluster.empty(node);
                         cluster.start(node, AS_NEW);
+                        cluster.leaves(node, System.nanoTime()); // no member yet, so no write waits for it
                     }
                     return problems;
                 },
                 () -> {
                     String problems = cluster.health().awaitReady(Nemesis.RECOVERY);
                     members(cluster, nodes).forEach((node, member) -> {
+                        cluster.hasJoined(node);
                         if (member.equals(members.get(node))) {
                             cluster.wrong("n" + node + " came back without its data as the same member");
                         }
