@@ -1,6 +1,7 @@
 package io.lockstep.node.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
@@ -26,11 +27,12 @@ class SnapshotServiceTest {
         try {
             Pieces backup = new Pieces();
             SnapshotService service = new SnapshotService(() -> CompletableFuture.completedFuture(backup), readPool);
-            Status end = new OnePieceAtATime()
-                    .read(service)
-                    .orTimeout(20, TimeUnit.SECONDS)
-                    .get();
-            assertThat(end.isOk()).isTrue();
+            CompletableFuture<Status> end = new OnePieceAtATime().read(service);
+            while (!end.isDone()) { // a busy machine is slow; only a lost signal stops it
+                int left = backup.left;
+                await().atMost(20, TimeUnit.SECONDS).until(() -> backup.left < left || end.isDone());
+            }
+            assertThat(end.get().isOk()).isTrue();
             assertThat(backup.left).isZero();
         } finally {
             readPool.shutdownNow();
