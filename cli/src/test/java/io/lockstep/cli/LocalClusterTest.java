@@ -57,7 +57,7 @@ final class LocalClusterTest {
     @BeforeEach
     void choosePorts() throws IOException {
         folder = Files.createDirectory(temporary.toAbsolutePath().resolve("my folder"));
-        ports = List.of(freePair(), freePair(), freePair());
+        ports = Stream.generate(LocalClusterTest::freePair).distinct().limit(3).toList();
         kv = new KvRun(Map.of(), folder);
     }
 
