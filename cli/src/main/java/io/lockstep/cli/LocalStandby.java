@@ -15,8 +15,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
 
-/** Has a new cluster on this machine follow the one that leads here, and waits until it has everything. */
+/** Has a new cluster on this machine follow the one that leads here, and waits until it has everything and that one knows it. */
 final class LocalStandby {
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
@@ -64,8 +65,12 @@ final class LocalStandby {
     }
 
     private KvClient client(LocalSite of) throws IOException {
+        return client(of.cluster().endpoints().stream().map(Endpoint::parse).toList());
+    }
+
+    private KvClient client(List<Endpoint> endpoints) {
         Connection connection = new Connection();
-        connection.endpoints = String.join(",", of.cluster().endpoints());
+        connection.endpoints = endpoints.stream().map(Endpoint::toString).collect(Collectors.joining(","));
         return connection.open(console, false);
     }
 
@@ -86,7 +91,7 @@ final class LocalStandby {
                     .filter(link ->
                             now.status().copiedRevision() == 0 && now.status().behind() == 0)
                     .isPresent();
-            if (now.status().role() != Role.FOLLOWS || hasAll) {
+            if (now.status().role() != Role.FOLLOWS || (hasAll && isRegistered(now.status(), look))) {
                 return now;
             }
             if (System.nanoTime() - deadline > 0) {
@@ -96,6 +101,17 @@ final class LocalStandby {
                         + site.command("site status"));
             }
             LockSupport.parkNanos(PAUSE_NANOS);
+        }
+    }
+
+    /** The standby registers at its source in the background. A refusal is final, and its status reports it. */
+    private boolean isRegistered(SiteStatus standby, SiteLook look) {
+        if (standby.link().flatMap(SiteStatus.Link::unregistered).isPresent()) {
+            return true;
+        }
+        try (KvClient source = client(standby.source().orElseThrow().endpoints())) {
+            return look.of(source).status().standbys().stream()
+                    .anyMatch(known -> known.clusterId() == standby.clusterId());
         }
     }
 }
