@@ -146,6 +146,8 @@ final class SitesBadDayTest {
         assertThat(keys(b)).isEqualTo("old");
         assertThat(b.kv("get", "old", "--command-timeout", "1s").exitCode()).isOne();
         assertThat(b.kv("site", "verify").err()).contains("no history in common");
+        await().atMost(Machines.PATIENCE).until(() -> code(b, "/health") == 503);
+        assertThat(code(b, "/readyz")).isEqualTo(200);
         obey(b, status, "site promote");
         awaitText(a, "has taken over", "put", "late", "v");
     }

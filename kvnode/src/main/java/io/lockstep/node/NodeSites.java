@@ -72,6 +72,7 @@ final class NodeSites implements Sites {
     private SourceLink link() {
         SourceLink link = follower.status();
         return link.toBuilder()
+                .setRefusesSource(sourceCheck.refusesSource())
                 .setUnregistered(sourceCheck.refusal())
                 .setProblem(role() == Role.FOLLOWS ? sourceCheck.problem(link.getProblem()) : "")
                 .build();

@@ -60,6 +60,15 @@ record Advice(SiteState here, Look look, List<Look> others, long heardRevision) 
                 : stalled;
     }
 
+    /** Whether a store leads at the source's address, and this site takes nothing from it. */
+    boolean refusesSource() {
+        SiteState source = look.site();
+        return source != null
+                && source.leads()
+                && look.serves()
+                && SourceRules.check(here, source, true) instanceof Step.Refuse;
+    }
+
     Optional<SiteState> leader() {
         return NextSource.leader(here, look, others);
     }

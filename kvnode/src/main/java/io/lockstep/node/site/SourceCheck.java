@@ -183,6 +183,12 @@ public final class SourceCheck {
         return problem.isEmpty() && others.record().getCopiesUsers() ? usersProblem : problem;
     }
 
+    /** Whether the newest poll has found a source that lacks this site's history. */
+    public boolean refusesSource() {
+        Found last = current();
+        return last != null && last.advice().refusesSource();
+    }
+
     /** Returns what the operator should know before the next switch or promotion. */
     public List<String> warnings() {
         Found last = current();

@@ -45,8 +45,19 @@ final class HealthPages {
         if (!role.isEmpty()) {
             return CompletableFuture.completedFuture(unhealthy("SITE " + role));
         }
-        CompletableFuture<String> read = serializable ? serializableRead() : linearizableRead(call);
-        return read.thenApply(failure -> failure.isEmpty() ? health("true", "") : unhealthy("RANGE ERROR:" + failure));
+        if (serializable) {
+            return serializableRead().thenApply(failure -> outcome(failure, false));
+        }
+        return linearizableRead(call).thenCombine(SitePages.refusesSource(services), HealthPages::outcome);
+    }
+
+    private static HttpAnswer outcome(String readFailure, boolean refusesSource) {
+        if (!readFailure.isEmpty()) {
+            return unhealthy("RANGE ERROR:" + readFailure);
+        }
+        return refusesSource
+                ? unhealthy("SITE this standby takes nothing from its source: see kv site status")
+                : health("true", "");
     }
 
     private static HttpAnswer unhealthy(String reason) {
@@ -147,7 +158,7 @@ final class HealthPages {
         }
     }
 
-    /** Of this cluster: a standby is healthy whatever happens to its source. */
+    /** Of this cluster: a standby serves whatever happens to its source. */
     private CompletableFuture<String> linearizableRead(RpcCall call) {
         return services.readGate()
                 .awaitCluster(call.deadlineNanos())

@@ -7,6 +7,7 @@ import io.lockstep.node.rpc.NodeServices;
 import io.lockstep.node.rpc.RpcCall;
 import io.lockstep.proto.site.SiteRecord;
 import io.lockstep.proto.site.SiteRecord.Role;
+import io.lockstep.proto.site.SourceLink;
 import io.lockstep.proto.timeline.Timelines;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.concurrent.CompletableFuture;
@@ -32,6 +33,13 @@ final class SitePages {
         return record.getRole() == Role.FOLLOWS && (record.getCopyFirst() || isEmpty(services, record))
                 ? "this standby has no copy of its source yet"
                 : "";
+    }
+
+    /** Such a standby needs an operator, but stays ready: it may have the last good copy. */
+    static CompletableFuture<Boolean> refusesSource(NodeServices services) {
+        return services.status().site().getRole() == Role.FOLLOWS
+                ? services.sites().linkOfLeader().thenApply(SourceLink::getRefusesSource)
+                : CompletableFuture.completedFuture(false);
     }
 
     private static boolean isEmpty(NodeServices services, SiteRecord record) {
