@@ -26,8 +26,6 @@ record NodeSource(ReplicatedState state, NodeReplication replication) implements
 
     private static final ChangeChunk.Limit JUDGED_CHANGES = new ChangeChunk.Limit(10_000, 4 << 20, 4 << 20);
 
-    private static final int LEVEL_OF_CORRECTED_LEASES = 3;
-
     private static final ByteString ALL_KEYS = ByteString.copyFrom(new byte[1]);
 
     @Override
@@ -70,13 +68,17 @@ record NodeSource(ReplicatedState state, NodeReplication replication) implements
     }
 
     @Override
-    public boolean canCorrectLease(long id, long ttlSeconds) {
+    public boolean hasOtherTtl(long id, long ttlSeconds) {
         try (ReadView view = state.acquireView()) {
             return view.leases(table -> table.find(id))
-                            .filter(lease -> lease.ttlSeconds() != ttlSeconds)
-                            .isPresent()
-                    && replication.proposer.allKnow(LEVEL_OF_CORRECTED_LEASES);
+                    .filter(lease -> lease.ttlSeconds() != ttlSeconds)
+                    .isPresent();
         }
+    }
+
+    @Override
+    public boolean hasFinishedUpgrade() {
+        return replication.thisSite.hasFinishedUpgrade();
     }
 
     @Override

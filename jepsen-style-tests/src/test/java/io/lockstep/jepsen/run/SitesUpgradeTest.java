@@ -3,8 +3,11 @@ package io.lockstep.jepsen.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
 import io.lockstep.client.Endpoint;
+import io.lockstep.client.KeyRange;
 import io.lockstep.client.KvClient;
+import io.lockstep.client.PutOptions;
 import io.lockstep.client.SiteStatus;
 import io.lockstep.client.SiteStatus.Role;
 import io.lockstep.client.Sites;
@@ -102,6 +105,32 @@ final class SitesUpgradeTest {
         assertFollows(b, a);
         assertThat(b.status().timeline()).isNotZero().isEqualTo(a.status().timeline());
         assertThat(List.of(a.featureLevel(), b.featureLevel())).containsOnly(3);
+    }
+
+    @Test
+    void upgradedStandby_meetsChangesThatLevelThreeHandles_keepsTheWayBackUntilItFinishes() throws Exception {
+        b.runToday();
+        a.stopWriter();
+        ByteString key = ByteString.copyFromUtf8("leased");
+        for (int ttl : List.of(600, 900)) {
+            a.client.leases().grant(ttl, 7).join();
+            a.client.put(key, key, PutOptions.DEFAULT.lease(7)).join();
+            a.client.put(key, key).join();
+            MixedVersionsTest.until(b.direct::answersRead);
+            a.client.leases().revoke(7).join();
+        }
+        for (int i = 0; i < 9; i++) {
+            a.client.put("large/" + i + "x".repeat(1_000_000), "").join();
+        }
+
+        long large =
+                a.client.delete(KeyRange.prefix("large/")).join().getHeader().getRevision();
+
+        MixedVersionsTest.until(() ->
+                b.status().link().flatMap(SiteStatus.Link::problem).orElse("").contains("larger than 8 MiB"));
+        assertThat(b.featureLevel()).isLessThanOrEqualTo(Release.V0_2_0.featureLevel);
+        b.sites().finishUpgrade().join();
+        MixedVersionsTest.until(() -> b.status().revision() == large);
     }
 
     @Test
@@ -234,10 +263,14 @@ final class SitesUpgradeTest {
             }
         }
 
-        @Override
-        public void close() throws Exception {
+        void stopWriter() throws InterruptedException {
             closed = true;
             writer.join();
+        }
+
+        @Override
+        public void close() throws Exception {
+            stopWriter();
             client.close();
             direct.close();
             stop();

@@ -39,11 +39,8 @@ final class SourceChanges {
                 || command.getPlace().getKeys().getLeasesList().stream().anyMatch(SourceLease::getReplaces);
         boolean namesTimeline =
                 command.getFollow().getTimeline() != 0 || command.getPlace().getTimeline() != 0;
-        return replacesLease
-                        || namesTimeline
-                        || command.getPlace().getComplete().getAsPlaced()
-                ? 3
-                : 2;
+        PlacedChanges last = command.getPlace().getComplete();
+        return replacesLease || namesTimeline || last.getAsPlaced() || last.getUnknown() ? 3 : 2;
     }
 
     /**
@@ -149,6 +146,8 @@ final class SourceChanges {
                 throw SiteRules.refused("the copy holds more than the changes of revision " + copiedRevision);
             }
             writer.completeCopyAsPlaced();
+        } else if (changes.getUnknown()) {
+            writer.completeCopyWithoutChanges(copiedRevision);
         } else {
             Collection<Event> last = lastOfEachKey(changes.getEventsList());
             last.forEach(event -> requirePlaced(event, copiedRevision));

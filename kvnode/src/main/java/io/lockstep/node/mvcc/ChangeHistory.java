@@ -25,6 +25,11 @@ public interface ChangeHistory {
     /** Reads below this revision are refused; at it they still succeed. */
     long compactRevision();
 
+    /** The oldest revision at which a watch can start: the compact revision, or the next one if its changes are not known. */
+    default long oldestWatchable() {
+        return compactRevision();
+    }
+
     /**
      * Reads history on from a revision; nothing is found in the future.
      *

@@ -224,6 +224,12 @@ public final class DatabaseView implements ReadView {
     }
 
     @Override
+    public long oldestWatchable() {
+        long compact = revisions.compact();
+        return use(() -> HiddenCopy.lacksChanges(snapshot, compact)) ? compact + 1 : compact;
+    }
+
+    @Override
     public ChangeChunk changes(long from, ChangeChunk.Limit limit, Wanted wanted) {
         return use(() -> new ChangeReader(snapshot, revisions).read(from, limit, wanted));
     }

@@ -1,11 +1,14 @@
 package io.lockstep.node.mvcc;
 
+import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
 import io.lockstep.api.mvcc.Event;
 import io.lockstep.api.mvcc.KeyValue;
 import io.lockstep.node.storage.ApplyBatch;
 import io.lockstep.node.storage.Cursor;
 import io.lockstep.node.storage.Family;
+import io.lockstep.node.storage.Reader;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -41,6 +44,8 @@ final class HiddenCopy {
     private static final int MAX_UNDONE = 10_000;
 
     private static final long MAX_UNDONE_BYTES = 8 << 20;
+
+    private static final byte[] UNKNOWN_CHANGES_ROW = "unknown_changes".getBytes(StandardCharsets.UTF_8);
 
     private final ApplyBatch batch;
 
@@ -131,5 +136,14 @@ final class HiddenCopy {
             Change change = CopiedKeys.change(event, copiedRevision, sub++);
             batch.put(Family.HISTORY, change.rowKey(), change.rowValue(null));
         }
+    }
+
+    void markChangesUnknown(long copiedRevision) {
+        batch.put(Family.META, UNKNOWN_CHANGES_ROW, Longs.toByteArray(copiedRevision));
+    }
+
+    /** Returns whether the revision arrived as a copy without its changes. */
+    static boolean lacksChanges(Reader reader, long revision) {
+        return Arrays.equals(reader.get(Family.META, UNKNOWN_CHANGES_ROW), Longs.toByteArray(revision));
     }
 }

@@ -312,6 +312,12 @@ public final class MvccWriter {
         revisions = new Revisions(nextRevision(), nextRevision());
     }
 
+    /** Completes a copy of a revision whose changes are not known. Watches can only start after it. */
+    public void completeCopyWithoutChanges(long copiedRevision) {
+        completeCopy(copiedRevision, List.of());
+        copy.markChangesUnknown(copiedRevision);
+    }
+
     /** The command under way stands. */
     public void keepCommand() {
         revisions = revisionsWithin();

@@ -281,13 +281,17 @@ final class KeyTransfer {
 
     /**
      * Completes the copy of a revision whose events don't fit into a command. If it is the next revision here, its
-     * changes are exactly what the copy has placed, and watchers get those. Otherwise all watchers that are behind end as
-     * after a compaction, and one that starts at the copied revision gets no event of it.
+     * changes are exactly what the copy has placed, and watchers get those. Otherwise every watcher that needs them ends
+     * as after a compaction.
      */
     void completeLargeRevision() throws InterruptedException {
+        if (!link.here().hasFinishedUpgrade()) {
+            throw new FollowException("revision " + revision + " of the source is larger than 8 MiB: it arrives with"
+                    + " the next write there, or once this site's upgrade is finished");
+        }
         boolean isNext =
                 revision == link.here().revision() + 1 && !link.record().getCopyFirst();
-        complete(PlacedChanges.newBuilder().setAsPlaced(isNext));
+        complete(PlacedChanges.newBuilder().setAsPlaced(isNext).setUnknown(!isNext));
     }
 
     private void complete(PlacedChanges.Builder changes) throws InterruptedException {

@@ -113,7 +113,7 @@ final class LeaseTtls {
         return SourceLease.newBuilder()
                 .setId(id)
                 .setTtl(ttl)
-                .setReplaces(ttl != ENDED_TTL_SECONDS && here.canCorrectLease(id, ttl))
+                .setReplaces(ttl != ENDED_TTL_SECONDS && here.hasOtherTtl(id, ttl) && here.hasFinishedUpgrade())
                 .build();
     }
 

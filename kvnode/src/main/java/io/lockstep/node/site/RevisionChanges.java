@@ -20,14 +20,19 @@ final class RevisionChanges implements SourceWatch.Listener {
     /** The events have to fit into one command. */
     static final int MAX_BYTES = 8 << 20;
 
+    private final long revision;
     private final RevisionFeed feed;
     private final CompletableFuture<Optional<List<Event>>> changes = new CompletableFuture<>();
 
     private RevisionChanges(long revision) {
+        this.revision = revision;
         this.feed = new RevisionFeed(new RevisionFeed.Limits(1, MAX_BYTES, MAX_BYTES), 0, revision - 1);
     }
 
-    /** @return empty if the events exceed {@link #MAX_BYTES}; fails with OUT_OF_RANGE if the source has compacted that revision */
+    /**
+     * @return empty if the events exceed {@link #MAX_BYTES}, or if the source's history starts right after them. Fails with
+     *     OUT_OF_RANGE if the source has compacted more
+     */
     static CompletableFuture<Optional<List<Event>>> at(long revision, SourceClient source) {
         RevisionChanges question = new RevisionChanges(revision);
         SourceWatch watch = source.watch(Following.allFrom(revision), question);
@@ -49,7 +54,9 @@ final class RevisionChanges implements SourceWatch.Listener {
     }
 
     private void end(RevisionFeed.End end) {
-        if (end instanceof RevisionFeed.End.TooFarBehind) {
+        if (end.equals(new RevisionFeed.End.TooFarBehind(revision + 1))) {
+            changes.complete(Optional.empty()); // the source may have got it as a copy, and still serve its keys
+        } else if (end instanceof RevisionFeed.End.TooFarBehind) {
             changes.completeExceptionally(Status.OUT_OF_RANGE.asRuntimeException());
         } else if (end instanceof RevisionFeed.End.OutOfOrder) {
             changes.complete(Optional.of(List.of()));

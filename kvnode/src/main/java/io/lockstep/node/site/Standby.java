@@ -31,8 +31,11 @@ public interface Standby {
     /** Proposes a command: see {@link io.lockstep.node.propose.Proposer#propose}. */
     CompletableFuture<CommandResult> propose(Command.Builder command, long deadlineNanos);
 
-    /** Whether this site has the lease with another TTL, and all its members know the command that corrects it. */
-    boolean canCorrectLease(long id, long ttlSeconds);
+    /** Whether this site has the lease with another TTL. */
+    boolean hasOtherTtl(long id, long ttlSeconds);
+
+    /** Whether commands of level 3 may be proposed. Until then, the members must be able to go back to an older release. */
+    boolean hasFinishedUpgrade();
 
     /** Checks that the source has this site's history: see {@link HistoryCheck#verify}. */
     CompletableFuture<Newest> verify(SourceClient source);

@@ -88,6 +88,10 @@ public record ThisSite(
                 : Software.UPGRADED;
     }
 
+    public boolean hasFinishedUpgrade() {
+        return software() == Software.CURRENT;
+    }
+
     /** Draws the id of a new timeline, and notes the time. */
     static Timeline freshTimeline() {
         return Timeline.newBuilder()

@@ -41,12 +41,12 @@ final class CatchUp implements ChangeHistory.Wanted {
     Found read(ChangeHistory view, ChangeChunk.Limit limit) {
         watchers.forEach(index::add);
         try {
-            return new Found(this, view.compactRevision(), view.changes(from, limit, this));
+            return new Found(this, view.oldestWatchable(), view.changes(from, limit, this));
         } catch (KvException compacted) {
             if (from >= view.compactRevision()) {
                 throw compacted;
             }
-            return nothing(view.compactRevision());
+            return nothing(view.oldestWatchable());
         }
     }
 

@@ -27,6 +27,7 @@ import io.lockstep.proto.site.LeadSiteRequest;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
@@ -117,12 +118,49 @@ class SourceQuirksTest {
         fill("k", 1_000);
         fill("large/" + "x".repeat(10_000), 900);
         awaitSame();
-        AtomicInteger deletions = watchFrom(revision(b) + 1);
+        List<WatchResponse> answers = watchFrom(revision(b) + 1);
 
         delete("large/", "large0");
 
         awaitSame();
-        await().atMost(PATIENCE).until(() -> deletions.get() == 900);
+        await().atMost(PATIENCE)
+                .until(() ->
+                        answers.stream().mapToInt(WatchResponse::getEventsCount).sum() == 900);
+    }
+
+    @Test
+    void copy_newestRevisionDoesNotFitIntoACommand_endsAWatchThatStartsAtIt() {
+        fill("k", 100);
+        fill("large/" + "x".repeat(10_000), 900);
+        compact();
+        delete("large/", "large0");
+        SiteCalls.follow(b, a.endpoints(), false);
+        awaitSame();
+
+        List<WatchResponse> answers = watchFrom(revision(b));
+
+        await().atMost(PATIENCE).until(() -> answers.stream().anyMatch(WatchResponse::getCanceled));
+        assertThat(answers).last().returns(revision(b) + 1, WatchResponse::getCompactRevision);
+    }
+
+    @Test
+    void copy_sourceGotItsNewestRevisionWithoutEvents_isComplete() {
+        fill("k", 100);
+        fill("large/" + "x".repeat(10_000), 900);
+        compact();
+        delete("large/", "large0");
+        SiteCalls.follow(b, a.endpoints(), false);
+        awaitSame();
+        SiteCalls.yieldTo(a, b);
+        SiteCalls.lead(b);
+
+        try (EmbeddedCluster c = EmbeddedCluster.start(1)) {
+            SiteCalls.follow(c, b.endpoints(), false);
+
+            await().atMost(PATIENCE)
+                    .ignoreExceptions()
+                    .until(() -> keys(c).getKvsList().equals(keys(a).getKvsList()));
+        }
     }
 
     @Test
@@ -224,15 +262,15 @@ class SourceQuirksTest {
                         .build());
     }
 
-    /** Counts the events at the standby. */
-    private AtomicInteger watchFrom(long revision) {
-        AtomicInteger events = new AtomicInteger();
+    /** Collects the answers of a watch at the standby. */
+    private List<WatchResponse> watchFrom(long revision) {
+        List<WatchResponse> answers = new CopyOnWriteArrayList<>();
         WatchGrpc.newStub(b.channel(0))
                 .withMaxInboundMessageSize(64 << 20)
                 .watch(new StreamObserver<>() {
                     @Override
                     public void onNext(WatchResponse answer) {
-                        events.addAndGet(answer.getEventsCount());
+                        answers.add(answer);
                     }
 
                     @Override
@@ -247,7 +285,7 @@ class SourceQuirksTest {
                                 .setRangeEnd(ALL)
                                 .setStartRevision(revision))
                         .build());
-        return events;
+        return answers;
     }
 
     private static KVGrpc.KVBlockingStub kv(EmbeddedCluster site) {

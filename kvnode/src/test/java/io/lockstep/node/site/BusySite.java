@@ -56,8 +56,13 @@ final class BusySite implements Standby {
     }
 
     @Override
-    public boolean canCorrectLease(long id, long ttlSeconds) {
+    public boolean hasOtherTtl(long id, long ttlSeconds) {
         return false;
+    }
+
+    @Override
+    public boolean hasFinishedUpgrade() {
+        return true;
     }
 
     @Override
