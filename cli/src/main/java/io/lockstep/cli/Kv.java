@@ -28,6 +28,7 @@ public final class Kv {
     Kv() {}
 
     public static void main(String[] arguments) {
+        StandardStreams.prepare();
         int exitCode = run(Bytes.ofArguments(arguments), Console.ofProcess());
         if (System.out.checkError() && exitCode == CommandFailed.DONE) {
             Console.ofProcess().error(Text.LOST);

@@ -69,8 +69,14 @@ final class SnapshotCommand extends ClientCommand {
         }
         Endpoint from = endpoints.values().iterator().next();
         OutputFile target = OutputFile.named(Bytes.text(file), console());
-        try {
-            target.write(stream -> client.maintenance().snapshot(from, stream, remaining -> {}));
+        try (Progress progress = Progress.of(console(), "waiting for " + from + " to make a backup")) {
+            target.write(stream -> {
+                Progress.Counted counted = progress.counting(stream);
+                client.maintenance().snapshot(from, counted, remaining -> {
+                    progress.step("saving the backup");
+                    counted.remaining(remaining);
+                });
+            });
         } catch (IOException failed) {
             String why = String.valueOf(failed.getMessage());
             if (!WITHOUT_MAJORITY.matcher(why).find()) {

@@ -12,8 +12,10 @@ final class StoppedCopy {
     private StoppedCopy() {}
 
     static void save(Path directory, OutputFile target, Console console) throws IOException {
-        try (StoppedMember member = StoppedMember.read(directory, target.workFolder())) {
-            target.write(member::writeTo);
+        try (Progress progress = Progress.of(console, "reading " + directory);
+                StoppedMember member = StoppedMember.read(directory, target.workFolder())) {
+            progress.step("saving the backup");
+            target.write(out -> member.writeTo(progress.counting(out)));
             console.note("the backup ends at revision " + member.revision() + " and index " + member.lastIndex()
                     + (member.hasLog()
                             ? ", with all that this member's log holds"

@@ -121,7 +121,7 @@ public final class Go {
     }
 
     /** 20 kB, 1.2 MB: powers of 1000, one digit after the point below ten. */
-    static String size(long bytes) {
+    public static String size(long bytes) {
         if (bytes < 10) {
             return bytes + " B";
         }
