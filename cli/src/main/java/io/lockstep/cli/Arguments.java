@@ -12,17 +12,27 @@ import java.util.Set;
  * @param rest everything else, in its order
  */
 record Arguments(List<String> command, List<String> rest) {
+    /** The options of the connection that take a value. */
     private static final Set<String> WITH_VALUE = Set.of(
             "--endpoints",
             "--site",
-            "-w",
-            "--write-out",
             "--command-timeout",
             "--cacert",
             "--cert",
             "--key",
             "--user",
-            "--password");
+            "--password",
+            "--dial-timeout",
+            "--keepalive-time",
+            "--keepalive-timeout",
+            "-d",
+            "--discovery-srv",
+            "--discovery-srv-name",
+            "--max-request-bytes",
+            "--max-recv-bytes");
+
+    private static final Set<String> SWITCHES =
+            Set.of("--insecure-transport", "--insecure-skip-tls-verify", "--insecure-discovery", "--debug");
 
     static Arguments of(String[] arguments) {
         List<String> command = new ArrayList<>();
@@ -37,12 +47,27 @@ record Arguments(List<String> command, List<String> rest) {
                 }
             } else {
                 rest.add(word);
-                if (WITH_VALUE.contains(word) && at < arguments.length) {
+                if ((WITH_VALUE.contains(word) || word.equals("-w") || word.equals("--write-out"))
+                        && at < arguments.length) {
                     rest.add(arguments[at++]);
                 }
             }
         }
         rest.addAll(List.of(arguments).subList(at, arguments.length));
         return new Arguments(command, rest);
+    }
+
+    /** For a command that needs no server. Scripts give the same options to every call of etcdctl. */
+    Arguments withoutConnection() {
+        List<String> kept = new ArrayList<>();
+        boolean isValue = false;
+        for (String word : rest) {
+            String name = word.split("=", 2)[0];
+            if (!isValue && !WITH_VALUE.contains(name) && !SWITCHES.contains(name)) {
+                kept.add(word);
+            }
+            isValue = !isValue && WITH_VALUE.contains(word);
+        }
+        return new Arguments(command, kept);
     }
 }

@@ -14,6 +14,7 @@ import java.util.Arrays;
  */
 public final class Bytes {
     private static final int MAX_COMMAND_LINE_BYTES = 8 << 20;
+    private static final int MAX_QUOTED_CHARS = 60;
 
     private Bytes() {}
 
@@ -63,6 +64,18 @@ public final class Bytes {
     /** An argument that is text, such as a path. */
     public static String text(String argument) {
         return new String(argument.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8);
+    }
+
+    /** An argument in a message: as text, in quotes, and not too long. */
+    public static String quoted(String argument) {
+        return '"' + shortened(argument) + '"';
+    }
+
+    static String shortened(String argument) {
+        String text = text(argument);
+        return text.codePointCount(0, text.length()) <= MAX_QUOTED_CHARS
+                ? text
+                : text.substring(0, text.offsetByCodePoints(0, MAX_QUOTED_CHARS)) + "...";
     }
 
     /** A text as an argument. */

@@ -70,7 +70,7 @@ final class CheckPerfCommand extends ClientCommand {
             case "m", "medium" -> new PerfLoad.Size(1_000, 200);
             case "l", "large" -> new PerfLoad.Size(8_000, 500);
             case "xl", "xLarge" -> new PerfLoad.Size(15_000, 1_000);
-            default -> throw CommandFailed.usage("--load \"" + load + "\" is none of s, m, l, xl");
+            default -> throw CommandFailed.usage("--load " + Bytes.quoted(load) + " is none of s, m, l, xl");
         };
     }
 
@@ -93,8 +93,9 @@ final class CheckPerfCommand extends ClientCommand {
         PerfLoad.Outcome seen;
         Thread farewell = new Thread(() -> delete(client, keys));
         Runtime.getRuntime().addShutdownHook(farewell);
-        try {
-            seen = new PerfLoad(client, keys, size()).run(duration, this::progress);
+        try (Progress progress = Progress.of(console(), "writing")) {
+            seen = new PerfLoad(client, keys, size())
+                    .run(duration, second -> progress.count(second, duration.toSeconds(), "seconds"));
         } finally {
             LockCommand.forget(farewell);
             upkeep(client, delete(client, keys).getHeader().getRevision(), out);
@@ -104,16 +105,6 @@ final class CheckPerfCommand extends ClientCommand {
 
     private static DeleteRangeResponse delete(KvClient client, ByteString keys) {
         return Waiting.on(client.withTimeout(UPKEEP).delete(KeyRange.prefix(keys)));
-    }
-
-    private void progress(long second) {
-        if (console().colour()) {
-            console().err().print("\r" + second + " / " + duration.toSeconds() + " s");
-            if (second >= duration.toSeconds()) {
-                console().err().println();
-            }
-            console().err().flush();
-        }
     }
 
     private void upkeep(KvClient client, long revision, Text out) {

@@ -1,5 +1,6 @@
 package io.lockstep.cli;
 
+import io.lockstep.cli.output.Format;
 import io.lockstep.cli.output.Text;
 import io.lockstep.client.ClientException;
 import io.lockstep.client.KvClient;
@@ -32,22 +33,43 @@ abstract class ClientCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         console.shared().ifPresent(shared -> shared.fill(connection));
-        check();
-        KvClient client = open();
-        Text out = console.text();
+        output.choose(this);
         try {
+            check();
+            return ask(open());
+        } catch (CommandFailed failed) {
+            throw failed.reworded(Hints.with(connection.typed(), String.valueOf(failed.getMessage())));
+        }
+    }
+
+    private int ask(KvClient client) throws IOException {
+        Text out = console.text();
+        try (Progress unused = progress()) {
             return run(client, out);
         } catch (ClientException failed) {
             throw new CommandFailed(
                     Explain.failure(failed, connection.who(console).isPresent()));
         } finally {
-            out.writeTo(console.out());
-            // Also where the process is about to end: the JVM gives a thread that waits for the network 300 ms to come
-            // back.
-            if (console.shared().isEmpty()) {
-                client.close();
+            try {
+                out.writeTo(console.out());
+            } finally {
+                // Also where the process is about to end: the JVM gives a thread that waits for the network 300 ms to
+                // come back.
+                if (console.shared().isEmpty()) {
+                    client.close();
+                }
             }
         }
+    }
+
+    /** What a terminal shows while {@link #run} takes long, unless that shows something more exact. */
+    Progress progress() {
+        return lasts() ? Progress.paused(console) : Progress.of(console, "waiting for the cluster");
+    }
+
+    /** Whether it has this format. */
+    boolean prints(Format format) {
+        return format != Format.table;
     }
 
     private KvClient open() {

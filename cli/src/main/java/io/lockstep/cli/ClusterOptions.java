@@ -4,7 +4,9 @@ import io.lockstep.cli.cluster.ClusterFile;
 import io.lockstep.cli.cluster.LocalCluster;
 import io.lockstep.cli.cluster.LocalSite;
 import io.lockstep.cli.cluster.Readiness;
+import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -31,11 +33,24 @@ final class ClusterOptions {
     Optional<LocalSite> named(Console console) {
         return Optional.ofNullable(site)
                 .or(() -> console.shared().map(shared -> shared.options().site))
-                .map(name -> LocalSite.named(directory(console), Bytes.text(name)));
+                .map(name -> first(console)
+                        .withName(LocalSite.named(directory(console), Bytes.text(name))
+                                .name()));
     }
 
     LocalSite site(Console console) {
-        return named(console).orElseGet(() -> new LocalSite(directory(console), LocalSite.FIRST));
+        return named(console).orElseGet(() -> first(console));
+    }
+
+    LocalSite first(Console console) {
+        return new LocalSite(directory(console), LocalSite.FIRST, directory == null ? "" : Bytes.text(directory));
+    }
+
+    /** Those that have a cluster. */
+    List<LocalSite> all(Console console) throws IOException {
+        return LocalSite.all(directory(console)).stream()
+                .map(site -> first(console).withName(site.name()))
+                .toList();
     }
 
     /** Asks the nodes as the user whom the environment names, if any. */

@@ -12,6 +12,8 @@ public final class CommandFailed extends RuntimeException {
     public static final int USAGE = 2;
     /** Ended by Ctrl-C, as shells tell it. */
     public static final int INTERRUPTED = 130;
+    /** The next program in the pipe has stopped reading, as {@code head} does. Shells report SIGPIPE like this. */
+    public static final int UNREAD = 141;
 
     private final int exitCode;
 
@@ -26,6 +28,10 @@ public final class CommandFailed extends RuntimeException {
 
     public static CommandFailed usage(String message) {
         return new CommandFailed(message, USAGE);
+    }
+
+    CommandFailed reworded(String message) {
+        return new CommandFailed(message, exitCode);
     }
 
     public int exitCode() {

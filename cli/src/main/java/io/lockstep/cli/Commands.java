@@ -2,6 +2,7 @@ package io.lockstep.cli;
 
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -17,100 +18,124 @@ import picocli.CommandLine.Model.OptionSpec;
  * starts.
  */
 final class Commands {
-    private static final List<Row> ROWS = List.of(
-            command("up", "UpCommand"),
-            command("down", "DownCommand"),
-            command("status", "StatusCommand"),
-            command("logs", "LogsCommand"),
-            command("kill", "KillCommand"),
-            command("start", "StartCommand"),
-            delegated(
-                    "node",
-                    "io.lockstep.node.Main",
-                    "Runs one node in the foreground: kv node --help lists its settings."),
-            command("get", "GetCommand"),
-            command("put", "PutCommand"),
-            command("del", "DelCommand"),
-            command("txn", "TxnCommand"),
-            command("compact", "CompactCommand"),
-            group("lease", "Leases"),
-            command("lease grant", "LeaseCommand$Grant"),
-            command("lease revoke", "LeaseCommand$Revoke"),
-            command("lease timetolive", "LeaseCommand$TimeToLive"),
-            command("lease list", "LeaseCommand$All"),
-            command("lease keep-alive", "LeaseCommand$KeepAlive"),
-            command("lock", "LockCommand"),
-            command("watch", "WatchCommand"),
-            command("elect", "ElectCommand"),
-            group("user", "Users"),
-            command("user add", "UserCommand$Add"),
-            command("user delete", "UserCommand$Delete"),
-            command("user get", "UserCommand$Get"),
-            command("user list", "UserCommand$All"),
-            command("user passwd", "UserCommand$Passwd"),
-            command("user grant-role", "UserCommand$GrantRole"),
-            command("user revoke-role", "UserCommand$RevokeRole"),
-            group("role", "Roles"),
-            command("role add", "RoleCommand$Add"),
-            command("role delete", "RoleCommand$Delete"),
-            command("role get", "RoleCommand$Get"),
-            command("role list", "RoleCommand$All"),
-            command("role grant-permission", "RoleCommand$GrantPermission"),
-            command("role revoke-permission", "RoleCommand$RevokePermission"),
-            group("auth", "Whether calls need a user"),
-            command("auth enable", "AuthCommand$Enable"),
-            command("auth disable", "AuthCommand$Disable"),
-            command("auth status", "AuthCommand$Status"),
-            group("endpoint", "Each server by itself"),
-            command("endpoint status", "EndpointCommand$Status"),
-            command("endpoint health", "EndpointCommand$Health"),
-            command("endpoint hashkv", "EndpointCommand$HashKv"),
-            group("member", "The cluster's members"),
-            command("member add", "MemberCommand$Add"),
-            command("member remove", "MemberCommand$Remove"),
-            command("member update", "MemberCommand$Update"),
-            command("member promote", "MemberCommand$Promote"),
-            command("member list", "MemberListCommand"),
-            group("alarm", "Alarms of members"),
-            command("alarm list", "AlarmCommand$Raised"),
-            command("alarm disarm", "AlarmCommand$Disarm"),
-            command("defrag", "EndpointCommand$Defrag"),
-            command("move-leader", "MoveLeaderCommand"),
-            group("snapshot", "Backups"),
-            command("snapshot save", "SnapshotCommand"),
-            delegated("snapshot status", "io.lockstep.node.BackupCommand", ""),
-            delegated("snapshot restore", "io.lockstep.node.BackupCommand", ""),
-            withServer("snapshot import", "ImportCommand"),
-            group("site", "Clusters that follow each other"),
-            command("site status", "SiteStatusCommand"),
-            command("site follow", "SiteFollowCommand"),
-            command("site switch", "SiteSwitchCommand"),
-            command("site promote", "SitePromoteCommand"),
-            command("site detach", "SiteDetachCommand"),
-            command("site verify", "SiteVerifyCommand"),
-            command("site lost", "SiteLostCommand"),
-            command("site replay", "SiteReplayCommand"),
-            command("site forget", "SiteForgetCommand"),
-            group("upgrade", "The last step of an upgrade"),
-            command("upgrade finish", "UpgradeFinishCommand"),
-            withServer("certs", "CertsCommand"),
-            command("lag", "LagCommand"),
-            group("check", "Whether the cluster bears a load"),
-            command("check perf", "CheckPerfCommand"),
-            command("shell", "ShellCommand"),
-            command("version", "VersionCommand"),
-            command("completion", "CompletionCommand"),
-            delegated(
-                    "example",
-                    "io.lockstep.examples.ExampleCommand",
-                    "Small programs on the running cluster: shop, bank, leaderboard."),
-            delegated("jepsen", "io.lockstep.jepsen.JepsenCommand", "Tests under faults: test, probe, check."),
-            delegated(
-                    "lab",
-                    "io.lockstep.lab.LabCommand",
-                    "Shows replication against synchronisation: a cluster under faults, drawn on one page."),
-            delegated("bench", "io.lockstep.bench.BenchCommand", "Load on any etcd v3 server, with latencies."),
-            new Row("help", Kind.HELP, "", "All about one command: kv help get."));
+    static final List<Topic> TOPICS = List.of(
+            topic(
+                    "Keys",
+                    command("get", "GetCommand"),
+                    command("put", "PutCommand"),
+                    command("del", "DelCommand"),
+                    command("txn", "TxnCommand"),
+                    command("watch", "WatchCommand")),
+            topic(
+                    "Leases, locks and elections",
+                    group("lease", "Leases"),
+                    command("lease grant", "LeaseCommand$Grant"),
+                    command("lease revoke", "LeaseCommand$Revoke"),
+                    command("lease timetolive", "LeaseCommand$TimeToLive"),
+                    command("lease list", "LeaseCommand$All"),
+                    command("lease keep-alive", "LeaseCommand$KeepAlive"),
+                    command("lock", "LockCommand"),
+                    command("elect", "ElectCommand")),
+            topic(
+                    "A cluster on this machine",
+                    command("up", "UpCommand"),
+                    command("down", "DownCommand"),
+                    command("status", "StatusCommand"),
+                    command("logs", "LogsCommand"),
+                    command("kill", "KillCommand"),
+                    command("start", "StartCommand")),
+            topic(
+                    "Running a cluster",
+                    delegated(
+                            "node",
+                            "io.lockstep.node.Main",
+                            "Runs one node in the foreground: kv node --help lists its settings."),
+                    group("member", "The cluster's members"),
+                    command("member add", "MemberCommand$Add"),
+                    command("member remove", "MemberCommand$Remove"),
+                    command("member update", "MemberCommand$Update"),
+                    command("member promote", "MemberCommand$Promote"),
+                    command("member list", "MemberListCommand"),
+                    group("endpoint", "Each server by itself"),
+                    command("endpoint status", "EndpointCommand$Status"),
+                    command("endpoint health", "EndpointCommand$Health"),
+                    command("endpoint hashkv", "EndpointCommand$HashKv"),
+                    command("lag", "LagCommand"),
+                    command("move-leader", "MoveLeaderCommand"),
+                    group("alarm", "Alarms of members"),
+                    command("alarm list", "AlarmCommand$Raised"),
+                    command("alarm disarm", "AlarmCommand$Disarm"),
+                    command("compact", "CompactCommand"),
+                    command("defrag", "EndpointCommand$Defrag"),
+                    group("snapshot", "Backups"),
+                    command("snapshot save", "SnapshotCommand"),
+                    delegated("snapshot status", "io.lockstep.node.BackupCommand", ""),
+                    delegated("snapshot restore", "io.lockstep.node.BackupCommand", ""),
+                    withServer("snapshot import", "ImportCommand"),
+                    group("site", "Clusters that follow each other"),
+                    command("site status", "SiteStatusCommand"),
+                    command("site follow", "SiteFollowCommand"),
+                    command("site switch", "SiteSwitchCommand"),
+                    command("site promote", "SitePromoteCommand"),
+                    command("site detach", "SiteDetachCommand"),
+                    command("site verify", "SiteVerifyCommand"),
+                    command("site lost", "SiteLostCommand"),
+                    command("site replay", "SiteReplayCommand"),
+                    command("site forget", "SiteForgetCommand"),
+                    group("upgrade", "The last step of an upgrade"),
+                    command("upgrade finish", "UpgradeFinishCommand")),
+            topic(
+                    "Users and certificates",
+                    group("user", "Users"),
+                    command("user add", "UserCommand$Add"),
+                    command("user delete", "UserCommand$Delete"),
+                    command("user get", "UserCommand$Get"),
+                    command("user list", "UserCommand$All"),
+                    command("user passwd", "UserCommand$Passwd"),
+                    command("user grant-role", "UserCommand$GrantRole"),
+                    command("user revoke-role", "UserCommand$RevokeRole"),
+                    group("role", "Roles"),
+                    command("role add", "RoleCommand$Add"),
+                    command("role delete", "RoleCommand$Delete"),
+                    command("role get", "RoleCommand$Get"),
+                    command("role list", "RoleCommand$All"),
+                    command("role grant-permission", "RoleCommand$GrantPermission"),
+                    command("role revoke-permission", "RoleCommand$RevokePermission"),
+                    group("auth", "Whether calls need a user"),
+                    command("auth enable", "AuthCommand$Enable"),
+                    command("auth disable", "AuthCommand$Disable"),
+                    command("auth status", "AuthCommand$Status"),
+                    withServer("certs", "CertsCommand")),
+            topic(
+                    "Trying and measuring",
+                    delegated(
+                            "example",
+                            "io.lockstep.examples.ExampleCommand",
+                            "Small programs on the running cluster: shop, bank, leaderboard."),
+                    delegated(
+                            "lab",
+                            "io.lockstep.lab.LabCommand",
+                            "Shows replication against synchronisation: a cluster under faults, drawn on one page."),
+                    group("check", "Whether the cluster bears a load"),
+                    command("check perf", "CheckPerfCommand"),
+                    delegated("bench", "io.lockstep.bench.BenchCommand", "Load on any etcd v3 server, with latencies."),
+                    delegated("jepsen", "io.lockstep.jepsen.JepsenCommand", "Tests under faults: test, probe, check.")),
+            topic(
+                    "This program",
+                    command("shell", "ShellCommand"),
+                    command("completion", "CompletionCommand"),
+                    command("version", "VersionCommand"),
+                    new Row("help", Kind.HELP, "", "All about one command: kv help get.")));
+
+    private static final List<Row> ROWS = rows();
+
+    /** A heading of the help, and the rows below it. */
+    record Topic(String title, List<Row> rows) {
+        /** Those with a name of one word. */
+        List<Row> commands() {
+            return rows.stream().filter(row -> !row.isMember()).toList();
+        }
+    }
 
     enum Kind {
         /** A class of this module, created with the console. */
@@ -155,6 +180,19 @@ final class Commands {
     }
 
     private Commands() {}
+
+    private static Topic topic(String title, Row... rows) {
+        return new Topic(title, List.of(rows));
+    }
+
+    /** A loop, since a stream would cost each command's start. */
+    private static List<Row> rows() {
+        List<Row> rows = new ArrayList<>();
+        for (Topic topic : TOPICS) {
+            rows.addAll(topic.rows());
+        }
+        return List.copyOf(rows);
+    }
 
     private static Row command(String name, String type) {
         return new Row(name, Kind.COMMAND, "io.lockstep.cli." + type, "");
@@ -207,16 +245,20 @@ final class Commands {
         String name = words.get(0).equals("compaction") ? "compact" : words.get(0); // etcdctl's name
         Row row = row(name);
         if (row == null) {
-            throw CommandFailed.usage("there is no command \"" + name + "\"" + Suggestion.of(name, words(all()))
-                    + ": \"kv help\" lists them");
+            String meant =
+                    Suggestion.ofCommand(name, ROWS.stream().map(Row::name).toList());
+            throw CommandFailed.usage("there is no command " + Bytes.quoted(name) + (meant.isEmpty() ? ":" : meant)
+                    + " \"kv help\" lists them");
         }
         if (!row.isGroup() || words.size() < 2) {
             return row;
         }
         Row member = row(name + " " + words.get(1));
         if (member == null) {
-            throw CommandFailed.usage("\"kv " + name + " " + words.get(1) + "\" is unknown; there are: "
-                    + String.join(", ", members(row).stream().map(Row::name).toList()));
+            List<String> members = members(row).stream().map(Row::name).toList();
+            String meant = Suggestion.ofMember(words.get(1), words(members(row)));
+            throw CommandFailed.usage(Bytes.quoted("kv " + name + " " + words.get(1)) + " is unknown"
+                    + (meant.isEmpty() ? "; there" : meant + " There") + " are: " + String.join(", ", members));
         }
         return member;
     }
@@ -256,6 +298,7 @@ final class Commands {
                 .sortOptions(false)
                 .abbreviateSynopsis(true)
                 .width(110);
+        HelpSections.into(line);
         return line;
     }
 

@@ -28,6 +28,11 @@ final class CompactCommand extends ClientCommand {
     }
 
     @Override
+    Progress progress() {
+        return Progress.of(console(), "compacting");
+    }
+
+    @Override
     int run(KvClient client, Text out) {
         client.sync().compact(revision, physical);
         out.line("compacted revision " + revision);

@@ -89,7 +89,8 @@ final class Completions {
             return matching(values(awaiting), begun);
         }
         if (begun.startsWith("-") && !plain) {
-            List<String> options = new ArrayList<>(command.optionsMap().keySet());
+            List<String> options = new ArrayList<>();
+            HelpSections.options(command).forEach(option -> options.addAll(List.of(option.names())));
             options.removeIf(name -> !name.startsWith("--") || words.contains(name));
             return matching(options, begun);
         }

@@ -2,6 +2,7 @@ package io.lockstep.cli;
 
 import io.lockstep.cli.cluster.ClusterFile;
 import io.lockstep.cli.cluster.LocalSite;
+import io.lockstep.cli.shell.Words;
 import io.lockstep.client.ClientTls;
 import io.lockstep.client.Endpoint;
 import io.lockstep.client.KvClient;
@@ -17,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** How to reach the servers: the options of every command that talks to them. */
@@ -57,7 +59,7 @@ final class Connection {
     @Nullable
     String certificate;
 
-    @Option(names = "--key", paramLabel = "FILE", description = "Its key (PEM, PKCS#8).")
+    @Option(names = "--key", paramLabel = "FILE", description = "Its key (PEM).")
     @Nullable
     String key;
 
@@ -75,10 +77,16 @@ final class Connection {
     @Nullable
     String password;
 
+    @Mixin
+    EtcdctlOptions etcdctl = new EtcdctlOptions();
+
     /** By what the user wrote, in that order. */
     Map<String, Endpoint> endpoints(Console console) {
         if (site != null && endpoints != null) {
             throw CommandFailed.usage("--site and --endpoints both say which cluster: give one of them");
+        }
+        if (site == null && endpoints == null && !Variables.has(console, "ENDPOINTS")) {
+            etcdctl.requireNoDomain(console);
         }
         List<String> texts = site != null
                 ? endpointsOf(site, console)
@@ -122,6 +130,7 @@ final class Connection {
             endpoints = shell.endpoints;
             site = shell.site;
         }
+        etcdctl.inherit(shell.etcdctl);
         timeout = timeout == null ? shell.timeout : timeout;
         if (ca == null && certificate == null && key == null) {
             ca = shell.ca;
@@ -134,14 +143,38 @@ final class Connection {
         }
     }
 
-    Duration timeout() {
+    Duration timeout(Console console) {
         Duration given = timeout;
-        return given == null ? DEFAULT_TIMEOUT : given;
+        if (given == null && Variables.has(console, "COMMAND_TIMEOUT")) {
+            given = Variables.read(console, "COMMAND_TIMEOUT", new Durations());
+        }
+        return (given == null ? DEFAULT_TIMEOUT : given).plus(etcdctl.dialTimeout(console));
+    }
+
+    /** The options with which another command reaches the same cluster, each after a blank. No password is among them. */
+    String typed() {
+        return typed("--endpoints", endpoints)
+                + typed("--site", site)
+                + typed("--cacert", ca)
+                + typed("--cert", certificate)
+                + typed("--key", key)
+                + typed("--user", user == null ? null : user.split(":", 2)[0]);
+    }
+
+    private static String typed(String option, @Nullable String value) {
+        return value == null ? "" : " " + option + " " + Words.escape(Bytes.text(value));
     }
 
     /** All that tells one client from another, but how long its calls take. */
     List<String> settings(Console console) {
-        return Stream.of(String.join(",", endpoints(console).keySet()), ca, certificate, key, user, password)
+        return Stream.of(
+                        String.join(",", endpoints(console).keySet()),
+                        ca,
+                        certificate,
+                        key,
+                        user,
+                        password,
+                        etcdctl.plainText)
                 .map(String::valueOf)
                 .toList();
     }
@@ -154,14 +187,15 @@ final class Connection {
     /** @param lasts it waits for what others do, and must notice when the server that it hears that from is gone */
     KvClient open(Console console, boolean inputIsTaken, boolean lasts) {
         List<Endpoint> members = new ArrayList<>(endpoints(console).values());
+        etcdctl.warn(console);
         RetryPolicy retries = RetryPolicy.DEFAULT.withMaxUnreached(2 * members.size());
         try {
             KvClientBuilder builder = KvClient.builder()
                     .endpoints(members)
-                    .timeout(timeout())
+                    .timeout(timeout(console))
                     .retries(retries)
                     // Most commands live for a blink: nothing to keep alive, and native code would have to be loaded.
-                    .keepAlive(lasts ? KEEP_ALIVE : Duration.ZERO)
+                    .keepAlive(lasts ? etcdctl.keepAlive(KEEP_ALIVE) : Duration.ZERO)
                     .nativeTransport(false)
                     .callbackExecutor(Runnable::run);
             tls(console).ifPresent(builder::tls);
@@ -205,7 +239,7 @@ final class Connection {
         Optional<String> certificateFile = file(certificate, console, "LOCKSTEP_CERT", "ETCDCTL_CERT");
         Optional<String> keyFile = file(key, console, "LOCKSTEP_KEY", "ETCDCTL_KEY");
         if (caFile.isEmpty() && certificateFile.isEmpty() && keyFile.isEmpty()) {
-            return Optional.empty();
+            return etcdctl.wantsTls(console) ? Optional.of(ClientTls.systemTrust()) : Optional.empty();
         }
         if (certificateFile.isPresent() != keyFile.isPresent()) {
             throw CommandFailed.usage("--cert and --key belong together: give both, or neither");

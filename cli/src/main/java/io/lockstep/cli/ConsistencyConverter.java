@@ -1,6 +1,8 @@
 package io.lockstep.cli;
 
 import io.lockstep.client.Consistency;
+import java.util.Iterator;
+import java.util.List;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
@@ -8,6 +10,15 @@ import picocli.CommandLine.TypeConversionException;
 final class ConsistencyConverter implements ITypeConverter<Consistency> {
     private static final String BOUNDED = "bounded:";
     private static final String REVISION = "revision:";
+
+    /** What completion offers. */
+    static final class Candidates implements Iterable<String> {
+        @Override
+        public Iterator<String> iterator() {
+            return List.of("linearizable", "stale", BOUNDED + "500ms", REVISION + "1")
+                    .iterator();
+        }
+    }
 
     @Override
     public Consistency convert(String text) {

@@ -2,6 +2,7 @@ package io.lockstep.cli;
 
 import io.lockstep.cli.output.Shown;
 import io.lockstep.cli.output.Text;
+import io.lockstep.cli.shell.Script;
 import java.io.InputStream;
 import java.io.PrintStream;
 import java.nio.file.Path;
@@ -11,12 +12,14 @@ import java.util.Optional;
 /**
  * What surrounds a command: its streams, environment and folder. Passed in, so that tests run commands in their own JVM.
  *
+ * @param lines the same input as {@code in}, for a command that reads text
  * @param colour whether output and errors both go to a terminal that wants colour
  * @param terminal whether output goes to a terminal, which would obey the codes in other people's texts
  * @param shared what a command that runs in a shell has in common with the others there
  */
 public record Console(
         InputStream in,
+        Script lines,
         PrintStream out,
         PrintStream err,
         Map<String, String> environment,
@@ -33,7 +36,7 @@ public record Console(
             Map<String, String> environment,
             Path folder,
             boolean colour) {
-        this(in, out, err, environment, folder, colour, colour, Optional.empty());
+        this(in, new Script(in), out, err, environment, folder, colour, colour, Optional.empty());
     }
 
     /** The process's own; the launcher says whether there is a terminal, since the JVM cannot tell for one stream. */
@@ -42,6 +45,7 @@ public record Console(
         String folder = System.getProperty("kv.folder", "");
         return new Console(
                 System.in,
+                new Script(System.in),
                 System.out,
                 System.err,
                 System.getenv(),
@@ -53,7 +57,8 @@ public record Console(
 
     /** The same inside of a shell. */
     Console within(Shared shell, InputStream input) {
-        return new Console(input, out, err, environment, folder, colour, terminal, Optional.of(shell));
+        return new Console(
+                input, new Script(input), out, err, environment, folder, colour, terminal, Optional.of(shell));
     }
 
     /** The first of these variables that is set and not empty. */
@@ -81,6 +86,18 @@ public record Console(
     public void note(String line) {
         err.println(Shown.line(line));
         err.flush();
+    }
+
+    /** Whether a person types the input. */
+    boolean isTyped() {
+        return shared.isPresent() ? shared.get().prompter().isPresent() : Boolean.getBoolean("kv.typed");
+    }
+
+    /** Tells a person at a terminal what the command waits for. */
+    void prompt(String line) {
+        if (isTyped()) {
+            note(line);
+        }
     }
 
     /** One line about what goes on. */

@@ -105,7 +105,7 @@ final class Delegate {
         try {
             Object delegate =
                     Class.forName(command.type()).getDeclaredConstructor().newInstance();
-            ErrorLine errors = new ErrorLine(console);
+            ErrorLine errors = new ErrorLine(console, false);
             return Switch.into(new CommandLine(delegate))
                     .setCommandName("kv " + command.name())
                     .setParameterExceptionHandler(errors)

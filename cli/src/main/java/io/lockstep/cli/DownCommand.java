@@ -39,7 +39,7 @@ final class DownCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         List<LocalSite> sites =
-                new ArrayList<>(cluster.named(console).map(List::of).orElse(LocalSite.all(cluster.directory(console))));
+                new ArrayList<>(cluster.named(console).map(List::of).orElse(cluster.all(console)));
         if (sites.isEmpty()) {
             sites.add(cluster.site(console)); // says that there is none
         }
@@ -57,11 +57,10 @@ final class DownCommand implements Callable<Integer> {
         if (wipe) {
             console.say("stopped " + stopped + " nodes; their data is removed");
         } else if (stopped == 0) {
-            console.say("no node runs; the data is in " + site.directory() + " (" + site.command("down --wipe")
-                    + " removes it)");
+            console.say("no node runs; the data is in " + site.directory() + " (" + site.removal() + " removes it)");
         } else {
             console.say("stopped " + stopped + " nodes; the data stays in " + site.directory() + " ("
-                    + site.command("up") + " starts again, " + site.command("down --wipe") + " removes it)");
+                    + site.command("up") + " starts again, " + site.removal() + " removes it)");
         }
     }
 
@@ -79,11 +78,12 @@ final class DownCommand implements Callable<Integer> {
                                                 .map(site -> site.command("up"))
                                                 .sorted()
                                                 .toList())
-                                + " start again, \"kv down --wipe\" removes all)");
+                                + " start again, " + cluster.first(console).command("down --wipe") + " removes all)");
     }
 
     private int stop(LocalSite site) throws IOException {
-        try (LocalCluster local = LocalCluster.open(site, console)) {
+        try (LocalCluster local = LocalCluster.open(site, console);
+                Progress unused = Progress.of(console, "waiting for the nodes to stop")) {
             int stopped = local.stop();
             if (wipe) {
                 local.wipe();

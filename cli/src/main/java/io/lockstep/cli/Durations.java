@@ -9,11 +9,28 @@ import picocli.CommandLine.TypeConversionException;
 
 /** Durations as Go writes them: {@code 5s}, {@code 500ms}, {@code 1m30s}, {@code 1.5h}. */
 public final class Durations implements ITypeConverter<Duration> {
-    private static final Pattern PART = Pattern.compile("(\\d+(?:\\.\\d*)?|\\.\\d+)(ms|us|µs|ns|s|m|h)");
+    private static final String PART = "(\\d+(?:\\.\\d*)?|\\.\\d+)(ms|us|µs|ns|s|m|h)";
+
+    /** The same, where 0 has a meaning. */
+    static final class OrZero implements ITypeConverter<Duration> {
+        @Override
+        public Duration convert(String text) {
+            return text.equals("0") ? Duration.ZERO : parse(text);
+        }
+    }
 
     @Override
     public Duration convert(String text) {
-        Matcher matcher = PART.matcher(text);
+        Duration duration = parse(text);
+        if (duration.isZero()) {
+            throw new TypeConversionException("must be above 0: write 5s, 500ms or 1m30s");
+        }
+        return duration;
+    }
+
+    private static Duration parse(String argument) {
+        String text = Bytes.text(argument);
+        Matcher matcher = Pattern.compile(PART).matcher(text);
         Duration sum = Duration.ZERO;
         int end = 0;
         while (end < text.length() && matcher.find(end) && matcher.start() == end) {
@@ -34,9 +51,6 @@ public final class Durations implements ITypeConverter<Duration> {
         }
         if (end == 0 || end < text.length()) {
             throw new TypeConversionException("is no duration: write 5s, 500ms or 1m30s");
-        }
-        if (sum.isZero()) {
-            throw new TypeConversionException("must be above 0: write 5s, 500ms or 1m30s");
         }
         return sum;
     }

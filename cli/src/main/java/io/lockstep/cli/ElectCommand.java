@@ -42,8 +42,9 @@ final class ElectCommand extends ClientCommand {
             names = "--ttl",
             paramLabel = "SECONDS",
             defaultValue = "10",
+            converter = Seconds.class,
             description = "After this time another may lead if this process is gone. Default: 10.")
-    int ttlSeconds;
+    long ttlSeconds;
 
     ElectCommand(Console console) {
         super(console);
@@ -75,13 +76,18 @@ final class ElectCommand extends ClientCommand {
         try (Lease lease = client.sync().openLease(Duration.ofSeconds(ttlSeconds))) {
             Thread farewell = new Thread(lease::close);
             Runtime.getRuntime().addShutdownHook(farewell);
-            try (Leadership leadership =
-                    client.sync().campaign(Bytes.text(name), Bytes.text(proposal), lease, LockCommand.PATIENCE)) {
+            try (Leadership leadership = win(client, proposal, lease)) {
                 print(client.sync().get(leadership.key().getKey(), GetOptions.DEFAULT));
                 return LockCommand.awaitLoss(lease);
             } finally {
                 LockCommand.forget(farewell);
             }
+        }
+    }
+
+    private Leadership win(KvClient client, String proposal, Lease lease) {
+        try (Progress unused = Progress.of(console(), "waiting to be elected")) {
+            return client.sync().campaign(Bytes.text(name), Bytes.text(proposal), lease, LockCommand.PATIENCE);
         }
     }
 

@@ -28,6 +28,11 @@ abstract sealed class EndpointCommand extends ClientCommand {
         super(console);
     }
 
+    @Override
+    boolean prints(Format format) {
+        return true;
+    }
+
     /** One server's answer, or why there is none. */
     record Answer<A>(String endpoint, @Nullable A message, String error, long tookNanos) {}
 
@@ -90,7 +95,7 @@ abstract sealed class EndpointCommand extends ClientCommand {
         static Status ofCluster(Console console) {
             Status status = new Status(console);
             status.wholeCluster = true;
-            status.output.format = Format.table;
+            status.output.given = Format.table;
             status.tellsUpgrade = true;
             return status;
         }
@@ -118,6 +123,11 @@ abstract sealed class EndpointCommand extends ClientCommand {
     static final class Defrag extends EndpointCommand {
         Defrag(Console console) {
             super(console);
+        }
+
+        @Override
+        Progress progress() {
+            return Progress.of(console(), "defragmenting");
         }
 
         @Override

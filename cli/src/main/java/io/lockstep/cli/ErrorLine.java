@@ -1,6 +1,7 @@
 package io.lockstep.cli;
 
 import io.lockstep.cli.output.NoTable;
+import io.lockstep.cli.output.Text;
 import io.lockstep.proto.failure.Reason;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -19,15 +20,24 @@ import picocli.CommandLine.ParseResult;
 final class ErrorLine implements IParameterExceptionHandler, IExecutionExceptionHandler {
     private final Console console;
 
+    /** Whether the command got its words with one char per byte, as those of this module do. */
+    private final boolean ofBytes;
+
     ErrorLine(Console console) {
+        this(console, true);
+    }
+
+    ErrorLine(Console console, boolean ofBytes) {
         this.console = console;
+        this.ofBytes = ofBytes;
     }
 
     @Override
     public int handleParseException(ParameterException error, String[] words) {
-        String message = String.valueOf(error.getMessage()).replace('\n', ' ').strip();
+        String message = ofBytes ? Bytes.text(Misuse.of(error)) : Misuse.of(error);
         String command = error.getCommandLine().getCommandSpec().qualifiedName();
-        console.error(message + (message.endsWith(".") ? " See" : ": see") + " \"" + command + " --help\"");
+        boolean isSentence = message.endsWith(".") || message.endsWith("?");
+        console.error(message + (isSentence ? " See" : "; see") + " \"" + command + " --help\"");
         return CommandFailed.USAGE;
     }
 
@@ -38,6 +48,9 @@ final class ErrorLine implements IParameterExceptionHandler, IExecutionException
 
     /** @return the exit code */
     int report(Exception error) {
+        if (Reason.of(error).equals(Text.LOST) && StandardStreams.isPiped(console)) {
+            return CommandFailed.UNREAD;
+        }
         if (error instanceof CommandFailed known) {
             console.error(String.valueOf(known.getMessage()));
             return known.exitCode();

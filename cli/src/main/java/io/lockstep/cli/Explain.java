@@ -32,6 +32,14 @@ final class Explain {
         return advice.isEmpty() ? what : what + "; " + advice;
     }
 
+    /** A wrong password, a missing one or a missing permission: every member would answer the same. */
+    static boolean isRefusedCaller(ClientException failed) {
+        return switch (failed.code()) {
+            case INVALID_ARGUMENT, PERMISSION_DENIED, UNAUTHENTICATED -> true;
+            default -> false;
+        };
+    }
+
     /** Who else was tried, where the error is the word of one that answered. */
     private static String away(ClientException.Attempts made) {
         List<String> away = made.unreachable();

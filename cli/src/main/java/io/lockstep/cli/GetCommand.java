@@ -88,6 +88,7 @@ final class GetCommand extends ClientCommand {
             paramLabel = "KIND",
             defaultValue = "linearizable",
             converter = ConsistencyConverter.class,
+            completionCandidates = ConsistencyConverter.Candidates.class,
             description =
                     "linearizable (l): sees every acknowledged write. bounded:500ms: lags no more than that. revision:42:"
                             + " has at least that revision. stale (s): what the asked node has, which may lag. Default:"
@@ -101,6 +102,11 @@ final class GetCommand extends ClientCommand {
 
     GetCommand(Console console) {
         super(console);
+    }
+
+    @Override
+    boolean prints(Format format) {
+        return !valueOnly && super.prints(format);
     }
 
     @Override

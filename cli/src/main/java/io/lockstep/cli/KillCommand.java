@@ -56,7 +56,8 @@ final class KillCommand implements Callable<Integer> {
 
     private LocalNode leader(LocalCluster local) {
         OptionalInt leader;
-        try (Readiness readiness = ClusterOptions.readiness(local, console)) {
+        try (Readiness readiness = ClusterOptions.readiness(local, console);
+                Progress unused = Progress.of(console, "waiting for a leader")) {
             leader = readiness.awaitLeader(ELECTION_PATIENCE);
         }
         return local.node(Integer.toString(leader.orElseThrow(

@@ -31,8 +31,7 @@ public final class Kv {
         StandardStreams.prepare();
         int exitCode = run(Bytes.ofArguments(arguments), Console.ofProcess());
         if (System.out.checkError() && exitCode == CommandFailed.DONE) {
-            Console.ofProcess().error(Text.LOST);
-            exitCode = CommandFailed.FAILED;
+            exitCode = new ErrorLine(Console.ofProcess()).report(new CommandFailed(Text.LOST));
         }
         if (arguments.length > 0 && (arguments[0].equals("jepsen") || arguments[0].equals("lab"))) {
             System.exit(exitCode); // a shutdown hook changes the owner of the files that they leave
@@ -60,11 +59,15 @@ public final class Kv {
             return withoutCommand(arguments, console);
         }
         if (named.get(0).equals("help")) {
-            return help(arguments.rest(), console);
+            return help(arguments.withoutConnection().rest(), console);
         }
         Commands.Row command = Commands.named(named);
         if (command.needsServer() && console.shared().isPresent() && Outside.isPossible()) {
             return Outside.run(words, console, console.shared().get().options());
+        }
+        if (command.name().equals("version")
+                || (command.isDelegated() && named.get(0).equals("snapshot"))) {
+            arguments = arguments.withoutConnection();
         }
         if (command.isDelegated()) {
             return delegate(command, arguments.rest(), words[0].equals(named.get(0)), console);
@@ -102,7 +105,7 @@ public final class Kv {
                 case "-V", "--version" -> {
                     return new VersionCommand(console).call();
                 }
-                default -> throw CommandFailed.usage("\"" + option + "\" needs a command: see \"kv help\"");
+                default -> throw CommandFailed.usage(Bytes.quoted(option) + " needs a command: see \"kv help\"");
             }
         }
         help(List.of(), console);
@@ -133,9 +136,12 @@ public final class Kv {
     private static void overview(Console console) {
         StringBuilder text = new StringBuilder("Usage: kv COMMAND [OPTIONS]\n");
         CommandLine.Model.CommandSpec self = CommandLine.Model.CommandSpec.forAnnotatedObject(new Kv());
-        text.append(String.join(" ", self.usageMessage().description())).append("\n\n");
-        for (Commands.Row command : Commands.all()) {
-            text.append(String.format("  %-12s %s%n", command.name(), Commands.summary(command, console)));
+        text.append(String.join(" ", self.usageMessage().description())).append('\n');
+        for (Commands.Topic topic : Commands.TOPICS) {
+            text.append('\n').append(topic.title()).append(":\n");
+            for (Commands.Row command : topic.commands()) {
+                text.append(String.format("  %-12s %s%n", command.name(), Commands.summary(command, console)));
+            }
         }
         for (String line : self.usageMessage().footer()) {
             text.append(line).append('\n');

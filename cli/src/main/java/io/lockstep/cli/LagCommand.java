@@ -1,6 +1,5 @@
 package io.lockstep.cli;
 
-import io.grpc.Status;
 import io.lockstep.api.StatusResponse;
 import io.lockstep.cli.output.Text;
 import io.lockstep.client.ClientException;
@@ -15,7 +14,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -56,10 +54,6 @@ final class LagCommand implements Callable<Integer> {
 
     @Option(names = "--count", paramLabel = "N", description = "End after so many looks. Default: never.")
     int count;
-
-    /** Of a wrong password, or a missing one: no member would answer. */
-    private static final Set<Status.Code> REFUSALS =
-            Set.of(Status.Code.INVALID_ARGUMENT, Status.Code.PERMISSION_DENIED, Status.Code.UNAUTHENTICATED);
 
     private final Console console;
     /** Of the table that is there already. */
@@ -109,7 +103,7 @@ final class LagCommand implements Callable<Integer> {
         try {
             Members.of(client).values().forEach(endpoint -> found.put(endpoint.toString(), endpoint));
         } catch (ClientException failed) {
-            if (REFUSALS.contains(failed.code())) {
+            if (Explain.isRefusedCaller(failed)) {
                 throw new CommandFailed(
                         Explain.failure(failed, connection.who(console).isPresent()));
             }

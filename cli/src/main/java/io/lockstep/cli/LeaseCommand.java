@@ -18,7 +18,7 @@ final class LeaseCommand {
         try {
             return Long.parseUnsignedLong(text, 16);
         } catch (NumberFormatException bad) {
-            throw CommandFailed.usage("\"" + text + "\" is no lease id: write it in hexadecimal");
+            throw CommandFailed.usage(Bytes.quoted(text) + " is no lease id: write it in hexadecimal");
         }
     }
 
@@ -27,7 +27,11 @@ final class LeaseCommand {
             description = "Grants a lease: keys that are put with it go when it ends.",
             footer = {"", "Examples:", "  kv lease grant 60", "  kv put host up --lease 694d71ddacfda227"})
     static final class Grant extends ClientCommand {
-        @Parameters(index = "0", paramLabel = "SECONDS", description = "How long it lives unless it is kept alive.")
+        @Parameters(
+                index = "0",
+                paramLabel = "SECONDS",
+                converter = Seconds.class,
+                description = "How long it lives unless it is kept alive: 90, 90s or 1m30s.")
         long seconds;
 
         Grant(Console console) {
@@ -117,6 +121,11 @@ final class LeaseCommand {
 
         KeepAlive(Console console) {
             super(console);
+        }
+
+        @Override
+        Progress progress() {
+            return once ? super.progress() : Progress.paused(console());
         }
 
         @Override

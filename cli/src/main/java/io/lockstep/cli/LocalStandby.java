@@ -30,7 +30,7 @@ final class LocalStandby {
     }
 
     private static LocalSite first(LocalSite site) {
-        return new LocalSite(site.root(), LocalSite.FIRST);
+        return site.withName(LocalSite.FIRST);
     }
 
     /** A standby is not started unless there is something to follow. */
@@ -54,9 +54,9 @@ final class LocalStandby {
             SiteView now = awaitCaughtUp(standby, look, patience);
             console.say(SitePrinter.line(now));
             if (now.status().role() == Role.FOLLOWS) {
-                console.say("Next: kv put greeting hello; kv get greeting --site " + site.name()
-                        + " --consistency stale --show-staleness; "
-                        + site.typed("lag") + "; " + site.typed("site switch"));
+                console.say("Next: " + first(site).typedCall("put greeting hello", console) + "; "
+                        + site.typedCall("get greeting", console) + " --consistency stale --show-staleness; "
+                        + site.typedCall("lag", console) + "; " + site.typedCall("site switch", console));
             }
         } catch (ClientException failed) {
             throw new CommandFailed("site " + site.name() + " runs, but follows nobody: "
@@ -81,7 +81,7 @@ final class LocalStandby {
         }
     }
 
-    private SiteView awaitCaughtUp(KvClient standby, SiteLook look, Duration patience) {
+    private SiteView awaitCaughtUp(KvClient standby, SiteLook look, Duration patience) throws IOException {
         long deadline = System.nanoTime() + patience.toNanos();
         while (true) {
             SiteView now = look.of(standby);
@@ -98,7 +98,7 @@ final class LocalStandby {
                 throw new CommandFailed("site " + site.name() + " has not caught up within " + patience.toSeconds()
                         + " s: " + SitePrinter.line(now)
                         + (now.problem().isEmpty() ? "" : " (" + now.problem() + ")") + "; see "
-                        + site.command("site status"));
+                        + '"' + site.typedCall("site status", console) + '"');
             }
             LockSupport.parkNanos(PAUSE_NANOS);
         }

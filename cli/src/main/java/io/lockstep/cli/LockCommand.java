@@ -41,8 +41,9 @@ final class LockCommand extends ClientCommand {
             names = "--ttl",
             paramLabel = "SECONDS",
             defaultValue = "10",
+            converter = Seconds.class,
             description = "After this time others get the lock if this process is gone. Default: 10.")
-    int ttlSeconds;
+    long ttlSeconds;
 
     /** Between the command's start and a signal that ends this process. */
     private final Object starting = new Object();
@@ -73,12 +74,18 @@ final class LockCommand extends ClientCommand {
                 lease.close();
             });
             Runtime.getRuntime().addShutdownHook(farewell);
-            try (Lock lock = client.sync().lock(Bytes.text(name), lease, PATIENCE)) {
+            try (Lock lock = acquire(client, lease)) {
                 RangeResponse held = client.sync().get(lock.key(), GetOptions.DEFAULT);
                 return command == null ? hold(held, lease) : execute(command, held);
             } finally {
                 forget(farewell);
             }
+        }
+    }
+
+    private Lock acquire(KvClient client, Lease lease) {
+        try (Progress unused = Progress.of(console(), "waiting for the lock")) {
+            return client.sync().lock(Bytes.text(name), lease, PATIENCE);
         }
     }
 

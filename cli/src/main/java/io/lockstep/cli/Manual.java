@@ -7,7 +7,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
@@ -58,18 +57,21 @@ public final class Manual {
     static Map<String, String> pages(CommandLine kv, Console console, String date) {
         Map<String, String> pages = new TreeMap<>();
         ManualPage all = new ManualPage("kv", "Lockstep's command line", date);
-        all.synopsis("kv COMMAND [OPTIONS]").heading("COMMANDS");
-        kv.getSubcommands().forEach((name, command) -> {
-            if (List.of(command.getCommandSpec().aliases()).contains(name)) {
-                return;
+        all.synopsis("kv COMMAND [OPTIONS]");
+        for (Commands.Topic topic : Commands.TOPICS) {
+            all.heading(topic.title().toUpperCase(Locale.ROOT));
+            for (Commands.Row row : topic.commands()) {
+                String name = row.name();
+                String summary = Commands.summary(row, console);
+                boolean hasPage = !name.equals("help");
+                all.item(hasPage ? "kv-" + name + "(1)" : "kv " + name, summary);
+                if (hasPage) {
+                    CommandLine command =
+                            Objects.requireNonNull(kv.getSubcommands().get(name));
+                    pages.put("kv-" + name, page(name, command, summary, date));
+                }
             }
-            String summary = Commands.summary(Commands.named(List.of(name)), console);
-            boolean hasPage = !name.equals("help");
-            all.item(hasPage ? "kv-" + name + "(1)" : "kv " + name, summary);
-            if (hasPage) {
-                pages.put("kv-" + name, page(name, command, summary, date));
-            }
-        });
+        }
         pages.put("kv", all.footer(kv.getCommandSpec().usageMessage().footer()).toString());
         return pages;
     }
@@ -95,15 +97,7 @@ public final class Manual {
     }
 
     private static String synopsis(CommandLine command, String name) {
-        CommandSpec spec = command.getCommandSpec();
-        StringBuilder words = new StringBuilder(name).append(" [OPTIONS]");
-        spec.positionalParameters()
-                .forEach(parameter -> words.append(' ')
-                        .append(
-                                parameter.arity().min() == 0
-                                        ? "[" + parameter.paramLabel() + "]"
-                                        : parameter.paramLabel()));
-        return words.toString();
+        return (name + " [OPTIONS] " + Misuse.parameters(command.getCommandSpec())).strip();
     }
 
     /** Those that all of several commands have: they are described once. */

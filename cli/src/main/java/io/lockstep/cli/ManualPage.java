@@ -59,8 +59,8 @@ final class ManualPage {
 
     ManualPage options(CommandLine command, Predicate<String> wanted) {
         Help help = new Help(command.getCommandSpec(), PLAIN);
-        for (OptionSpec option : command.getCommandSpec().options()) {
-            if (!option.hidden() && wanted.test(option.longestName())) {
+        for (OptionSpec option : HelpSections.options(command.getCommandSpec())) {
+            if (wanted.test(option.longestName())) {
                 item(help.createDefaultOptionRenderer().render(option, help.parameterLabelRenderer(), PLAIN));
             }
         }

@@ -3,6 +3,7 @@ package io.lockstep.cli;
 import io.lockstep.api.Member;
 import io.lockstep.api.MemberAddResponse;
 import io.lockstep.api.ResponseHeader;
+import io.lockstep.cli.output.Format;
 import io.lockstep.cli.output.MemberPrinter;
 import io.lockstep.cli.output.Text;
 import io.lockstep.client.KvClient;
@@ -23,8 +24,17 @@ abstract sealed class MemberCommand extends ClientCommand {
             return Long.parseUnsignedLong(text, 16);
         } catch (NumberFormatException e) {
             throw CommandFailed.usage(
-                    "\"" + text + "\" is not the hexadecimal id of a member: \"kv member list\" shows them");
+                    Bytes.quoted(text) + " is not the hexadecimal id of a member: \"kv member list\" shows them");
         }
+    }
+
+    private static List<String> texts(List<String> arguments) {
+        return arguments.stream().map(Bytes::text).toList();
+    }
+
+    @Override
+    boolean prints(Format format) {
+        return format == Format.simple || format == Format.json;
     }
 
     MemberPrinter members() {
@@ -65,8 +75,8 @@ abstract sealed class MemberCommand extends ClientCommand {
 
         @Override
         int run(KvClient client, Text out) {
-            MemberAddResponse answer = Waiting.on(client.cluster().add(peerUrls, learner));
-            members().added(out, answer, name, peerUrls);
+            MemberAddResponse answer = Waiting.on(client.cluster().add(texts(peerUrls), learner));
+            members().added(out, answer, Bytes.text(name), texts(peerUrls));
             return CommandFailed.DONE;
         }
     }
@@ -128,7 +138,8 @@ abstract sealed class MemberCommand extends ClientCommand {
 
         @Override
         int run(KvClient client, Text out) {
-            var answer = Waiting.on(client.cluster().update(id(member), peerUrls == null ? List.of() : peerUrls));
+            var answer =
+                    Waiting.on(client.cluster().update(id(member), peerUrls == null ? List.of() : texts(peerUrls)));
             return done(out, answer.getHeader(), answer.getMembersList(), "updated in");
         }
     }

@@ -1,5 +1,6 @@
 package io.lockstep.cli;
 
+import io.lockstep.cli.output.Format;
 import io.lockstep.cli.output.Text;
 import io.lockstep.client.Consistency;
 import io.lockstep.client.KvClient;
@@ -16,11 +17,17 @@ final class MemberListCommand extends ClientCommand {
             paramLabel = "KIND",
             defaultValue = "linearizable",
             converter = ConsistencyConverter.class,
+            completionCandidates = ConsistencyConverter.Candidates.class,
             description = "linearizable (l), or stale (s): what the asked node knows. Default: linearizable.")
     Consistency consistency = Consistency.linearizable();
 
     MemberListCommand(Console console) {
         super(console);
+    }
+
+    @Override
+    boolean prints(Format format) {
+        return true;
     }
 
     @Override

@@ -2,10 +2,14 @@ package io.lockstep.cli;
 
 import io.lockstep.api.MoveLeaderResponse;
 import io.lockstep.api.StatusResponse;
+import io.lockstep.cli.output.Format;
 import io.lockstep.cli.output.Text;
 import io.lockstep.client.ClientException;
 import io.lockstep.client.Endpoint;
 import io.lockstep.client.KvClient;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -28,6 +32,11 @@ final class MoveLeaderCommand extends ClientCommand {
     }
 
     @Override
+    boolean prints(Format format) {
+        return format == Format.simple || format == Format.json;
+    }
+
+    @Override
     void check() {
         MemberCommand.id(member);
         output.printer().moved(console().text(), 0, 0, MoveLeaderResponse.getDefaultInstance());
@@ -35,11 +44,14 @@ final class MoveLeaderCommand extends ClientCommand {
 
     @Override
     int run(KvClient client, Text out) {
-        for (Endpoint endpoint : connection.endpoints(console()).values()) {
+        List<ClientException> failures = new ArrayList<>();
+        Collection<Endpoint> endpoints = connection.endpoints(console()).values();
+        for (Endpoint endpoint : endpoints) {
             StatusResponse status;
             try {
                 status = client.sync().status(endpoint);
-            } catch (ClientException unreachable) {
+            } catch (ClientException failed) {
+                failures.add(failed);
                 continue;
             }
             long self = status.getHeader().getMemberId();
@@ -50,7 +62,12 @@ final class MoveLeaderCommand extends ClientCommand {
                 return CommandFailed.DONE;
             }
         }
+        if (failures.size() == endpoints.size()) {
+            throw failures.stream().filter(Explain::isRefusedCaller).findFirst().orElse(failures.get(0));
+        }
         throw new CommandFailed(
-                "no leader endpoint given at " + connection.endpoints(console()).keySet());
+                "no leader endpoint given at " + connection.endpoints(console()).keySet()
+                        + (failures.isEmpty() ? "" : " (" + failures.get(0).getMessage() + ")")
+                        + ": \"kv endpoint status --cluster -w table\" shows the leader");
     }
 }

@@ -66,6 +66,7 @@ final class OtherSite {
         Connection there = new Connection();
         there.endpoints = where;
         there.timeout = here.timeout;
+        there.etcdctl.inherit(here.etcdctl);
         boolean ownFiles = ca != null || certificate != null || key != null;
         there.ca = ownFiles ? ca : here.ca;
         there.certificate = ownFiles ? certificate : here.certificate;

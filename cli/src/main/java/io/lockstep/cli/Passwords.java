@@ -1,7 +1,6 @@
 package io.lockstep.cli;
 
 import io.lockstep.cli.shell.Editor;
-import io.lockstep.cli.shell.Script;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Arrays;
@@ -43,8 +42,16 @@ final class Passwords {
         String ask(String prompt);
     }
 
-    /** A shell has the terminal to itself; other commands have the process's, if it has one. */
     private static Optional<Prompter> prompter(Console console) {
+        return terminal(console).map(terminal -> prompt -> {
+            try (Progress unused = Progress.paused(console)) {
+                return terminal.ask(prompt);
+            }
+        });
+    }
+
+    /** A shell has the terminal to itself; other commands have the process's, if it has one. */
+    private static Optional<Prompter> terminal(Console console) {
         if (console.shared().isPresent()) {
             return console.shared().get().prompter();
         }
@@ -76,12 +83,10 @@ final class Passwords {
 
     /** Another password may be on the next line. */
     private static String line(Console console) {
-        try {
-            String password = new Script(console.in())
-                    .next("")
-                    .map(Bytes::text)
-                    .orElse("")
-                    .replace("\r", "");
+        console.prompt("Type the password, which will be visible:");
+        try (Progress unused = Progress.paused(console)) {
+            String password =
+                    console.lines().next("").map(Bytes::text).orElse("").replace("\r", "");
             if (password.isEmpty()) {
                 throw CommandFailed.usage("the password is empty: give it on standard input, or with --password");
             }

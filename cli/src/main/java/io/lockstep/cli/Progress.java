@@ -57,6 +57,15 @@ final class Progress implements AutoCloseable, Runnable {
         return progress;
     }
 
+    /** Shows nothing until it is closed: a person types, or the command runs for as long as the user likes. */
+    static Progress paused(Console console) {
+        Progress pause = new Progress(console.err() instanceof StatusLine line ? line : null, "");
+        if (pause.line != null) {
+            pause.line.begin(pause);
+        }
+        return pause;
+    }
+
     /** The next step begins, and has no numbers yet. */
     void step(String next) {
         amount = null;

@@ -96,15 +96,19 @@ final class PutCommand extends ClientCommand {
     }
 
     private long leaseId() {
+        if (lease == null) {
+            return 0;
+        }
         try {
-            return lease == null ? 0 : Long.parseLong(lease, 16);
+            return Long.parseLong(lease, 16);
         } catch (NumberFormatException bad) {
-            throw CommandFailed.usage("--lease \"" + lease + "\" is no lease id: write it in hexadecimal");
+            throw CommandFailed.usage("--lease " + Bytes.quoted(lease) + " is no lease id: write it in hexadecimal");
         }
     }
 
     private ByteString fromInput() {
-        try {
+        console().prompt("Type the value, and end it with Ctrl-D:");
+        try (Progress unused = Progress.paused(console())) {
             ByteString read = ByteString.readFrom(console().in());
             if (read.isEmpty()) {
                 throw CommandFailed.usage("there is no VALUE, and standard input is empty: nothing was written;"

@@ -50,6 +50,11 @@ public final class Rehearsal {
         try (PrintStream nowhere = new PrintStream(OutputStream.nullOutputStream(), true)) {
             Console console =
                     new Console(new ByteArrayInputStream(new byte[0]), nowhere, nowhere, Map.of(), folder, false);
+            StatusLine line = new StatusLine(nowhere);
+            StandardStreams.prepare();
+            Kv.run(
+                    new String[] {"get", "greeting"},
+                    new Console(console.in(), line.sharedWith(nowhere), line, Map.of(), folder, true));
             Kv.run(new String[] {"get", "greeting"}, console);
             Kv.run(new String[] {"get", "greeting", "-w", "json"}, console);
             Kv.run(new String[] {"put", "greeting", "hello"}, console);

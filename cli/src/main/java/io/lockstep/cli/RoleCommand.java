@@ -140,7 +140,7 @@ final class RoleCommand {
                 case "read" -> Permission.Type.READ;
                 case "write" -> Permission.Type.WRITE;
                 case "readwrite" -> Permission.Type.READWRITE;
-                default -> throw CommandFailed.usage("\"" + type + "\" is none of read, write and readwrite");
+                default -> throw CommandFailed.usage(Bytes.quoted(type) + " is none of read, write and readwrite");
             };
         }
 

@@ -53,7 +53,7 @@ public final class Shared implements AutoCloseable {
             settings = wanted;
             kept = opened;
         }
-        return kept.withTimeout(command.timeout());
+        return kept.withTimeout(command.timeout(console));
     }
 
     @Override

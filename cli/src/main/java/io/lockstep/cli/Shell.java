@@ -2,6 +2,7 @@ package io.lockstep.cli;
 
 import io.lockstep.cli.shell.Editor;
 import io.lockstep.cli.shell.Lines;
+import io.lockstep.cli.shell.Script;
 import io.lockstep.cli.shell.Words;
 import io.lockstep.cli.shell.Words.NotReadable;
 import java.io.IOException;
@@ -77,16 +78,23 @@ final class Shell {
     /** A whole one: a script's line goes on while a quote is open; a terminal sees to that itself. */
     private Optional<String> next() throws IOException {
         Optional<String> line = lines.next(terminal.isPresent() ? prompt.text() : "");
-        while (line.isPresent()
-                && terminal.isEmpty()
-                && !Words.read(line.get()).open().isEmpty()) {
+        if (line.isEmpty() || terminal.isPresent()) {
+            return line;
+        }
+        StringBuilder whole = new StringBuilder(line.get());
+        for (String open = Words.read(line.get()).open(); !open.isEmpty(); ) {
             Optional<String> more = lines.next("");
             if (more.isEmpty()) {
                 break;
             }
-            line = Optional.of(line.get() + "\n" + more.get());
+            if (whole.append('\n').append(more.get()).length() > Script.MAX_LINE_BYTES) {
+                throw new IOException(
+                        "the quote " + open + " is not closed within " + (Script.MAX_LINE_BYTES >> 20) + " MiB");
+            }
+            // Only the new line is read, or a quote that is never closed would take quadratic time.
+            open = Words.read(open + "\n" + more.get()).open();
         }
-        return line;
+        return Optional.of(whole.toString());
     }
 
     /** Who types "kv get" means "get". */

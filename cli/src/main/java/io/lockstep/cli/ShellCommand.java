@@ -3,7 +3,6 @@ package io.lockstep.cli;
 import io.lockstep.cli.Passwords.Prompter;
 import io.lockstep.cli.shell.Editor;
 import io.lockstep.cli.shell.Lines;
-import io.lockstep.cli.shell.Script;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -83,7 +82,7 @@ final class ShellCommand implements Callable<Integer> {
     }
 
     private int script() throws IOException {
-        Lines lines = new Script(console.in());
+        Lines lines = console.lines();
         try (Shared shared = shared(Optional.empty())) {
             return new Shell(lines, console.within(shared, lines.input()), shared, stop, Optional.empty()).run();
         }

@@ -56,6 +56,11 @@ final class SiteLostCommand extends ClientCommand {
     }
 
     @Override
+    Progress progress() {
+        return Progress.of(console(), "listing the changes");
+    }
+
+    @Override
     int run(KvClient client, Text out) {
         if (since > 0) {
             Optional<KvClient> leads = otherIfKnown(client);

@@ -62,6 +62,9 @@ final class SiteReplayCommand extends ClientCommand {
     @Override
     void check() {
         String name = readsInput() ? "standard input" : Bytes.text(file);
+        if (readsInput()) {
+            console().prompt("Paste the list, and end it with Ctrl-D:");
+        }
         try {
             changes = LostList.read(readsInput() ? read(console().in()) : readFile(name));
         } catch (NoSuchFileException missing) {
@@ -93,7 +96,9 @@ final class SiteReplayCommand extends ClientCommand {
         Replay replay = new Replay(client, changes);
         ReplayPlan plan = new ReplayPlan(changes, replay.found());
         if (!dryRun) {
-            write(replay, plan);
+            try (Progress progress = Progress.of(console(), "writing")) {
+                write(replay, plan, progress);
+            }
         }
         Map<Verdict, Long> counts = new EnumMap<>(Verdict.class);
         for (LostChange change : plan.changes()) {
@@ -110,9 +115,10 @@ final class SiteReplayCommand extends ClientCommand {
         return conflicts == 0 ? CommandFailed.DONE : CommandFailed.FAILED;
     }
 
-    private void write(Replay replay, ReplayPlan plan) {
+    private void write(Replay replay, ReplayPlan plan, Progress progress) {
         long written = 0;
         for (List<LostChange> batch : ReplayBatches.of(plan.groups())) {
+            progress.count(written, changes.size(), "changes");
             try {
                 if (!replay.write(batch)) {
                     throw stopped(written, "a client has just changed one of the keys; run the command again");

@@ -50,6 +50,11 @@ final class SiteSwitchCommand extends SiteCommand {
     }
 
     @Override
+    Progress progress() {
+        return Progress.of(console(), "switching");
+    }
+
+    @Override
     void change(KvClient client, Text out) {
         SiteLook look = new SiteLook(console());
         SiteView site = look.of(client);

@@ -35,9 +35,10 @@ final class SiteVerifyCommand extends ClientCommand {
     int run(KvClient client, Text out) {
         SiteLook look = new SiteLook(console());
         SiteStatus here = look.of(client).status();
-        try (KvClient there = other.open(here, connection, console())) {
+        try (KvClient there = other.open(here, connection, console());
+                Progress progress = Progress.of(console(), "comparing the sites")) {
             requireSameHistory(client, here, there);
-            Compared result = new StoreComparison(client, there).run();
+            Compared result = new StoreComparison(client, there, progress).run();
             result.print(out, output.format, look.name(client.endpoints()), look.name(there.endpoints()));
             return result.isEqual() ? CommandFailed.DONE : CommandFailed.FAILED;
         }

@@ -31,8 +31,12 @@ final class StandardStreams {
         return (errors.startsWith("/dev/pts/") || errors.startsWith("/dev/tty")) && !isPiped();
     }
 
-    /** Whether another program reads standard output. */
-    static boolean isPiped() {
+    /** Whether another program reads the console's output. */
+    static boolean isPiped(Console console) {
+        return console.out() == System.out && isPiped();
+    }
+
+    private static boolean isPiped() {
         String output = target(1);
         return output.startsWith("pipe:") || output.startsWith("socket:");
     }

@@ -55,7 +55,8 @@ final class StartCommand implements Callable<Integer> {
                         + " are answered; " + local.site().command("start all") + " starts the rest");
                 return CommandFailed.DONE;
             }
-            try (Readiness readiness = ClusterOptions.readiness(local, console)) {
+            try (Readiness readiness = ClusterOptions.readiness(local, console);
+                    Progress unused = Progress.of(console, "waiting for the nodes")) {
                 readiness.await(started, patience, console);
             }
         }

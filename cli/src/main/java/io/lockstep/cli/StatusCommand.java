@@ -39,7 +39,8 @@ final class StatusCommand implements Callable<Integer> {
         LocalSite site = cluster.site(console);
         try (LocalCluster local = LocalCluster.look(site, console)) {
             List<Optional<StatusResponse>> statuses;
-            try (Readiness readiness = ClusterOptions.readiness(local, console)) {
+            try (Readiness readiness = ClusterOptions.readiness(local, console);
+                    Progress unused = Progress.of(console, "waiting for the nodes")) {
                 statuses = readiness.statuses();
             }
             TextTable table =

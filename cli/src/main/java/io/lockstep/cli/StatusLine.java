@@ -77,6 +77,7 @@ final class StatusLine extends PrintStream {
 
     synchronized void end(Progress progress) {
         running.remove(progress);
+        isInLine = false; // the answer to a prompt ends its line, and does not pass through here
         erase();
     }
 

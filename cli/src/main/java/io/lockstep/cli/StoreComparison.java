@@ -24,8 +24,10 @@ final class StoreComparison {
 
     private final KvClient here;
     private final KvClient there;
+    private final Progress progress;
 
-    StoreComparison(KvClient here, KvClient there) {
+    StoreComparison(KvClient here, KvClient there, Progress progress) {
+        this.progress = progress;
         this.here = here;
         this.there = there;
     }
@@ -79,7 +81,7 @@ final class StoreComparison {
         long different = 0;
         List<Compared.Pair> first = new ArrayList<>();
         for (Optional<Compared.Pair> pair = pairs.next(); pair.isPresent(); pair = pairs.next()) {
-            keys++;
+            progress.count(++keys, 0, "keys");
             if (!pair.get().isEqual()) {
                 different++;
                 if (first.size() < MOST_NAMED) {

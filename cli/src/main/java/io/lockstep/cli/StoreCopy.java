@@ -54,9 +54,11 @@ final class StoreCopy {
         for (int left = TRIES - 1; ; left--) {
             StoreCopy copy = at(client);
             long revision = copy.origin.revision();
-            try (ImportedBackup backup = ImportedBackup.begin(folder, copy.origin)) {
-                long keys = copy.into(backup);
-                target.write(backup::writeTo);
+            try (Progress progress = Progress.of(console, "copying");
+                    ImportedBackup backup = ImportedBackup.begin(folder, copy.origin)) {
+                long keys = copy.into(backup, progress);
+                progress.step("saving the backup");
+                target.write(out -> backup.writeTo(progress.counting(out)));
                 return "imported " + keys + " keys at revision " + revision;
             } catch (ClientException failed) {
                 if (failed.code() != Status.Code.OUT_OF_RANGE) {
@@ -83,7 +85,7 @@ final class StoreCopy {
     }
 
     /** @return how many keys there are */
-    private long into(ImportedBackup backup) {
+    private long into(ImportedBackup backup, Progress progress) {
         CompletableFuture<List<Event>> changes = new CompletableFuture<>();
         WatchCreateRequest everything = WatchCreateRequest.newBuilder()
                 .setKey(KeyPages.ZERO)
@@ -92,7 +94,7 @@ final class StoreCopy {
                 .build();
         try (Watch watch = client.watch(everything, new Changes(origin.revision(), changes))) {
             changes.whenComplete((events, failure) -> watch.close());
-            long keys = keys(backup);
+            long keys = keys(backup, progress);
             changes.completeOnTimeout(List.of(), CHANGES_PATIENCE_SECONDS, TimeUnit.SECONDS);
             List<Event> events = Waiting.on(changes);
             if (events.isEmpty()) {
@@ -135,12 +137,13 @@ final class StoreCopy {
                 .getCount();
     }
 
-    private long keys(ImportedBackup backup) {
+    private long keys(ImportedBackup backup, Progress progress) {
         KeyPages pages = new KeyPages(client, origin.revision());
         long keys = 0;
         for (List<KeyValue> page = pages.next(); !page.isEmpty(); page = pages.next()) {
             backup.put(page);
             keys += page.size();
+            progress.count(keys, 0, "keys");
             hasNewestKey |= page.stream().anyMatch(key -> key.getModRevision() == origin.revision());
         }
         return keys;

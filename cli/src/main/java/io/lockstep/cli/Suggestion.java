@@ -1,25 +1,74 @@
 package io.lockstep.cli;
 
 import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
 
 /** What somebody may have meant to type. */
 final class Suggestion {
     private static final int MAX_DISTANCE = 2;
 
+    /** Words that mean the same, here or in other programs. Of those that are commands, the first is proposed. */
+    private static final List<List<String>> SYNONYMS = List.of(
+            List.of("put", "set", "write", "mk"),
+            List.of("get", "read", "cat", "show"),
+            List.of("del", "delete", "remove", "revoke", "rm", "rmdir", "unset"),
+            List.of("ls", "list", "keys", "dir", "scan", "tree"),
+            List.of("add", "grant", "create", "new"),
+            List.of("export", "dump"),
+            List.of("import", "load"),
+            List.of("txn", "transaction", "cas"),
+            List.of("down", "stop", "shutdown"),
+            List.of("node", "server", "serve"),
+            List.of("defrag", "defragment"),
+            List.of("snapshot save", "save", "backup"),
+            List.of("endpoint health", "health", "cluster-health", "ping"),
+            List.of("timetolive", "ttl"),
+            List.of("keep-alive", "renew", "refresh"));
+
     private Suggestion() {}
 
-    /** {@code ; did you mean "get"?}, or nothing. */
+    /** @param commands all names, also those of two words */
+    static String ofCommand(String typed, List<String> commands) {
+        List<String> single =
+                commands.stream().filter(name -> !name.contains(" ")).toList();
+        List<String> inGroups =
+                commands.stream().filter(name -> name.endsWith(" " + typed)).toList();
+        return synonym(typed, commands)
+                .or(() -> inGroups.stream().findFirst())
+                .map(Suggestion::question)
+                .orElseGet(() -> of(typed, single));
+    }
+
+    /** @param members the second words of a group's commands */
+    static String ofMember(String typed, List<String> members) {
+        return synonym(typed, members).map(Suggestion::question).orElseGet(() -> of(typed, members));
+    }
+
+    private static Optional<String> synonym(String typed, List<String> known) {
+        return SYNONYMS.stream()
+                .filter(same -> same.contains(typed.toLowerCase(Locale.ROOT)))
+                .flatMap(List::stream)
+                .filter(known::contains)
+                .findFirst();
+    }
+
+    private static String question(String meant) {
+        return ", did you mean \"" + meant + "\"?";
+    }
+
+    /** {@code , did you mean "get"?}, or nothing. */
     static String of(String typed, List<String> known) {
         String best = "";
         int bestDistance = MAX_DISTANCE + 1;
         for (String candidate : known) {
-            int distance = distance(typed, candidate);
+            int distance = distance(typed.toLowerCase(Locale.ROOT), candidate.toLowerCase(Locale.ROOT));
             if (distance < bestDistance && distance < candidate.length()) {
                 best = candidate;
                 bestDistance = distance;
             }
         }
-        return best.isEmpty() ? "" : ", did you mean \"" + best + "\"?";
+        return best.isEmpty() ? "" : question(best);
     }
 
     /** How many letters must be added, removed or changed. */

@@ -18,7 +18,7 @@ final class Switch implements ITypeConverter<Boolean> {
     @Override
     public Boolean convert(String word) {
         if (!ON.contains(word) && !OFF.contains(word)) {
-            throw new TypeConversionException("\"" + word + "\" is neither \"true\" nor \"false\"");
+            throw new TypeConversionException("is neither \"true\" nor \"false\"");
         }
         return ON.contains(word);
     }

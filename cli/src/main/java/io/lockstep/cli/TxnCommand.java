@@ -15,7 +15,7 @@ import picocli.CommandLine.Option;
             "",
             "Three sections, each ended by a blank line: conditions; requests if all hold; requests if not.",
             "Conditions: value, version, create, mod or lease, of a key, then = != < >. Requests: get, put, del with",
-            "their options.",
+            "their options. Input that is empty, is cut off or has a fourth section is refused, and nothing is run.",
             "",
             "Examples:",
             "  kv txn <<END",
@@ -46,7 +46,7 @@ final class TxnCommand extends ClientCommand {
     @Override
     int run(KvClient client, Text out) {
         TxnRequest request;
-        try {
+        try (Progress unused = Progress.paused(console())) {
             request = new TxnInput(console(), interactive).read();
         } catch (IOException unreadable) {
             throw new UncheckedIOException("cannot read the transaction from standard input", unreadable);

@@ -1,16 +1,17 @@
 package io.lockstep.cli;
 
-import io.lockstep.api.Compare;
 import io.lockstep.api.RequestOp;
 import io.lockstep.api.TxnRequest;
-import io.lockstep.cli.shell.Lines;
 import io.lockstep.cli.shell.Script;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
 
@@ -27,217 +28,152 @@ import picocli.CommandLine.ParameterException;
  *
  * </pre>
  *
- * More lenient than etcdctl in two points: no blanks are needed around the operator, and the end of the input ends the
- * section.
+ * Input that is empty, is cut off or continues after the end is refused, so that a part of a transaction is never written. Only the last blank
+ * line may be missing, and only if the last section writes nothing.
  */
 final class TxnInput {
-    private static final Pattern CONDITION =
-            Pattern.compile("\\s*(\\w+)\\(\\s*(\"(?:[^\"\\\\]|\\\\.)*\"|[^\\s\")]+)\\s*\\)\\s*(\\S+?)\\s*"
-                    + "(\"(?:[^\"\\\\]|\\\\.)*\"|[^\\s\"]+)\\s*");
-    private static final Pattern WORD = Pattern.compile("\"(?:[^\"\\\\]|\\\\.)*\"|'[^']*'|[^'\"\\s]\\S*");
-    private static final String EXAMPLE = "write for example mod(\"key\") > \"0\"";
+    /** The largest value of {@code --max-txn-ops}. */
+    private static final int MAX_LINES = 100_000;
 
-    private final Lines input;
+    /** A program may keep the pipe open while it waits for the answer. */
+    private static final long SILENCE_MILLIS = 500;
+
+    private static final String FORM = "a transaction is conditions, a blank line, requests for when they hold, a blank"
+            + " line, requests for when they don't, and a blank line";
+
+    private final Script input;
     private final Console console;
     private final boolean prompts;
+    private int lineNumber;
+    private boolean hasEnded;
 
-    /** @param prompts whether to say what is expected next */
+    /** @param prompts whether to say on standard output what is expected next */
     TxnInput(Console console, boolean prompts) {
-        this.input = new Script(console.in());
+        this.input = console.lines();
         this.console = console;
         this.prompts = prompts;
     }
 
     TxnRequest read() throws IOException {
         TxnRequest.Builder txn = TxnRequest.newBuilder();
-        for (String line : section("compares:")) {
-            txn.addCompare(condition(line));
+        txn.addAllCompare(section("compares:", TxnLine::condition));
+        txn.addAllSuccess(section("success requests (get, put, del):", this::request));
+        boolean lacksLastSection = hasEnded;
+        txn.addAllFailure(section("failure requests (get, put, del):", this::request));
+        boolean lacksLastLine = hasEnded;
+        requireNothingMore();
+        if (txn.getCompareCount() + txn.getSuccessCount() + txn.getFailureCount() == 0) {
+            throw refused("the input is empty; " + FORM);
         }
-        for (String line : section("success requests (get, put, del):")) {
-            txn.addSuccess(request(line));
-        }
-        for (String line : section("failure requests (get, put, del):")) {
-            txn.addFailure(request(line));
+        if (lacksLastSection
+                || (lacksLastLine && !txn.getFailureList().stream().allMatch(RequestOp::hasRequestRange))) {
+            throw refused("the input ends after line " + lineNumber + ", and may be cut off; " + FORM);
         }
         return txn.build();
     }
 
-    private List<String> section(String prompt) throws IOException {
+    private <T> List<T> section(String prompt, Function<String, T> reader) throws IOException {
         if (prompts) {
             console.say(prompt);
+        } else if (!hasEnded) {
+            console.prompt(prompt.replace(":", ", then a blank line:"));
         }
-        List<String> lines = new ArrayList<>();
+        List<T> read = new ArrayList<>();
         for (String line = line(); !line.isBlank(); line = line()) {
-            lines.add(line);
+            if (input.isUnfinished()) {
+                throw refused(place(line) + " has no line end, and may be cut off; " + FORM);
+            }
+            if (read.size() == MAX_LINES) {
+                throw refused("line " + lineNumber + ": a section may have " + MAX_LINES + " lines at most");
+            }
+            try {
+                read.add(reader.apply(line));
+            } catch (IllegalArgumentException | CommandFailed wrong) {
+                throw refused(place(line) + ": " + wrong.getMessage());
+            }
         }
-        return lines;
+        return read;
     }
 
     /** The next line, empty at the end. */
     private String line() throws IOException {
-        return input.next("").orElse("").replace("\r", "");
+        return counted(hasEnded ? Optional.empty() : input.next(""));
     }
 
-    static Compare condition(String line) {
-        Matcher matcher = CONDITION.matcher(line);
-        if (!matcher.matches()) {
-            throw CommandFailed.usage("cannot read the condition: " + line + ": " + EXAMPLE);
-        }
-        Compare.Builder compare = Compare.newBuilder().setKey(Bytes.of(unquote(matcher.group(2))));
-        String value = unquote(matcher.group(4));
-        switch (matcher.group(1)) {
-            case "ver", "version" ->
-                compare.setTarget(Compare.CompareTarget.VERSION).setVersion(number(value, 10, line));
-            case "c", "create" ->
-                compare.setTarget(Compare.CompareTarget.CREATE).setCreateRevision(number(value, 10, line));
-            case "m", "mod" -> compare.setTarget(Compare.CompareTarget.MOD).setModRevision(number(value, 10, line));
-            case "val", "value" ->
-                compare.setTarget(Compare.CompareTarget.VALUE).setValue(Bytes.of(value));
-            case "lease" -> compare.setTarget(Compare.CompareTarget.LEASE).setLease(number(value, 16, line));
-            default ->
-                throw CommandFailed.usage("cannot read the condition: " + line + ": \"" + matcher.group(1)
-                        + "\" is none of value, version, create, mod, lease");
-        }
-        compare.setResult(
-                switch (matcher.group(3)) {
-                    case "=" -> Compare.CompareResult.EQUAL;
-                    case "!=" -> Compare.CompareResult.NOT_EQUAL;
-                    case "<" -> Compare.CompareResult.LESS;
-                    case ">" -> Compare.CompareResult.GREATER;
-                    default ->
-                        throw CommandFailed.usage("cannot read the condition: " + line + ": \"" + matcher.group(3)
-                                + "\" is none of = != < >");
-                });
-        return compare.build();
+    private String counted(Optional<String> line) {
+        hasEnded = line.isEmpty();
+        lineNumber += hasEnded ? 0 : 1;
+        return line.orElse("");
     }
 
-    private static long number(String text, int radix, String line) {
+    /** In a shell the next command follows, and a person at a terminal expects the answer now. */
+    private void requireNothingMore() throws IOException {
+        while (!hasEnded && console.shared().isEmpty() && !console.isTyped()) {
+            String line = input.input().available() > 0 ? line() : counted(nextUnlessSilent());
+            if (!line.isBlank()) {
+                throw refused(place(line) + " follows the end of the transaction; " + FORM);
+            }
+        }
+    }
+
+    private Optional<String> nextUnlessSilent() throws IOException {
+        FutureTask<Optional<String>> reading = new FutureTask<>(() -> input.next(""));
+        Thread reader = new Thread(reading, "kv-input");
+        reader.setDaemon(true);
+        reader.start();
         try {
-            return Long.parseLong(text, radix);
-        } catch (NumberFormatException bad) {
-            throw CommandFailed.usage("cannot read the condition: " + line + ": \"" + text + "\" is no "
-                    + (radix == 16 ? "lease id in hexadecimal" : "number"));
+            return reading.get(SILENCE_MILLIS, TimeUnit.MILLISECONDS);
+        } catch (TimeoutException silent) {
+            return Optional.empty();
+        } catch (ExecutionException failed) {
+            throw new IOException(failed.getCause());
+        } catch (InterruptedException ended) {
+            throw Waiting.interrupted();
         }
     }
 
-    private static <C extends ClientCommand> C parse(C command, String[] arguments) {
-        Switch.into(new CommandLine(command))
-                .setCaseInsensitiveEnumValuesAllowed(true)
-                .setExpandAtFiles(false)
-                .parseArgs(arguments);
-        command.check();
-        return command;
+    private String place(String line) {
+        return "line " + lineNumber + " (" + Bytes.shortened(line.strip()) + ")";
+    }
+
+    private static CommandFailed refused(String why) {
+        return CommandFailed.usage("nothing was run: " + why);
     }
 
     private RequestOp request(String line) {
-        List<String> words = words(line);
-        String[] arguments = words.subList(1, words.size()).toArray(String[]::new);
-        try {
-            return switch (words.get(0)) {
-                case "put" -> {
-                    PutCommand put = parse(new PutCommand(console), arguments);
-                    if (put.value == null && !put.keepValue) {
-                        throw CommandFailed.usage("a put inside a transaction needs its value on the line: " + line);
-                    }
-                    yield RequestOp.newBuilder().setRequestPut(put.request()).build();
+        List<String> words = TxnLine.words(line);
+        RequestOp.Builder request = RequestOp.newBuilder();
+        switch (words.get(0)) {
+            case "put" -> {
+                PutCommand put = parse(new PutCommand(console), words);
+                if (put.readsInput()) {
+                    throw new IllegalArgumentException("a put inside a transaction needs its value on the line");
                 }
-                case "get" ->
-                    RequestOp.newBuilder()
-                            .setRequestRange(
-                                    parse(new GetCommand(console), arguments).request())
-                            .build();
-                case "del" ->
-                    RequestOp.newBuilder()
-                            .setRequestDeleteRange(
-                                    parse(new DelCommand(console), arguments).request())
-                            .build();
-                default ->
-                    throw CommandFailed.usage(
-                            "cannot read the request: " + line + ": \"" + words.get(0) + "\" is none of get, put, del");
-            };
-        } catch (ParameterException bad) {
-            throw CommandFailed.usage("cannot read the request: " + line + ": " + bad.getMessage());
+                request.setRequestPut(put.request());
+            }
+            case "get" ->
+                request.setRequestRange(parse(new GetCommand(console), words).request());
+            case "del" ->
+                request.setRequestDeleteRange(
+                        parse(new DelCommand(console), words).request());
+            default -> throw new IllegalArgumentException(Bytes.quoted(words.get(0)) + " is none of get, put, del");
         }
+        return request.build();
     }
 
-    static List<String> words(String line) {
-        List<String> words = new ArrayList<>();
-        Matcher matcher = WORD.matcher(line);
-        while (matcher.find()) {
-            words.add(unquote(matcher.group()));
-        }
-        if (words.isEmpty()) {
-            throw CommandFailed.usage("cannot read the request: " + line);
-        }
-        return words;
-    }
-
-    /** Double quotes with Go's escapes, single quotes without any. */
-    private static String unquote(String word) {
-        if (word.length() >= 2 && word.startsWith("'") && word.endsWith("'")) {
-            return word.substring(1, word.length() - 1);
-        }
-        if (word.length() < 2 || !word.startsWith("\"") || !word.endsWith("\"")) {
-            return word;
-        }
-        StringBuilder text = new StringBuilder();
-        for (int i = 1; i < word.length() - 1; i++) {
-            char c = word.charAt(i);
-            if (c != '\\') {
-                text.append(c);
-                continue;
-            }
-            char escape = word.charAt(++i);
-            int digits = switch (escape) {
-                case 'x' -> 2;
-                case 'u' -> 4;
-                case 'U' -> 8;
-                case '0', '1', '2', '3' -> 3;
-                default -> 0;
-            };
-            if (digits == 0) {
-                text.append(plainEscape(escape, word));
-                continue;
-            }
-            boolean octal = escape >= '0' && escape <= '3';
-            int from = octal ? i : i + 1;
-            int code = code(word, from, digits, octal ? 8 : 16);
-            i = from + digits - 1;
-            if (octal || escape == 'x') {
-                text.append((char) code);
-            } else {
-                byte[] utf8 = new String(Character.toChars(code)).getBytes(StandardCharsets.UTF_8);
-                text.append(new String(utf8, StandardCharsets.ISO_8859_1));
-            }
-        }
-        return text.toString();
-    }
-
-    private static int code(String word, int from, int digits, int radix) {
+    private static <C extends ClientCommand> C parse(C command, List<String> words) {
         try {
-            int code = Integer.parseInt(word.substring(from, from + digits), radix);
-            if (code >= 0 && ((radix == 16 && digits > 2) ? Character.isValidCodePoint(code) : code < 0x100)) {
-                return code;
-            }
-        } catch (NumberFormatException | IndexOutOfBoundsException bad) {
-            // Told below.
+            Switch.into(new CommandLine(command))
+                    .setCaseInsensitiveEnumValuesAllowed(true)
+                    .setExpandAtFiles(false)
+                    .parseArgs(words.subList(1, words.size()).toArray(String[]::new));
+        } catch (ParameterException bad) {
+            throw new IllegalArgumentException(Bytes.text(Misuse.of(bad)), bad);
         }
-        throw CommandFailed.usage("cannot read " + word + ": a broken escape; write \\xNN, \\uNNNN or \\\\");
-    }
-
-    private static char plainEscape(char escape, String word) {
-        return switch (escape) {
-            case 'a' -> 0x07;
-            case 'b' -> '\b';
-            case 'f' -> '\f';
-            case 'n' -> '\n';
-            case 'r' -> '\r';
-            case 't' -> '\t';
-            case 'v' -> 0x0b;
-            case '\\', '"', '\'' -> escape;
-            default ->
-                throw CommandFailed.usage(
-                        "cannot read " + word + ": \\" + escape + " is no escape; write \\\\ for a backslash");
-        };
+        if (command.connection.endpoints != null || command.connection.site != null) {
+            throw new IllegalArgumentException("a request can't name a cluster; give the option to \"kv txn\" itself");
+        }
+        command.check();
+        return command;
     }
 }

@@ -1,5 +1,6 @@
 package io.lockstep.cli;
 
+import io.lockstep.api.StatusResponse;
 import io.lockstep.cli.cluster.ClusterFile;
 import io.lockstep.cli.cluster.FreePorts;
 import io.lockstep.cli.cluster.LocalCluster;
@@ -13,6 +14,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -37,6 +40,7 @@ import picocli.CommandLine.Option;
 final class UpCommand implements Callable<Integer> {
     private static final List<Integer> PORTS = List.of(2379, 22379, 32379, 42379, 52379);
     private static final int DEFAULT_NODES = 3;
+    private static final long LEVEL_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     @Mixin
     ClusterOptions cluster = new ClusterOptions();
@@ -81,19 +85,40 @@ final class UpCommand implements Callable<Integer> {
             if (started.isEmpty()) {
                 console.say("the cluster in " + site.directory() + " already runs");
             }
-            try (Readiness readiness = ClusterOptions.readiness(local, console)) {
+            try (Readiness readiness = ClusterOptions.readiness(local, console);
+                    Progress unused = Progress.of(console, "waiting for the nodes")) {
                 readiness.await(started.isEmpty() ? local.nodes() : started, patience, console);
+                if (isNew) {
+                    awaitFeatureLevel(readiness, patience);
+                }
             }
             console.say("");
             console.say(local.file().size() + " nodes serve on "
                     + String.join(", ", local.file().endpoints()) + ".");
             if (site.isFirst()) {
-                console.say("Next: kv put greeting hello; kv get greeting; kv status; kv down");
+                console.say("Next: " + site.typedCall("put greeting hello", console) + "; "
+                        + site.typedCall("get greeting", console) + "; " + site.typed("status") + "; "
+                        + site.typed("down"));
             } else {
-                new LocalStandby(site, console).follow(patience);
+                try (Progress unused = Progress.of(console, "copying the keys")) {
+                    new LocalStandby(site, console).follow(patience);
+                }
             }
         }
         return CommandFailed.DONE;
+    }
+
+    /** A new cluster takes its feature level just after it serves. Until then its status would speak of an upgrade. */
+    private static void awaitFeatureLevel(Readiness readiness, Duration patience) {
+        long deadline = System.nanoTime() + patience.toNanos();
+        while (System.nanoTime() - deadline < 0 && !hasLevel(readiness.statuses())) {
+            LockSupport.parkNanos(LEVEL_PAUSE_NANOS);
+        }
+    }
+
+    private static boolean hasLevel(List<Optional<StatusResponse>> statuses) {
+        return statuses.stream().anyMatch(Optional::isPresent)
+                && StatusCommand.upgrade(statuses).isEmpty();
     }
 
     private static List<Integer> ports(LocalSite site, int count) throws IOException {

@@ -3,16 +3,46 @@ package io.lockstep.cli;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
+import picocli.CommandLine.ITypeConverter;
 
-/** The variables that say where the cluster is and who calls, for those who misspell one. */
+/** The variables that stand in for options. */
 final class Variables {
     private static final List<String> PREFIXES = List.of("LOCKSTEP_", "ETCDCTL_");
-    private static final List<String> KNOWN = List.of("ENDPOINTS", "USER", "PASSWORD", "CACERT", "CERT", "KEY");
+    private static final List<String> KNOWN = List.of(
+            "ENDPOINTS",
+            "USER",
+            "PASSWORD",
+            "CACERT",
+            "CERT",
+            "KEY",
+            "WRITE_OUT",
+            "COMMAND_TIMEOUT",
+            "DIAL_TIMEOUT",
+            "INSECURE_TRANSPORT");
 
     /** Shorter names are too like others that platforms and etcdctl have: PORT, HEX. */
     private static final int SHORTEST = 5;
 
     private Variables() {}
+
+    /**
+     * Whether {@code LOCKSTEP_NAME} or {@code ETCDCTL_NAME} is set. It is asked before {@link #read}, so that a plain command
+     * loads no converter, and with it no class of picocli.
+     */
+    static boolean has(Console console, String name) {
+        return console.environment("LOCKSTEP_".concat(name), "ETCDCTL_".concat(name))
+                .isPresent();
+    }
+
+    static <T> T read(Console console, String name, ITypeConverter<T> converter) {
+        String variable = (console.environment("LOCKSTEP_" + name).isPresent() ? "LOCKSTEP_" : "ETCDCTL_") + name;
+        String value = console.environment(variable).orElseThrow();
+        try {
+            return converter.convert(Bytes.ofText(value));
+        } catch (Exception wrong) {
+            throw CommandFailed.usage(variable + " \"" + value + "\" " + wrong.getMessage());
+        }
+    }
 
     /** Says which variable has no effect, if it looks like one that has. Loops, as lambdas cost each command's start. */
     static void check(Console console) {

@@ -162,8 +162,8 @@ final class WatchCommand extends ClientCommand {
             text.line("progress notify: " + answer.getHeader().getRevision());
         }
         output.printer().watch(text, answer);
+        print(text);
         try {
-            text.writeTo(console().out());
             for (Event event : answer.getEventsList()) {
                 execute(event, answer.getHeader().getRevision());
             }

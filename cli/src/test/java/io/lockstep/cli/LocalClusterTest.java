@@ -95,6 +95,7 @@ final class LocalClusterTest {
         KvRun.Result first = up();
         assertDone(first);
         assertThat(first.out()).contains("node1 starts", "node3 serves", "Next: kv put");
+        assertThat(kv.run("status").err()).as("a new cluster has no upgrade").doesNotContain("feature level");
 
         KvRun.Result second = up();
         assertDone(second);

@@ -185,15 +185,8 @@ final class ShellTest {
         try (Shared shared = new Shared(options, Optional.empty());
                 PrintStream nowhere = new PrintStream(PrintStream.nullOutputStream())) {
             Completions completions = new Completions(
-                    new Console(
-                            new ByteArrayInputStream(new byte[0]),
-                            nowhere,
-                            nowhere,
-                            Map.of(),
-                            directory,
-                            false,
-                            false,
-                            Optional.of(shared)),
+                    new Console(new ByteArrayInputStream(new byte[0]), nowhere, nowhere, Map.of(), directory, false)
+                            .within(shared, new ByteArrayInputStream(new byte[0])),
                     shared);
 
             assertThat(found(completions, "ge")).containsExactly("get");

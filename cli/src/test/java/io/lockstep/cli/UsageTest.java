@@ -51,7 +51,7 @@ final class UsageTest {
         del                            | 'KEY'
         del a --range                  | END
         compact                        | 'REVISION'
-        compact x                      | 'x'
+        compact x                      | REVISION "x" is not a whole number
         gte a                          | did you mean "get"
         endpoint                       | status, health, hashkv
         endpoint x                     | endpoint status

@@ -54,7 +54,7 @@ public record ClusterFile(String token, List<Integer> clientPorts) {
                     .forEach(ports::add);
         } catch (NumberFormatException bad) {
             throw new IOException(file + " is damaged: client-ports is \"" + properties.getProperty("client-ports")
-                    + "\": run \"kv down --wipe\" to begin anew");
+                    + "\": correct it, or end the nodes and remove the folder");
         }
         return Optional.of(new ClusterFile(properties.getProperty("token", ""), List.copyOf(ports)));
     }

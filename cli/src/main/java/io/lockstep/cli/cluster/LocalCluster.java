@@ -1,5 +1,6 @@
 package io.lockstep.cli.cluster;
 
+import io.lockstep.cli.Bytes;
 import io.lockstep.cli.CommandFailed;
 import io.lockstep.cli.Console;
 import io.lockstep.proto.failure.Reason;
@@ -75,7 +76,7 @@ public final class LocalCluster implements AutoCloseable {
         } else if (others) {
             throw new CommandFailed("the cluster in " + directory + " has "
                     + found.get().size() + " nodes on client ports "
-                    + found.get().clientPorts() + ": remove it with " + site.command("down --wipe")
+                    + found.get().clientPorts() + ": remove it with " + site.removal()
                     + " to make another");
         }
         if (found.isEmpty()) {
@@ -159,7 +160,8 @@ public final class LocalCluster implements AutoCloseable {
                 return node;
             }
         }
-        throw CommandFailed.usage("there is no node \"" + text + "\": the cluster has nodes 1 to " + file.size());
+        throw CommandFailed.usage(
+                "there is no node " + Bytes.quoted(text) + ": the cluster has nodes 1 to " + file.size());
     }
 
     /** Starts those of the nodes that do not run. @return those that were started */
@@ -169,7 +171,10 @@ public final class LocalCluster implements AutoCloseable {
         for (LocalNode node : stopped) {
             Optional<String> taken = node.portTaken();
             if (taken.isPresent()) {
-                throw new CommandFailed(taken.get());
+                throw new CommandFailed(taken.get() + ": stop it"
+                        + (neverStarted(directory)
+                                ? ", or choose other ports with " + site.command("up --client-ports PORT,...")
+                                : ""));
             }
         }
         for (LocalNode node : stopped) {

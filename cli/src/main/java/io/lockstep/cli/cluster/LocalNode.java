@@ -96,8 +96,7 @@ public final class LocalNode {
                 String owner = ProcFs.listener(port)
                         .map(process -> "by pid " + process.pid() + " (" + process.command() + ")")
                         .orElse("by a process that this user cannot see");
-                return Optional.of("port " + port + ", which " + name() + " needs, is taken " + owner
-                        + ": stop it, or choose other ports with \"kv up --client-ports\"");
+                return Optional.of("port " + port + ", which " + name() + " needs, is taken " + owner);
             }
         }
         return Optional.empty();

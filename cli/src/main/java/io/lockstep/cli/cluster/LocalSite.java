@@ -1,6 +1,8 @@
 package io.lockstep.cli.cluster;
 
 import io.lockstep.cli.CommandFailed;
+import io.lockstep.cli.Console;
+import io.lockstep.cli.shell.Words;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -14,13 +16,23 @@ import java.util.regex.Pattern;
  * in a folder of its own below.
  *
  * @param root the folder of the first one
+ * @param folder how a person names that folder with {@code --dir}; empty if it is the default
  */
-public record LocalSite(Path root, String name) {
+public record LocalSite(Path root, String name, String folder) {
     public static final String FIRST = "a";
     /** Of the other sites, in the first one's. */
     static final String FOLDER = "sites";
 
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9-]{0,19}");
+
+    public LocalSite(Path root, String name) {
+        this(root, name, "");
+    }
+
+    /** Another site in the same folder. */
+    public LocalSite withName(String other) {
+        return new LocalSite(root, other, folder);
+    }
 
     /** @throws CommandFailed if a site can't have this name */
     public static LocalSite named(Path root, String name) {
@@ -62,12 +74,30 @@ public record LocalSite(Path root, String name) {
                         + command("up") + ", or say where with --dir"));
     }
 
-    /** How a person types a command for this site. */
+    /** How a person types a command of the local cluster for this site. */
     public String typed(String words) {
-        return "kv " + words + (isFirst() ? "" : " --site " + name);
+        return "kv " + words + (folder.isEmpty() ? "" : " --dir " + Words.escape(folder))
+                + (isFirst() ? "" : " --site " + name);
     }
 
-    /** The same in quotes. */
+    /** How a person types a client's command for this site. Those know no folder, and a variable may name another cluster. */
+    public String typedCall(String words, Console console) throws IOException {
+        if (!folder.isEmpty()) {
+            return "kv " + words + " --endpoints " + String.join(",", cluster().endpoints());
+        }
+        boolean isDefault = isFirst()
+                && console.shared().isEmpty()
+                && console.environment("LOCKSTEP_ENDPOINTS", "ETCDCTL_ENDPOINTS")
+                        .isEmpty();
+        return "kv " + words + (isDefault ? "" : " --site " + name);
+    }
+
+    /** The command that removes only this site, in quotes. Without a name it would remove all. */
+    public String removal() throws IOException {
+        return command(isFirst() && all(root).size() > 1 ? "down --wipe --site " + name : "down --wipe");
+    }
+
+    /** As {@link #typed}, in quotes. */
     public String command(String words) {
         return '"' + typed(words) + '"';
     }

@@ -26,6 +26,7 @@ public final class Readiness implements AutoCloseable {
     private static final Duration ATTEMPT = Duration.ofSeconds(2);
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final String NO_USER = "etcdserver: user name is empty";
+    private static final String WRONG_PASSWORD = "etcdserver: authentication failed";
 
     private final LocalCluster cluster;
     private final UnaryOperator<KvClientBuilder> who;
@@ -86,7 +87,7 @@ public final class Readiness implements AutoCloseable {
             String reason = String.valueOf(
                     refused.getCause() == null ? refused : refused.getCause().getMessage());
             // Who is nobody hears so from a node that would serve somebody.
-            return reason.equals(NO_USER) || reason.equals("etcdserver: permission denied") ? "" : reason;
+            return isAboutCaller(reason) || reason.equals("etcdserver: permission denied") ? "" : reason;
         }
     }
 
@@ -102,14 +103,20 @@ public final class Readiness implements AutoCloseable {
         }
         try {
             return answers.stream().map(CompletableFuture::join).toList();
-        } catch (CompletionException noUser) {
-            throw new CommandFailed("the cluster answers users only: say who asks, with LOCKSTEP_USER=NAME:PASSWORD");
+        } catch (CompletionException refused) {
+            throw refused.getCause() instanceof CommandFailed known ? known : refused;
         }
     }
 
+    private static boolean isAboutCaller(String reason) {
+        return reason.contains(NO_USER) || reason.contains(WRONG_PASSWORD);
+    }
+
     private static Optional<StatusResponse> answer(@Nullable StatusResponse status, @Nullable Throwable error) {
-        if (error != null && NO_USER.equals(error.getMessage())) {
-            throw new IllegalStateException(NO_USER);
+        String reason = error == null ? "" : String.valueOf(error.getMessage());
+        if (isAboutCaller(reason)) {
+            throw new CommandFailed((reason.contains(NO_USER) ? "the cluster answers users only" : reason)
+                    + ": say who asks, with LOCKSTEP_USER=NAME:PASSWORD");
         }
         return Optional.ofNullable(status);
     }

@@ -7,8 +7,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CancellationException;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jline.reader.Candidate;
 import org.jline.reader.CompletingParsedLine;
 import org.jline.reader.EOFError;
@@ -108,23 +110,29 @@ public final class Editor implements Lines, AutoCloseable {
 
     @Override
     public Optional<String> next(String prompt) {
-        return read(prompt, null);
+        return emptyIfGivenUp(() -> read(prompt, null));
     }
 
     private Optional<String> read(String prompt, @Nullable Character mask) {
         try {
             String line = mask == null ? reader.readLine(prompt) : reader.readLine(prompt, mask);
             return Optional.of(new String(line.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1));
-        } catch (UserInterruptException givenUp) {
-            return Optional.of("");
         } catch (EndOfFileException end) {
             return Optional.empty();
         }
     }
 
+    private static Optional<String> emptyIfGivenUp(Supplier<Optional<String>> line) {
+        try {
+            return line.get();
+        } catch (UserInterruptException givenUp) {
+            return Optional.of("");
+        }
+    }
+
     /** A line that is neither shown nor remembered. */
     public Optional<String> secret(String prompt) {
-        return unremembered(prompt, '\0');
+        return emptyIfGivenUp(() -> unremembered(prompt, '\0'));
     }
 
     private Optional<String> unremembered(String prompt, @Nullable Character mask) {
@@ -140,9 +148,16 @@ public final class Editor implements Lines, AutoCloseable {
         }
     }
 
+    /** Ctrl-C ends the command that reads. As an empty line, it would complete a transaction. */
     @Override
     public InputStream input() {
-        return new TypedInput(() -> unremembered("", null));
+        return new TypedInput(() -> {
+            try {
+                return unremembered("", null);
+            } catch (UserInterruptException givenUp) {
+                throw new CancellationException("interrupted");
+            }
+        });
     }
 
     /** @param act done at Ctrl-C while no line is read, on a thread of JLine's */

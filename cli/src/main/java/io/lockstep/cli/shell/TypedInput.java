@@ -10,14 +10,15 @@ final class TypedInput extends InputStream {
     private final Supplier<Optional<String>> lines;
     private byte[] line = new byte[0];
     private int at;
-    private boolean ended;
 
     /** @param lines one char per byte; nothing: the end */
     TypedInput(Supplier<Optional<String>> lines) {
         this.lines = lines;
     }
 
+    /** As at any terminal, Ctrl-D ends one command's input, and the next command reads again. */
     private boolean isAtEnd() {
+        boolean ended = false;
         while (at == line.length && !ended) {
             Optional<String> next = lines.get();
             ended = next.isEmpty();

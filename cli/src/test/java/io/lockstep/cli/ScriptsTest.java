@@ -1,0 +1,150 @@
+package io.lockstep.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lockstep.node.embedded.EmbeddedCluster;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** {@code kv} in scripts that were written for etcdctl, or on other systems. */
+@Tag("cluster")
+final class ScriptsTest {
+    @TempDir
+    static Path folder;
+
+    private static EmbeddedCluster cluster;
+
+    @BeforeAll
+    static void start() {
+        cluster = EmbeddedCluster.start(1);
+    }
+
+    @AfterAll
+    static void stop() {
+        cluster.close();
+    }
+
+    private static KvRun kv(EmbeddedCluster at, Map<String, String> more) {
+        Map<String, String> environment = new HashMap<>(more);
+        environment.put("LOCKSTEP_ENDPOINTS", at.endpoint(0));
+        environment.put("LOCKSTEP_COMMAND_TIMEOUT", "2m");
+        return new KvRun(environment, folder);
+    }
+
+    private static KvRun kv() {
+        return kv(cluster, Map.of());
+    }
+
+    @Test
+    void etcdctlsOptions_beforeAndAfterTheCommand_areTaken() {
+        String words = "--dial-timeout 3s --insecure-transport put a 1 --keepalive-time=2s --keepalive-timeout=6s"
+                + " --debug=false --insecure-discovery=true --insecure-skip-tls-verify=false";
+
+        assertThat(kv().run(words.split(" "))).isEqualTo(new KvRun.Result(0, "OK\n", ""));
+    }
+
+    @Test
+    void writeOut_ofTheEnvironment_holdsWhereTheCommandHasThatFormat() {
+        KvRun json = kv(cluster, Map.of("ETCDCTL_WRITE_OUT", "json"));
+        KvRun table = kv(cluster, Map.of("ETCDCTL_WRITE_OUT", "table"));
+
+        assertThat(json.run("put", "w", "1").out()).startsWith("{\"header\"");
+        assertThat(json.run("get", "w", "-w", "simple").out()).isEqualTo("w\n1\n");
+        assertThat(json.run("get", "w", "--print-value-only").out()).isEqualTo("1\n");
+        assertThat(table.run("get", "w").out()).isEqualTo("w\n1\n");
+        assertThat(table.run("member", "list").out()).startsWith("+---");
+    }
+
+    @Test
+    void leaseGrant_withAUnit_isInSeconds() {
+        assertThat(kv().run("lease", "grant", "10m").out()).endsWith("granted with TTL(600s)\n");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"\r", "\r\n"})
+    void shell_scriptWithOtherLineEnds_runs(String end) {
+        String script = "\ufeff# comment\nput s 'one\ntwo'\ntxn\n\nget s\n\n\nget \\\ns --print-value-only\n";
+
+        assertThat(kv().runWithInput(script.replace("\n", end), "shell"))
+                .isEqualTo(new KvRun.Result(0, "OK\nSUCCESS\n\ns\none\ntwo\none\ntwo\n", ""));
+    }
+
+    @Test
+    void shell_scriptWithLineFeeds_keepsCarriageReturnsInValues() {
+        assertThat(kv().runWithInput("\nput r 'a\rb\r\nc'\nget r\n", "shell").out())
+                .isEqualTo("OK\nr\na\rb\r\nc\n");
+    }
+
+    /** The shell makes it certain that the pipe is closed before the answer is printed. */
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void output_thatTheNextProgramStopsReading_endsWithoutAWord() throws Exception {
+        kv().run("put", "head", "1");
+        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+        ProcessBuilder builder = new ProcessBuilder(
+                java,
+                "-XX:TieredStopAtLevel=1",
+                "-cp",
+                System.getProperty("java.class.path"),
+                Kv.class.getName(),
+                "shell");
+        builder.environment().putAll(kv().environment());
+        Process shell = builder.start();
+        try {
+            shell.getInputStream().close();
+            try (OutputStream script = shell.getOutputStream()) {
+                script.write("get head\n".getBytes(UTF_8));
+            }
+
+            assertThat(new String(shell.getErrorStream().readAllBytes(), UTF_8)).doesNotContain("kv: ");
+            assertThat(shell.waitFor()).isEqualTo(CommandFailed.UNREAD);
+        } finally {
+            shell.destroyForcibly();
+        }
+    }
+
+    @Test
+    void put_withoutValueAtATerminal_saysWhatItWaitsFor() {
+        ByteArrayOutputStream shown = new ByteArrayOutputStream();
+        PrintStream terminal = new PrintStream(shown, true, UTF_8);
+        InputStream typed = new ByteArrayInputStream("typed".getBytes(UTF_8));
+        Console console = new Console(typed, terminal, terminal, kv().environment(), folder, false);
+
+        try (Shared shell = new Shared(new Connection(), Optional.of(prompt -> ""))) {
+            Kv.run(new String[] {"put", "t"}, console.within(shell, typed));
+        }
+
+        assertThat(shown.toString(UTF_8)).isEqualTo("Type the value, and end it with Ctrl-D:\nOK\n");
+        assertThat(kv().runWithInput("piped", "put", "t").err()).isEmpty();
+    }
+
+    @Test
+    void passwords_fromAWindowsFileWork_andAWrongOneIsNamed() {
+        try (EmbeddedCluster guarded = EmbeddedCluster.start(1)) {
+            KvRun kv = kv(guarded, Map.of());
+            kv.runWithInput("\ufeffgrün\r\n", "user", "add", "root", "--interactive=false");
+            assertThat(kv.run("auth", "enable").exitCode()).isZero();
+
+            assertThat(kv.run("get", "a", "--user", Bytes.ofText("root:grün")).exitCode())
+                    .isZero();
+            assertThat(kv.run("move-leader", "5", "--user", "root:wrong").err()).contains("authentication failed");
+        }
+    }
+}
