@@ -1,5 +1,7 @@
 package io.lockstep.node;
 
+import io.lockstep.node.raft.PeerMember;
+import io.lockstep.node.raft.PeerMetrics;
 import io.lockstep.node.raft.RaftMetrics;
 import io.prometheus.metrics.core.metrics.Counter;
 import io.prometheus.metrics.core.metrics.Histogram;
@@ -12,8 +14,10 @@ final class GroupMetrics implements RaftMetrics {
     private final Histogram snapshotSaves;
     private final Histogram snapshotInstalls;
     private final Counter installedBytes;
+    private final PeerTraffic peers;
 
     GroupMetrics(PrometheusRegistry registry) {
+        peers = new PeerTraffic(registry);
         logWrites = Histogram.builder()
                 .name("etcd_disk_wal_fsync_duration_seconds")
                 .help("Writes to the Raft log, fsync included.")
@@ -52,6 +56,11 @@ final class GroupMetrics implements RaftMetrics {
     public void snapshotInstalled(long nanos, long bytes) {
         snapshotInstalls.observe(inSeconds(nanos));
         installedBytes.inc(bytes);
+    }
+
+    @Override
+    public PeerMetrics of(PeerMember peer) {
+        return peers.of(peer);
     }
 
     private static double inSeconds(long nanos) {

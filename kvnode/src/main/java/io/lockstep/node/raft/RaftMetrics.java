@@ -12,4 +12,9 @@ public interface RaftMetrics {
 
     /** A snapshot of another member replaced the state. */
     default void snapshotInstalled(long nanos, long bytes) {}
+
+    /** Returns the metrics of the traffic with another member. */
+    default PeerMetrics of(PeerMember peer) {
+        return PeerMetrics.NONE;
+    }
 }

@@ -1,5 +1,6 @@
 package io.lockstep.node.raft.transport;
 
+import io.lockstep.node.raft.PeerMetrics;
 import com.alipay.sofa.jraft.rpc.Connection;
 import com.google.protobuf.Message;
 import io.grpc.ServerCall;
@@ -18,16 +19,22 @@ final class InboundStream implements Connection {
     private final ServerCall<Inbound, byte[]> call;
     private final PeerMember from;
     private final PeerLinkGate gate;
+    private final PeerMetrics metrics;
 
     /** JRaft's data about this connection, used by its threads. */
     private final ConcurrentMap<String, Object> attributes = new ConcurrentHashMap<>();
     /** Guarded by this: many threads send responses. */
     private boolean closed;
 
-    InboundStream(ServerCall<Inbound, byte[]> call, PeerMember from, PeerLinkGate gate) {
+    InboundStream(ServerCall<Inbound, byte[]> call, PeerMember from, PeerLinkGate gate, PeerMetrics metrics) {
         this.call = call;
         this.from = from;
         this.gate = gate;
+        this.metrics = metrics;
+    }
+
+    PeerMetrics metrics() {
+        return metrics;
     }
 
     PeerMember from() {
@@ -51,6 +58,7 @@ final class InboundStream implements Connection {
             }
             call.sendMessage(frame);
         }
+        metrics.sent(message.getSerializedSize());
     }
 
     void close(Status status) {

@@ -1,5 +1,6 @@
 package io.lockstep.node.raft.transport;
 
+import io.lockstep.node.raft.PeerMetrics;
 import com.alipay.sofa.jraft.error.InvokeTimeoutException;
 import com.alipay.sofa.jraft.error.RemotingException;
 import com.google.protobuf.Message;
@@ -33,6 +34,8 @@ final class LaneStream {
 
         /** The peer says that this member was removed from the cluster. */
         void removed();
+
+        PeerMetrics metrics();
     }
 
     private enum State {
@@ -100,6 +103,7 @@ final class LaneStream {
             }
             try {
                 call.sendMessage(frame);
+                owner.metrics().sent(request.getSerializedSize());
                 return;
             } catch (IllegalStateException e) {
                 // The stream was half-closed or cancelled after the check, so the request was not sent.
@@ -180,6 +184,7 @@ final class LaneStream {
             if (frame.message() instanceof HelloReply reply) {
                 greeted(reply);
             } else {
+                owner.metrics().received(frame.message().getSerializedSize());
                 Pending answered = pending.remove(frame.id());
                 if (answered != null) {
                     answered.complete(frame.message(), null);

@@ -1,5 +1,6 @@
 package io.lockstep.node.raft.transport;
 
+import io.lockstep.node.raft.PeerMetrics;
 import com.alipay.sofa.jraft.error.RemotingException;
 import com.google.protobuf.Message;
 import io.grpc.ConnectivityState;
@@ -33,6 +34,7 @@ final class PeerLink implements LaneStream.Owner {
     private final PeerMember peer;
     private final Greeting greeting;
     private final RaftConfig config;
+    private final PeerMetrics metrics;
     /** Two connections: one on the peer port's event loops, and one on the event loops that serve clients. */
     private final List<Connection> connections;
 
@@ -63,6 +65,7 @@ final class PeerLink implements LaneStream.Owner {
             PeerMember peer,
             Greeting greeting,
             RaftConfig config,
+            PeerMetrics metrics,
             Dialer forConsensus,
             Dialer forClients,
             Consumer<PeerMember> onReady,
@@ -70,6 +73,7 @@ final class PeerLink implements LaneStream.Owner {
         this.peer = peer;
         this.greeting = greeting;
         this.config = config;
+        this.metrics = metrics;
         this.connections = List.of(
                 new Connection(forConsensus, List.of(Lane.APPEND, Lane.CONTROL, Lane.CALLS)),
                 new Connection(forClients, List.of(Lane.CLIENTS)));
@@ -96,6 +100,11 @@ final class PeerLink implements LaneStream.Owner {
 
     AppendProgress progress() {
         return progress;
+    }
+
+    @Override
+    public PeerMetrics metrics() {
+        return metrics;
     }
 
     PeerMember peer() {
@@ -139,6 +148,7 @@ final class PeerLink implements LaneStream.Owner {
                     ? stream.heardNanos()
                     : heardNanos;
         }
+        metrics.failed(expired);
         if (expired > 0 && nowNanos - heardNanos > config.deadPeerTimeout().toNanos()) {
             // TCP would keep a silent connection for minutes, and its retransmissions would delay the first message
             // after a partition has healed.
@@ -149,6 +159,7 @@ final class PeerLink implements LaneStream.Owner {
             // has anything to resend. Each connection is checked separately, so that busy client event loops can't
             // cause Raft's connection to be dropped.
             if (givesUpHandshake(connection, nowNanos)) {
+                metrics.failed(1);
                 drop(List.of(connection), "no handshake");
             }
         }
@@ -230,6 +241,7 @@ final class PeerLink implements LaneStream.Owner {
                 // This stream fails at once, which logs why the peer is unreachable.
                 openStreams(current, connection.lanes.subList(0, 1));
             }
+            metrics.failed(1);
             connection.hasFailed = true;
             current.resetConnectBackoff();
         }
@@ -301,6 +313,7 @@ final class PeerLink implements LaneStream.Owner {
             if (closed) {
                 return;
             }
+            metrics.failed(1);
             retryMillis = refusal != null
                     ? Math.max(FIRST_REFUSED_RETRY_MILLIS, Math.min(retryMillis * 2, MAX_REFUSED_RETRY_MILLIS))
                     : RETRY_MILLIS;

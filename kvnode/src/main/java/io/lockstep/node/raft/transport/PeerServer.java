@@ -1,5 +1,6 @@
 package io.lockstep.node.raft.transport;
 
+import io.lockstep.node.raft.PeerMetrics;
 import io.grpc.Metadata;
 import io.grpc.Server;
 import io.grpc.ServerCall;
@@ -36,6 +37,8 @@ final class PeerServer implements AutoCloseable {
     /** Receives the requests, on an event loop. Must not block and must not throw. */
     interface Requests {
         void request(InboundStream stream, Inbound frame);
+
+        PeerMetrics metricsOf(PeerMember peer);
     }
 
     private final Greeting greeting;
@@ -157,6 +160,7 @@ final class PeerServer implements AutoCloseable {
             InboundStream open = stream;
             if (open != null) {
                 if (!open.isCut()) {
+                    open.metrics().received(frame.message().getSerializedSize());
                     requests.request(open, frame);
                 }
             } else if (!over) {
@@ -185,7 +189,7 @@ final class PeerServer implements AutoCloseable {
                     return;
                 }
                 call.sendMessage(FrameCodec.encode(0, greeting.accept()));
-                InboundStream accepted = new InboundStream(call, from, gate);
+                InboundStream accepted = new InboundStream(call, from, gate, requests.metricsOf(from));
                 stream = accepted;
                 greeted.add(accepted);
                 dropStranger(accepted); // dropStrangers missed this stream if its member was just removed

@@ -1,5 +1,7 @@
 package io.lockstep.node.raft.transport;
 
+import io.lockstep.node.raft.PeerMetrics;
+import io.lockstep.node.raft.RaftMetrics;
 import com.alipay.sofa.jraft.error.RemotingException;
 import com.google.protobuf.Message;
 import io.grpc.ManagedChannel;
@@ -65,6 +67,7 @@ public final class PeerTransport implements AutoCloseable {
     private static final int MAX_QUEUED_TASKS = 10_000;
 
     private final RaftConfig config;
+    private final RaftMetrics metrics;
     private final Roster roster;
     private final Greeting greeting;
     private final JoinDesk joins = new JoinDesk();
@@ -109,9 +112,16 @@ public final class PeerTransport implements AutoCloseable {
      */
     public static PeerTransport start(RaftConfig config, Predicate<PeerMember> guests, EventLoops clientLoops)
             throws RaftStartException {
+        return start(config, guests, clientLoops, RaftMetrics.NONE);
+    }
+
+    /** The same, and measures the traffic with each peer. */
+    public static PeerTransport start(
+            RaftConfig config, Predicate<PeerMember> guests, EventLoops clientLoops, RaftMetrics metrics)
+            throws RaftStartException {
         PortTls tls = tls(config);
         try {
-            return new PeerTransport(config, guests, clientLoops, tls);
+            return new PeerTransport(config, guests, clientLoops, tls, metrics);
         } catch (IOException | RuntimeException e) {
             Throwable cause = e.getCause() == null ? e : e.getCause();
             throw new RaftStartException(
@@ -135,8 +145,9 @@ public final class PeerTransport implements AutoCloseable {
     }
 
     private PeerTransport(
-            RaftConfig config, Predicate<PeerMember> guests, EventLoops clientLoops, @Nullable PortTls tls)
+            RaftConfig config, Predicate<PeerMember> guests, EventLoops clientLoops, @Nullable PortTls tls, RaftMetrics metrics)
             throws IOException {
+        this.metrics = metrics;
         this.config = config;
         this.clientLoops = clientLoops;
         this.tls = tls;
@@ -178,6 +189,7 @@ public final class PeerTransport implements AutoCloseable {
                 linksByMember.remove(link.peer().memberId(), link);
                 linksByAddress.remove(PeerIds.endpoint(link.peer().address()), link);
                 link.close();
+                link.metrics().removed();
             }
         }
         for (PeerMember member : members.members()) {
@@ -186,6 +198,7 @@ public final class PeerTransport implements AutoCloseable {
                         member,
                         greeting,
                         config,
+                        metrics.of(member),
                         plain -> newChannel(member, loops, plain),
                         plain -> newChannel(member, clientLoops, plain),
                         this::onReady,
@@ -373,6 +386,11 @@ public final class PeerTransport implements AutoCloseable {
     }
 
     private final class Requests implements PeerServer.Requests {
+        @Override
+        public PeerMetrics metricsOf(PeerMember peer) {
+            return metrics.of(peer);
+        }
+
         @Override
         public void request(InboundStream stream, Inbound frame) {
             if (frame.message() instanceof Call call) {

@@ -1,5 +1,6 @@
 package io.lockstep.node.raft.transport;
 
+import io.lockstep.node.raft.PeerMetrics;
 import com.alipay.sofa.jraft.ReplicatorGroup;
 import com.alipay.sofa.jraft.error.InvokeTimeoutException;
 import com.alipay.sofa.jraft.error.RemotingException;
@@ -107,9 +108,11 @@ final class RaftRpcClient implements RpcClient {
         }
         Lane lane = Lane.CONTROL;
         Executor executor = callback.executor();
+        Pending.Callback done = callback::complete;
         if (message instanceof RpcRequests.AppendEntriesRequest append) {
             Objects.requireNonNull(transport).tellsCommitted(append.getCommittedIndex());
             boolean heartbeat = RaftRequests.isHeartbeat(append);
+            done = heartbeat ? timed(done, link.metrics()) : done;
             lane = heartbeat ? Lane.CONTROL : Lane.APPEND;
             executor = heartbeat || RaftRequests.isSmall(append)
                     ? Objects.requireNonNull(transport).firstLoop()
@@ -118,13 +121,23 @@ final class RaftRpcClient implements RpcClient {
         Pending answer = new Pending(
                 timeoutMillis,
                 executor == null ? Runnable::run : executor,
-                link.progress().observe(message, callback::complete));
+                link.progress().observe(message, done));
         try {
             link.send(lane, message, answer);
         } catch (RemotingException e) {
             link.progress().notSent(message);
             throw e;
         }
+    }
+
+    private static Pending.Callback timed(Pending.Callback callback, PeerMetrics metrics) {
+        long sentNanos = System.nanoTime();
+        return (answer, error) -> {
+            if (answer != null) {
+                metrics.roundTrip(System.nanoTime() - sentNanos);
+            }
+            callback.complete(answer, error);
+        };
     }
 
     @Override
