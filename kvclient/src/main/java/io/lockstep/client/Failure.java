@@ -62,6 +62,9 @@ record Failure(
 
     static final String TOO_MANY_REQUESTS = "etcdserver: too many requests";
 
+    /** Begins the rejection of a change of members that comes while the one before is unfinished. */
+    private static final String VOTER_IS_CHANGING = "lockstep: voters change one at a time";
+
     private static final Set<String> BEFORE_PROPOSING = Set.of(NO_LEADER, TOO_MANY_REQUESTS, LEARNER);
 
     /** Begin what a member of a standby answers to writes, and to reads that the site that leads must confirm. */
@@ -127,7 +130,10 @@ record Failure(
     }
 
     private static boolean isRefusal(Status status, String text) {
-        if (BEFORE_PROPOSING.contains(text) || isOfStandby(text) || text.startsWith(SITE_NOT_READY)) {
+        if (BEFORE_PROPOSING.contains(text)
+                || isOfStandby(text)
+                || text.startsWith(SITE_NOT_READY)
+                || text.startsWith(VOTER_IS_CHANGING)) {
             return true;
         }
         return switch (status.getCode()) {

@@ -20,6 +20,7 @@ final class FailureTest {
         UNKNOWN           | etcdserver: too many requests                                         | DEFINITE | AFTER_BACKOFF
         FAILED_PRECONDITION | etcdserver: rpc not supported for learner                           | DEFINITE | NEXT_ENDPOINT
         UNAVAILABLE       | etcdserver: rpc not supported for learner                             | DEFINITE | NEXT_ENDPOINT
+        UNAVAILABLE       | lockstep: voters change one at a time, and one is still joining       | DEFINITE | NEXT_ENDPOINT
         INVALID_ARGUMENT  | etcdserver: request is too large                                      | DEFINITE | NEVER
         INVALID_ARGUMENT  | etcdserver: duplicate key given in txn request                        | DEFINITE | NEVER
         OUT_OF_RANGE      | etcdserver: mvcc: required revision has been compacted                | DEFINITE | NEVER

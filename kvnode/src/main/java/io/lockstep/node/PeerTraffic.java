@@ -1,14 +1,14 @@
 package io.lockstep.node;
 
-import java.util.List;
 import io.lockstep.node.raft.PeerMember;
 import io.lockstep.node.raft.PeerMetrics;
-import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.prometheus.metrics.core.datapoints.CounterDataPoint;
 import io.prometheus.metrics.core.datapoints.DistributionDataPoint;
 import io.prometheus.metrics.core.metrics.Counter;
 import io.prometheus.metrics.core.metrics.Histogram;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.prometheus.metrics.model.snapshots.Unit;
+import java.util.List;
 
 /** Metrics of the traffic with other members, with etcd's names and labels. */
 final class PeerTraffic {

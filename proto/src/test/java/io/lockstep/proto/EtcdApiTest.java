@@ -23,10 +23,24 @@ import org.junit.jupiter.api.Test;
 /** Our API is etcd's and the few fields of ours: a client or a server of etcd can't tell the difference. */
 class EtcdApiTest {
     /**
-     * The patch releases of 3.5 carry one and the same API (3.5.16 and 3.5.30 were compared), so nothing is excused. A
-     * server of another minor version is no measure.
+     * The patch releases of 3.5 carry one and the same API (3.5.16 and 3.5.30 were compared), so only what 3.6 and 3.7
+     * added is excused. A server of another minor version is no measure.
      */
     private static final String API_LEVEL = "3.5.";
+
+    /** What etcd 3.6 and 3.7 added, by their sources. */
+    private static final List<String> SINCE_3_5 = List.of(
+            "method etcdserverpb.KV.RangeStream = etcdserverpb.RangeRequest -> stream etcdserverpb.RangeStreamResponse",
+            "message etcdserverpb.RangeStreamResponse = ",
+            "field etcdserverpb.RangeStreamResponse.range_response = 1 etcdserverpb.RangeResponse",
+            "field etcdserverpb.StatusResponse.storageVersion = 11 string",
+            "field etcdserverpb.StatusResponse.dbSizeQuota = 12 int64",
+            "field etcdserverpb.StatusResponse.downgradeInfo = 13 etcdserverpb.DowngradeInfo",
+            "message etcdserverpb.DowngradeInfo = ",
+            "field etcdserverpb.DowngradeInfo.enabled = 1 bool",
+            "field etcdserverpb.DowngradeInfo.targetVersion = 2 string",
+            "field etcdserverpb.HashKVResponse.hash_revision = 4 int64",
+            "field etcdserverpb.SnapshotResponse.version = 4 string");
 
     /** What jetcd has and no etcd 3.5 serves: there, progress is asked for on the watch stream. */
     private static final List<String> JETCD_ALONE = List.of(
@@ -54,7 +68,7 @@ class EtcdApiTest {
                 .isEmpty();
         assertThat(ApiShape.notIn(ApiShape.of(theirs), ours))
                 .as("we have, etcd doesn't")
-                .isEmpty();
+                .containsExactlyInAnyOrderElementsOf(SINCE_3_5);
     }
 
     /** jetcd follows etcd late: it need not have everything that we have. */

@@ -63,7 +63,10 @@ final class TwoAtOnce implements Fault {
             ClusterFaults.tell(cluster, asked, operator -> operator.remove(member));
             return Removal.ACKNOWLEDGED;
         } catch (StatusRuntimeException e) {
-            return e.getStatus().getCode() == Status.Code.FAILED_PRECONDITION ? Removal.REFUSED : Removal.OPEN;
+            boolean refused = e.getStatus().getCode() == Status.Code.FAILED_PRECONDITION
+                    || String.valueOf(e.getStatus().getDescription())
+                            .startsWith("lockstep: voters change one at a time");
+            return refused ? Removal.REFUSED : Removal.OPEN;
         }
     }
 

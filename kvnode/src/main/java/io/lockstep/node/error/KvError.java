@@ -13,6 +13,8 @@ public enum KvError {
     DUPLICATE_KEY(Code.INVALID_ARGUMENT, "etcdserver: duplicate key given in txn request"),
     INVALID_CLIENT_API_VERSION(Code.INVALID_ARGUMENT, "etcdserver: invalid client api version"),
     INVALID_SORT_OPTION(Code.INVALID_ARGUMENT, "etcdserver: invalid sort option"),
+    STREAM_SORTED(Code.UNIMPLEMENTED, "RangeStream does not support custom sort orders"),
+    STREAM_FILTERED(Code.UNIMPLEMENTED, "RangeStream does not support revision filters"),
     REQUEST_TOO_LARGE(Code.INVALID_ARGUMENT, "etcdserver: request is too large"),
     COMMAND_CHANGES_TOO_MUCH(
             Code.INVALID_ARGUMENT,
@@ -75,8 +77,9 @@ public enum KvError {
             Code.FAILED_PRECONDITION, "etcdserver: can only promote a learner member which is in sync with leader"),
     TOO_MANY_LEARNERS(Code.FAILED_PRECONDITION, "etcdserver: too many learner members in cluster"),
     UNHEALTHY(Code.UNAVAILABLE, "etcdserver: unhealthy cluster"),
+    /** Passes by itself, so it has the code that clients and scripts retry. */
     MEMBER_CHANGE_UNFINISHED(
-            Code.FAILED_PRECONDITION,
+            Code.UNAVAILABLE,
             "lockstep: voters change one at a time, and one is still joining or leaving:"
                     + " wait until it has caught up, or remove the one that joins"),
     PEER_URL_FIXED(
@@ -94,7 +97,10 @@ public enum KvError {
             Code.FAILED_PRECONDITION,
             "lockstep: the request needs newer software on every member: update the members that lack it, then try"
                     + " again"),
-    LEARNER_NOT_SUPPORTED(Code.FAILED_PRECONDITION, "etcdserver: rpc not supported for learner"),
+    /** etcd's clients up to 3.5 try their next endpoint only after this code. */
+    LEARNER_NOT_SUPPORTED(Code.UNAVAILABLE, "etcdserver: rpc not supported for learner"),
+    /** Those of 3.6 and later recognise the refusal only by this one. */
+    LEARNER_NOT_SUPPORTED_SINCE_3_6(Code.FAILED_PRECONDITION, "etcdserver: rpc not supported for learner"),
     /** With the endpoints of the other site. */
     SITE_FOLLOWS(Code.UNAVAILABLE, "lockstep: this site follows another one and takes no writes: send them there"),
     SITE_SUPERSEDED(Code.UNAVAILABLE, "lockstep: another site has taken over from this one: use that one"),

@@ -9,6 +9,7 @@ import io.lockstep.node.auth.Permissions;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.lease.LeaseReader;
+import io.lockstep.node.mvcc.ChangeHistory.Wanted;
 import io.lockstep.node.storage.Reader;
 import io.lockstep.node.storage.Snapshot;
 import io.lockstep.node.storage.WalkTooLongException;
@@ -142,6 +143,11 @@ public final class DatabaseView implements ReadView {
     @Override
     public @Nullable RangeResult rangeWithin(RangeRequest request, long maxBytes) {
         return within(maxBytes, budget -> ranges.execute(request, budget));
+    }
+
+    @Override
+    public RangeResult rangeChunk(RangeRequest request, long maxBytes) {
+        return use(() -> longRanges().chunk(request, maxBytes));
     }
 
     @Override

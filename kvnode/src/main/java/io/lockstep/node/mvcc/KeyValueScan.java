@@ -8,6 +8,11 @@ interface KeyValueScan extends AutoCloseable {
     /** The serialised KeyValue of the key it stands on. */
     byte[] encoded();
 
+    /** The same with an empty value. */
+    default byte[] encodedWithoutValue() {
+        return StoredKeyValue.of(encoded()).encodedWithoutValue().toByteArray();
+    }
+
     @Override
     void close();
 }

@@ -121,17 +121,12 @@ public final class RangeExecutor {
                     budget.keep(held);
                     return seen;
                 }
-                byte[] encoded = scan.encoded();
+                byte[] encoded = keysOnly ? scan.encodedWithoutValue() : scan.encoded();
                 bytes += KEY_BYTES + encoded.length;
                 if (bytes > maxBytes) {
                     return -1;
                 }
-                held += selection.offer(
-                        keysOnly
-                                ? StoredKeyValue.of(encoded)
-                                        .encodedWithoutValue()
-                                        .toByteArray()
-                                : encoded);
+                held += selection.offer(encoded);
                 budget.require(held);
                 if (++seen % KEYS_PER_CHECK == 0) {
                     stillAllowed.run();
@@ -142,7 +137,27 @@ public final class RangeExecutor {
         return count(range, revision);
     }
 
-    /** The same as a message whose rows are in a file. One whose order needs all values at hand is still made in memory. */
+    /** See {@link ReadView#rangeChunk}. */
+    RangeResult chunk(RangeRequest request, long maxBytes) {
+        long revision = revisions.resolve(request.getRevision());
+        KeyRange range = KeyRange.of(request.getKey(), request.getRangeEnd());
+        if (range.isEmpty()) {
+            return new RangeResult(revisions.current(), List.of(), 0, false);
+        }
+        long limit = request.getLimit() > 0 ? request.getLimit() : Long.MAX_VALUE;
+        List<ByteString> kvs = new ArrayList<>();
+        try (KeyValueScan scan = versions.scan(range, revision, stillAllowed)) {
+            boolean more = scan.advance();
+            for (long bytes = 0; more && bytes < maxBytes && kvs.size() < limit; more = scan.advance()) {
+                byte[] encoded = request.getKeysOnly() ? scan.encodedWithoutValue() : scan.encoded();
+                kvs.add(UnsafeByteOperations.unsafeWrap(encoded));
+                bytes += KEY_BYTES + encoded.length;
+            }
+            return new RangeResult(revisions.current(), kvs, kvs.size(), more);
+        }
+    }
+
+    /** A range as a message whose rows are in a file. One whose order needs all values at hand is still made in memory. */
     LongAnswer write(RangeRequest request, ResponseHeader header, AnswerFile file) {
         KeyRange range = KeyRange.of(request.getKey(), request.getRangeEnd());
         WrittenSelection selection = RangeOrder.of(request).writtenTo(file);

@@ -47,7 +47,16 @@ public interface ReadView extends ChangeHistory, AutoCloseable {
     RangeResult rangeWithin(RangeRequest request, long maxBytes);
 
     /**
-     * The same with what an unfinished copy of another site has placed, which nobody else may see yet: for whoever continues that copy. It
+     * Reads the first keys of a range in their order: up to the request's limit, or to the key with which they reach this size. The range is
+     * not counted: the result's count is that of its keys, and {@code more} says whether any others follow.
+     *
+     * @param request with a range end; its order and filters are ignored
+     * @throws io.lockstep.node.error.KvException.Rejected COMPACTED or FUTURE_REVISION
+     */
+    RangeResult rangeChunk(RangeRequest request, long maxBytes);
+
+    /**
+     * A range with what an unfinished copy of another site has placed, which nobody else may see yet: for whoever continues that copy. It
      * reads the newest state only, and the result's revision means nothing.
      */
     default RangeResult rangeWithCopy(RangeRequest request) {

@@ -73,6 +73,29 @@ public final class StoredKeyValue {
         }
     }
 
+    /**
+     * Finds the value field in the first bytes of a pair of this size.
+     *
+     * @return where the field starts; -1 if that is not in the head, or if another field follows it
+     */
+    static int bytesBeforeLastValue(byte[] head, int sizeBytes) {
+        CodedInputStream in = CodedInputStream.newInstance(head);
+        try {
+            int fieldStart = 0;
+            for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
+                if (WireFormat.getTagFieldNumber(tag) == KeyValue.VALUE_FIELD_NUMBER) {
+                    int length = in.readUInt32();
+                    return in.getTotalBytesRead() + length == sizeBytes ? fieldStart : -1;
+                }
+                in.skipField(tag);
+                fieldStart = in.getTotalBytesRead();
+            }
+            return -1;
+        } catch (IOException endOfHead) {
+            return -1;
+        }
+    }
+
     public byte[] key() {
         return Arrays.copyOfRange(encoded, keyStart, keyEnd);
     }

@@ -89,7 +89,8 @@ public final class RaftGroup implements AutoCloseable {
         this.bootstrap = openBootstrap(config);
         this.background = newBackground(config);
         GroupContext context = new GroupContext(config, state, owner.metrics(), life, view, background);
-        this.transport = PeerTransport.start(config, new UnknownMembers(context)::mayBelong, clientLoops, owner.metrics());
+        this.transport =
+                PeerTransport.start(config, new UnknownMembers(context)::mayBelong, clientLoops, owner.metrics());
         this.membership = new Membership(context, transport);
         this.snapshots = new Snapshots(context, transport);
         this.watchdog = new WatchdogThread(context, transport, membership);

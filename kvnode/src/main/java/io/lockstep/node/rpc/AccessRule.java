@@ -6,7 +6,7 @@ import java.util.Map;
 
 /** What a method of the client port demands of its caller once auth is on. A method without a rule can't be served. */
 enum AccessRule {
-    /** Anyone may call the method. This rule is for logging in and for health checks. */
+    /** Anyone may call the method. This rule is for logging in, for what that needs, and for health checks. */
     OPEN,
     /** The caller must be an authenticated user. */
     USER,
@@ -22,6 +22,7 @@ enum AccessRule {
 
     private static final Map<String, AccessRule> RULES = Map.ofEntries(
             Map.entry("etcdserverpb.KV/Range", KEYS),
+            Map.entry("etcdserverpb.KV/RangeStream", KEYS),
             Map.entry("etcdserverpb.KV/Put", KEYS),
             Map.entry("etcdserverpb.KV/DeleteRange", KEYS),
             Map.entry("etcdserverpb.KV/Txn", KEYS),
@@ -48,7 +49,8 @@ enum AccessRule {
             Map.entry("etcdserverpb.Maintenance/Downgrade", ROOT),
             Map.entry("etcdserverpb.Auth/AuthEnable", ROOT),
             Map.entry("etcdserverpb.Auth/AuthDisable", ROOT),
-            Map.entry("etcdserverpb.Auth/AuthStatus", ROOT),
+            // Whoever signs its own tokens needs the auth revision before it can have a valid one.
+            Map.entry("etcdserverpb.Auth/AuthStatus", OPEN),
             Map.entry("etcdserverpb.Auth/Authenticate", OPEN),
             Map.entry("etcdserverpb.Auth/UserAdd", ROOT),
             Map.entry("etcdserverpb.Auth/UserGet", SELF),

@@ -4,12 +4,15 @@ import com.google.protobuf.Message;
 import io.grpc.Metadata;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthGrpc;
+import io.lockstep.api.KVGrpc;
 import io.lockstep.api.MaintenanceGrpc;
 import io.lockstep.api.RangeRequest;
 import io.lockstep.api.StatusRequest;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import java.util.OptionalLong;
+import java.util.Set;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** What is asked of every call before its service sees it, in etcd's order. */
@@ -19,9 +22,12 @@ public final class Admission {
     private static final Metadata.Key<String> CLIENT_API_VERSION =
             Metadata.Key.of("client-api-version", Metadata.ASCII_STRING_MARSHALLER);
 
-    private static final String SNAPSHOT = MaintenanceGrpc.getSnapshotMethod().getFullMethodName();
+    private static final Pattern SINCE_3_6 = Pattern.compile("3\\.([6-9]|[1-9]\\d)|[4-9]\\.");
 
-    private static final String HEALTH = HealthGrpc.getWatchMethod().getFullMethodName();
+    private static final Set<String> STREAMS_OF_LEARNERS = Set.of(
+            MaintenanceGrpc.getSnapshotMethod().getFullMethodName(),
+            HealthGrpc.getWatchMethod().getFullMethodName(),
+            KVGrpc.getRangeStreamMethod().getFullMethodName());
 
     /** What grpc-java puts in place of a byte that is no ASCII character. */
     private static final char REPLACEMENT = '\uFFFD';
@@ -39,17 +45,34 @@ public final class Admission {
         if (status.isLearner()
                 && !learnerAnswers(
                         request, CallDial.of(metadata, clusterId, status.site()).maxStalenessMillis())) {
-            throw new KvException.Failed(KvError.LEARNER_NOT_SUPPORTED);
+            throw new KvException.Failed(learnerRefusal(metadata));
         }
         check(metadata, call);
     }
 
     /** Of a stream as a whole, before its first request. Throws as {@link #check(Message, Metadata, RpcCall)} does. */
     public void open(String fullMethodName, Metadata metadata, RpcCall call) {
-        if (status.isLearner() && !fullMethodName.equals(SNAPSHOT) && !fullMethodName.equals(HEALTH)) {
-            throw new KvException.Failed(KvError.LEARNER_NOT_SUPPORTED);
+        KvError refusal = learnerRefusal(metadata);
+        if (status.isLearner() && !STREAMS_OF_LEARNERS.contains(fullMethodName)) {
+            throw new KvException.Failed(refusal);
         }
+        call.refusedByLearnersWith(refusal);
         check(metadata, call);
+    }
+
+    /** A learner opens a RangeStream, and then answers the same requests as in a Range. */
+    static void checkRangeStream(NodeStatus status, RangeRequest request, RpcCall opened) {
+        if (status.isLearner() && !learnerAnswers(request, opened.dial().maxStalenessMillis())) {
+            throw new KvException.Failed(opened.learnerRefusal());
+        }
+    }
+
+    /** The refusal after which this client tries another member. */
+    private static KvError learnerRefusal(Metadata metadata) {
+        String version = firstOf(metadata, CLIENT_API_VERSION);
+        return version != null && SINCE_3_6.matcher(version).lookingAt()
+                ? KvError.LEARNER_NOT_SUPPORTED_SINCE_3_6
+                : KvError.LEARNER_NOT_SUPPORTED;
     }
 
     /** Whether the client wants its stream to end when this node loses its leader. */

@@ -19,6 +19,7 @@ final class AuthorizedListener<Q extends Message> implements StreamListener<Q> {
 
     @Override
     public CompletableFuture<?> onRequest(Q request) {
+        call.count(request);
         authorization.admitInStream(method, request, call.opened());
         return service.onRequest(request);
     }

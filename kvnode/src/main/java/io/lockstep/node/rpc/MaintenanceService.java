@@ -7,6 +7,7 @@ import io.lockstep.api.AlarmResponse;
 import io.lockstep.api.AlarmType;
 import io.lockstep.api.DefragmentRequest;
 import io.lockstep.api.DefragmentResponse;
+import io.lockstep.api.DowngradeInfo;
 import io.lockstep.api.DowngradeRequest;
 import io.lockstep.api.DowngradeResponse;
 import io.lockstep.api.HashKVRequest;
@@ -95,6 +96,9 @@ final class MaintenanceService {
                 .setRaftAppliedIndex(node.appliedIndex())
                 .addAllErrors(errors(node, leader))
                 .setIsLearner(node.isLearner())
+                .setStorageVersion(ApiLevel.CLUSTER_VERSION)
+                .setDbSizeQuota(services.space().quotaBytes())
+                .setDowngradeInfo(DowngradeInfo.getDefaultInstance())
                 .setFeatureLevel(level.inUse())
                 .setKnownFeatureLevel(level.known())
                 .setMembersBehind(level.allows(FeatureLevel.SUPPORTED) ? "" : level.missing(FeatureLevel.SUPPORTED))
@@ -128,6 +132,7 @@ final class MaintenanceService {
                 .setHeader(header)
                 .setHash(result.hash())
                 .setCompactRevision(result.compactRevision())
+                .setHashRevision(result.hashRevision())
                 .build();
     }
 

@@ -12,6 +12,7 @@ import io.lockstep.api.TxnRequest;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.mvcc.ReadOnlyTxn;
+import io.lockstep.proto.range.StreamedRanges;
 
 /**
  * Rejects requests that are invalid by themselves. The checks run in etcd's order, so that a request with several errors gets the same
@@ -34,6 +35,18 @@ final class RequestChecks {
         RangeRequest.SortOrder order = request.getSortOrder();
         boolean sorts = order == RangeRequest.SortOrder.ASCEND || order == RangeRequest.SortOrder.DESCEND;
         refuseIf(sorts && request.getSortTarget() == RangeRequest.SortTarget.UNRECOGNIZED, KvError.INVALID_SORT_OPTION);
+    }
+
+    /** Chunks follow each other in the order of keys. etcd also lets a target without an order pass, and sorts each chunk by itself. */
+    void rangeStream(RangeRequest request) {
+        range(request);
+        RangeRequest.SortOrder order = request.getSortOrder();
+        RangeRequest.SortTarget target = request.getSortTarget();
+        refuseIf(
+                order == RangeRequest.SortOrder.UNRECOGNIZED || target == RangeRequest.SortTarget.UNRECOGNIZED,
+                KvError.INVALID_SORT_OPTION);
+        refuseIf(!StreamedRanges.isInKeyOrder(request), KvError.STREAM_SORTED);
+        refuseIf(StreamedRanges.filtersRevisions(request), KvError.STREAM_FILTERED);
     }
 
     void put(PutRequest request) {

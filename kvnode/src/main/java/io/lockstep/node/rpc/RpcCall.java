@@ -2,6 +2,7 @@ package io.lockstep.node.rpc;
 
 import com.google.protobuf.Message;
 import io.lockstep.api.ReadPath;
+import io.lockstep.node.error.KvError;
 import io.lockstep.node.mvcc.LongAnswer;
 import io.lockstep.node.rpc.auth.Credentials;
 import java.time.Duration;
@@ -33,6 +34,9 @@ public final class RpcCall {
     private AccessRule rule = AccessRule.ROOT;
 
     private @Nullable Message request;
+
+    /** How a learner refuses this client. Written before the service sees the call. */
+    private KvError learnerRefusal = KvError.LEARNER_NOT_SUPPORTED;
 
     /** How a read was served. Written before the answer is complete. */
     private @Nullable ReadPath path;
@@ -75,6 +79,14 @@ public final class RpcCall {
 
     CallDial dial() {
         return dial;
+    }
+
+    void refusedByLearnersWith(KvError error) {
+        learnerRefusal = error;
+    }
+
+    KvError learnerRefusal() {
+        return learnerRefusal;
     }
 
     /** Sets who claims to call. Before the service sees the call. */
@@ -136,6 +148,10 @@ public final class RpcCall {
     /** On the clock of {@link System#nanoTime}. */
     public long deadlineNanos() {
         return deadlineNanos;
+    }
+
+    long elapsedNanos() {
+        return System.nanoTime() - beginNanos;
     }
 
     /** How long the call may wait in a queue that allows this much: half of its time must remain for the work. */

@@ -1,16 +1,29 @@
 package io.lockstep.node.rpc;
 
+import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.prometheus.metrics.core.datapoints.CounterDataPoint;
+import io.prometheus.metrics.core.datapoints.DistributionDataPoint;
 import io.prometheus.metrics.core.metrics.Counter;
+import io.prometheus.metrics.core.metrics.Histogram;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import io.prometheus.metrics.model.snapshots.Unit;
 import java.util.Locale;
+import java.util.Set;
+import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
 
 /** Counts calls under the names that etcd's dashboards ask for. */
 public final class RpcMetrics {
+    /** These wait for other clients, so their time says nothing about this member, and would set off etcd's alert. */
+    private static final Set<String> UNTIMED = Set.of("v3lockpb.Lock/Lock", "v3electionpb.Election/Campaign");
+
     private final Counter started;
     private final Counter handled;
+    private final Histogram handling;
+    private final LongAdder receivedBytes = new LongAdder();
+    private final LongAdder sentBytes = new LongAdder();
 
     public RpcMetrics(PrometheusRegistry registry) {
         started = Counter.builder()
@@ -23,6 +36,20 @@ public final class RpcMetrics {
                 .help("Calls that ended, by method and code.")
                 .labelNames("grpc_type", "grpc_service", "grpc_method", "grpc_code")
                 .register(registry);
+        handling = Histogram.builder()
+                .name("grpc_server_handling_seconds")
+                .help("Time until a call with one answer was answered, by method.")
+                .labelNames("grpc_type", "grpc_service", "grpc_method")
+                .classicOnly()
+                .classicUpperBounds(0.001, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10)
+                .withoutExemplars()
+                .register(registry);
+        LiveMetrics live = new LiveMetrics(registry);
+        live.counter(
+                "etcd_network_client_grpc_received_bytes_total",
+                "Bytes of the requests of clients.",
+                receivedBytes::sum);
+        live.counter("etcd_network_client_grpc_sent_bytes_total", "Bytes of the answers to clients.", sentBytes::sum);
     }
 
     public ForMethod of(MethodDescriptor<?, ?> method) {
@@ -34,6 +61,10 @@ public final class RpcMetrics {
         private final String[] labels;
         private final CounterDataPoint begun;
         private final CounterDataPoint succeeded;
+        private final boolean timed;
+
+        /** Created by the first call, since most methods are never called. Any thread that ends a call; all get the same one. */
+        private volatile @Nullable DistributionDataPoint times;
 
         private ForMethod(MethodDescriptor<?, ?> method) {
             labels = new String[] {
@@ -43,6 +74,28 @@ public final class RpcMetrics {
             };
             begun = started.labelValues(labels);
             succeeded = handled.labelValues(labels[0], labels[1], labels[2], "OK");
+            timed = !UNTIMED.contains(method.getFullMethodName());
+        }
+
+        public void received(Message request) {
+            receivedBytes.add(request.getSerializedSize());
+        }
+
+        public void sent(long bytes) {
+            sentBytes.add(bytes);
+        }
+
+        /** Records the time of a call with one answer, which ends now. */
+        public void took(RpcCall call) {
+            if (!timed) {
+                return;
+            }
+            DistributionDataPoint known = times;
+            if (known == null) {
+                known = handling.labelValues(labels);
+                times = known;
+            }
+            known.observe(Unit.nanosToSeconds(call.elapsedNanos()));
         }
 
         public void begun() {

@@ -71,6 +71,9 @@ public final class ServiceTable {
         all.addAll(new SitesService(services, reads, writes).rpcs());
         all.addAll(health.rpcs());
         List<StreamRpc<?, ?>> allStreams = new ArrayList<>();
+        var resources = new RangeStreamService.Resources(
+                readPool, openCalls, limits.calls().maxAnswerBytes());
+        allStreams.add(new RangeStreamService(checks, reads, services, resources).rpc());
         allStreams.addAll(health.streams());
         allStreams.addAll(leases.streams());
         allStreams.addAll(elections.streams());

@@ -1,6 +1,8 @@
 package io.lockstep.node.rpc;
 
+import com.google.protobuf.Message;
 import io.grpc.Status;
+import io.lockstep.api.KVGrpc;
 import io.lockstep.api.WatchGrpc;
 import io.lockstep.api.election.ElectionGrpc;
 import io.lockstep.node.error.KvError;
@@ -16,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * that wait for a slow client stay few. One who answers each request once needs not ask, since no more requests are taken
  * in while the client takes no answers.
  */
-public final class StreamCall<R> {
+public final class StreamCall<R extends Message> {
     /** The connection behind a stream, told by one thread at a time. */
     public interface Outlet<R> {
         boolean isReady();
@@ -27,8 +29,9 @@ public final class StreamCall<R> {
         void close(Status status);
     }
 
-    /** What tells of keys as they change: as wrong as the member's state. */
+    /** What tells of keys: as wrong as the member's state. */
     private static final Set<String> TELL_OF_KEYS = Set.of(
+            KVGrpc.getRangeStreamMethod().getFullMethodName(),
             WatchGrpc.getWatchMethod().getFullMethodName(),
             ElectionGrpc.getObserveMethod().getFullMethodName());
 
@@ -101,6 +104,10 @@ public final class StreamCall<R> {
         asked = true;
     }
 
+    void count(Message request) {
+        metrics.received(request);
+    }
+
     /** Whether the stream is open for so long, and its client has asked for nothing. */
     boolean isSilentFor(long nowNanos, long patienceNanos) {
         return !asked && nowNanos - openedNanos >= patienceNanos;
@@ -112,6 +119,7 @@ public final class StreamCall<R> {
 
     public synchronized void send(R answer) {
         if (!over) {
+            metrics.sent(answer.getSerializedSize());
             outlet.send(answer);
         }
     }

@@ -17,7 +17,7 @@ public record StreamRpc<Q extends Message, R extends Message>(
 
     /** Begins streams. Runs on an event loop and does not block; what it throws ends the stream. */
     @FunctionalInterface
-    public interface Handler<Q, R> {
+    public interface Handler<Q, R extends Message> {
         /** May answer, and end the stream, at once. */
         StreamListener<Q> open(StreamCall<R> call);
     }

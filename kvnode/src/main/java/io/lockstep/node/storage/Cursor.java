@@ -18,6 +18,13 @@ public interface Cursor extends AutoCloseable {
         return value.length <= bytes ? value : Arrays.copyOf(value, bytes);
     }
 
+    /** Copies as much of the value as fits into the array, and returns the size of the whole value. */
+    default int copyValue(byte[] target) {
+        byte[] value = value();
+        System.arraycopy(value, 0, target, 0, Math.min(value.length, target.length));
+        return value.length;
+    }
+
     void next();
 
     /** Moves to the first row at or after the key, which must not lie before the cursor's lower bound. */

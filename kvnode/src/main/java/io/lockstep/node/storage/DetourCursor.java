@@ -66,6 +66,11 @@ final class DetourCursor implements Cursor {
     }
 
     @Override
+    public int copyValue(byte[] target) {
+        return current.copyValue(target);
+    }
+
+    @Override
     public void next() {
         current.next();
         goAround();

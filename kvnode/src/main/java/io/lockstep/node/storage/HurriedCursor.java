@@ -37,6 +37,11 @@ final class HurriedCursor implements Cursor {
     }
 
     @Override
+    public int copyValue(byte[] target) {
+        return walk.copyValue(target);
+    }
+
+    @Override
     public void next() {
         walk.next();
         if (++steps % STEPS_PER_LOOK == 0 && nanoTime.getAsLong() - startNanos > PATIENCE_NANOS) {

@@ -49,6 +49,11 @@ final class RocksCursor implements Cursor {
     }
 
     @Override
+    public int copyValue(byte[] target) {
+        return iterator.value(target);
+    }
+
+    @Override
     public void next() {
         iterator.next();
         requireSound();

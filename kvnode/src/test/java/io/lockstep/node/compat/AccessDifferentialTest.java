@@ -89,6 +89,8 @@ class AccessDifferentialTest {
         Range                key: "k"
         Range                key: "k" serializable: true
         Range                key: "other"
+        RangeStream          key: "k"
+        RangeStream          key: "other"
         Txn
         Txn                  success { request_range { key: "k" } }
         Txn                  success { request_range { key: "k" serializable: true } }
@@ -198,6 +200,7 @@ class AccessDifferentialTest {
         return switch (line.split(" ", 2)[0]) {
             // Ours ends with the reason, where etcd's stream ends as if all were well.
             case "Observe" -> etcd.equals("OK \"\"") && !lockstep.equals("answered");
+            case "AuthStatus" -> lockstep.equals("answered");
             case "Status" -> etcd.contains("permission denied") && lockstep.equals("answered");
             case "Defragment", "Hash", "HashKV", "Snapshot" ->
                 etcd.startsWith("UNKNOWN \"auth: ") && lockstep.endsWith(etcd.substring("UNKNOWN \"auth: ".length()));
@@ -222,8 +225,10 @@ class AccessDifferentialTest {
                 AuthCalls oracleCalls = new AuthCalls(oracle.endpoint());
                 AuthCalls subjectCalls =
                         new AuthCalls(URI.create(subject.endpoint(0)).getAuthority())) {
-            CompletableFuture<List<Outcome>> expected = CompletableFuture.supplyAsync(() -> outcomes(oracleCalls));
-            List<Outcome> actual = outcomes(subjectCalls);
+            // etcd 3.5 lacks RangeStream, which must let in the same callers as Range.
+            CompletableFuture<List<Outcome>> expected =
+                    CompletableFuture.supplyAsync(() -> outcomes(oracleCalls, CALLS.replace("RangeStream", "Range")));
+            List<Outcome> actual = outcomes(subjectCalls, CALLS);
             List<String> differences = new ArrayList<>();
             for (int i = 0; i < actual.size(); i++) {
                 Outcome ours = actual.get(i);
@@ -239,7 +244,7 @@ class AccessDifferentialTest {
 
     private record Outcome(String caller, String line, String answer) {}
 
-    private static List<Outcome> outcomes(AuthCalls server) {
+    private static List<Outcome> outcomes(AuthCalls server, String calls) {
         USERS.lines()
                 .forEach(line -> assertThat(outcome(server, "", line)).as(line).isEqualTo("answered"));
         for (String user : List.of("writer", "reader", "idle", "root")) {
@@ -250,7 +255,7 @@ class AccessDifferentialTest {
         List<Outcome> all = new ArrayList<>();
         for (String caller : List.of("", "stranger", "idle", "reader", "writer", "root")) {
             LEASES.lines().forEach(line -> outcome(server, "root", line));
-            CALLS.lines().forEach(line -> all.add(new Outcome(caller, line, outcome(server, caller, line))));
+            calls.lines().forEach(line -> all.add(new Outcome(caller, line, outcome(server, caller, line))));
         }
         return all;
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Message;
 import io.grpc.Status;
+import io.lockstep.api.AuthStatusResponse;
 import io.lockstep.api.AuthenticateRequest;
 import io.lockstep.api.AuthenticateResponse;
 import io.lockstep.api.RangeResponse;
@@ -72,6 +73,7 @@ class AuthDifferentialTest {
         String line = step + " -> " + expected;
         boolean same = Revisions.comparable(expected, 0).equals(Revisions.comparable(actual, 0))
                 || isUserWithoutPassword(expected, actual)
+                || isAuthStatusForAnybody(expected, actual)
                 || (AuthSteps.readsNothing(step.request()) && isNothing(expected) && isNothing(actual));
         if (!same && step.request() instanceof AuthenticateRequest && !again) {
             // Seen once in some 60,000 steps, and not again with the same seed; told, since nobody knows why yet.
@@ -105,6 +107,14 @@ class AuthDifferentialTest {
                         && given.message() instanceof RangeResponse range
                         && range.getKvsCount() == 0
                         && range.getCount() == 0);
+    }
+
+    /** etcd 3.5 tells only root whether auth is on; Lockstep tells everybody, as 3.7 does. */
+    private static boolean isAuthStatusForAnybody(Answer expected, Answer actual) {
+        return expected instanceof Answer.Refused
+                && actual instanceof Answer.Given given
+                && given.message() instanceof AuthStatusResponse status
+                && status.getEnabled();
     }
 
     /** Where no password is right, etcd says why, as code Unknown; Lockstep tells nobody which users there are. */

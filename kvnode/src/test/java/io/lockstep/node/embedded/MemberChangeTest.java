@@ -118,7 +118,7 @@ class MemberChangeTest {
         KvNode learner = newcomers.start("n4");
         await().atMost(Newcomers.PATIENCE)
                 .until(() -> Calls.staleGet(learner.channel(), "k").equals("1"));
-        String refused = "FAILED_PRECONDITION: etcdserver: rpc not supported for learner";
+        String refused = "UNAVAILABLE: etcdserver: rpc not supported for learner";
         assertRefused(() -> Calls.get(learner.channel(), "k"), refused);
         assertRefused(() -> Calls.put(learner.channel(), "k", "2"), refused);
         assertThat(Calls.value(Calls.kv(learner.channel())
@@ -201,7 +201,7 @@ class MemberChangeTest {
         Member first = Newcomers.add(channel, newcomers.newPeerUrl("n4"), false);
         assertRefused(
                 () -> Newcomers.add(channel, newcomers.newPeerUrl("n5"), false),
-                "FAILED_PRECONDITION: lockstep: voters change one at a time, and one is still joining or leaving:"
+                "UNAVAILABLE: lockstep: voters change one at a time, and one is still joining or leaving:"
                         + " wait until it has caught up, or remove the one that joins");
         Newcomers.remove(channel, first.getID());
         assertThat(Newcomers.list(channel)).hasSize(3);

@@ -33,12 +33,15 @@ class AccessRuleTest {
 
     /** Only how one becomes a user is open to those who are none, and whether there is a server. */
     @Test
-    void openMethods_areAuthenticateAndHealthAlone() {
+    void openMethods_areThoseForLoggingInAndHealth() {
         assertThat(table.services().stream()
                         .flatMap(service -> service.getMethods().stream())
                         .map(MethodDescriptor::getFullMethodName)
                         .filter(name -> AccessRule.of(name) == AccessRule.OPEN))
                 .containsExactlyInAnyOrder(
-                        "etcdserverpb.Auth/Authenticate", "grpc.health.v1.Health/Check", "grpc.health.v1.Health/Watch");
+                        "etcdserverpb.Auth/Authenticate",
+                        "etcdserverpb.Auth/AuthStatus",
+                        "grpc.health.v1.Health/Check",
+                        "grpc.health.v1.Health/Watch");
     }
 }

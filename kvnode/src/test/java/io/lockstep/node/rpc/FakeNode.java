@@ -25,6 +25,7 @@ import io.lockstep.node.error.KvException;
 import io.lockstep.node.lease.LeaseReader;
 import io.lockstep.node.mvcc.AnswerFile;
 import io.lockstep.node.mvcc.ChangeChunk;
+import io.lockstep.node.mvcc.ChangeHistory.Wanted;
 import io.lockstep.node.mvcc.KeyChange;
 import io.lockstep.node.mvcc.LongAnswer;
 import io.lockstep.node.mvcc.RangeResult;
@@ -529,6 +530,11 @@ public final class FakeNode
                     .toList();
             int limit = request.getLimit() == 0 ? hits.size() : (int) Math.min(hits.size(), request.getLimit());
             return new RangeResult(revision, hits.subList(0, limit), hits.size(), limit < hits.size());
+        }
+
+        @Override
+        public RangeResult rangeChunk(RangeRequest request, long maxBytes) {
+            return range(request);
         }
 
         @Override

@@ -1,12 +1,12 @@
 package io.lockstep.node.raft.transport;
 
-import io.lockstep.node.raft.PeerMetrics;
 import com.alipay.sofa.jraft.rpc.Connection;
 import com.google.protobuf.Message;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.lockstep.node.raft.PeerLinkGate;
 import io.lockstep.node.raft.PeerMember;
+import io.lockstep.node.raft.PeerMetrics;
 import io.lockstep.node.raft.transport.FrameCodec.Inbound;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;

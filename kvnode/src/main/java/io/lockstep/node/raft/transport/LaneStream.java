@@ -1,6 +1,5 @@
 package io.lockstep.node.raft.transport;
 
-import io.lockstep.node.raft.PeerMetrics;
 import com.alipay.sofa.jraft.error.InvokeTimeoutException;
 import com.alipay.sofa.jraft.error.RemotingException;
 import com.google.protobuf.Message;
@@ -10,6 +9,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.lockstep.node.raft.PeerLinkGate;
+import io.lockstep.node.raft.PeerMetrics;
 import io.lockstep.node.raft.RaftConfig;
 import io.lockstep.node.raft.transport.FrameCodec.Inbound;
 import io.lockstep.proto.peer.Hello;

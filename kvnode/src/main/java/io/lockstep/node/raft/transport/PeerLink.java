@@ -1,12 +1,12 @@
 package io.lockstep.node.raft.transport;
 
-import io.lockstep.node.raft.PeerMetrics;
 import com.alipay.sofa.jraft.error.RemotingException;
 import com.google.protobuf.Message;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.lockstep.node.raft.PeerMember;
+import io.lockstep.node.raft.PeerMetrics;
 import io.lockstep.node.raft.RaftConfig;
 import io.lockstep.proto.peer.Lane;
 import java.util.EnumMap;

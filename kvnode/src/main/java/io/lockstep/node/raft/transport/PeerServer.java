@@ -1,6 +1,5 @@
 package io.lockstep.node.raft.transport;
 
-import io.lockstep.node.raft.PeerMetrics;
 import io.grpc.Metadata;
 import io.grpc.Server;
 import io.grpc.ServerCall;
@@ -11,6 +10,7 @@ import io.grpc.stub.ServerCalls;
 import io.lockstep.node.loops.EventLoops;
 import io.lockstep.node.raft.PeerLinkGate;
 import io.lockstep.node.raft.PeerMember;
+import io.lockstep.node.raft.PeerMetrics;
 import io.lockstep.node.raft.RaftConfig;
 import io.lockstep.node.raft.transport.FrameCodec.Inbound;
 import io.lockstep.node.tls.PortTls;

@@ -1,7 +1,5 @@
 package io.lockstep.node.raft.transport;
 
-import io.lockstep.node.raft.PeerMetrics;
-import io.lockstep.node.raft.RaftMetrics;
 import com.alipay.sofa.jraft.error.RemotingException;
 import com.google.protobuf.Message;
 import io.grpc.ManagedChannel;
@@ -10,8 +8,10 @@ import io.lockstep.node.loops.DaemonThreads;
 import io.lockstep.node.loops.EventLoops;
 import io.lockstep.node.raft.GroupMembers;
 import io.lockstep.node.raft.PeerMember;
+import io.lockstep.node.raft.PeerMetrics;
 import io.lockstep.node.raft.PeerTls;
 import io.lockstep.node.raft.RaftConfig;
+import io.lockstep.node.raft.RaftMetrics;
 import io.lockstep.node.raft.RaftStartException;
 import io.lockstep.node.raft.transport.FrameCodec.Inbound;
 import io.lockstep.node.tls.PortTls;
@@ -145,7 +145,11 @@ public final class PeerTransport implements AutoCloseable {
     }
 
     private PeerTransport(
-            RaftConfig config, Predicate<PeerMember> guests, EventLoops clientLoops, @Nullable PortTls tls, RaftMetrics metrics)
+            RaftConfig config,
+            Predicate<PeerMember> guests,
+            EventLoops clientLoops,
+            @Nullable PortTls tls,
+            RaftMetrics metrics)
             throws IOException {
         this.metrics = metrics;
         this.config = config;

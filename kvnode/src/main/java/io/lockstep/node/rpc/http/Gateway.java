@@ -52,13 +52,17 @@ final class Gateway<Q extends Message, R> {
         if (!openCalls.begin()) {
             return CompletableFuture.completedFuture(failure(new KvException.Failed(KvError.TOO_MANY_REQUESTS), false));
         }
-        return served(http, call).whenComplete((answer, failure) -> openCalls.end());
+        return served(http, call).whenComplete((answer, failure) -> {
+            metrics.took(call);
+            openCalls.end();
+        });
     }
 
     private CompletableFuture<HttpAnswer> served(HttpRequestIn http, RpcCall call) {
         boolean hasOwnTimeout = GrpcTimeout.nanos(http.headers()) != GrpcTimeout.NONE;
         return parsed(http.body())
                 .thenCompose(request -> {
+                    metrics.received(request);
                     if (rpc.mayAnswerInPieces()) {
                         call.takesPieces();
                     }
@@ -95,6 +99,7 @@ final class Gateway<Q extends Message, R> {
         headers.put("content-type", "application/json");
         headers.put("grpc-metadata-content-type", "application/grpc");
         LongAnswer longAnswer = call.longAnswer();
+        metrics.sent(longAnswer != null ? longAnswer.sizeBytes() : rpc.sizeBytes(response));
         if (longAnswer != null) {
             metrics.ended(Status.OK);
             LongJson json = new LongJson(longAnswer, responsePrototype);

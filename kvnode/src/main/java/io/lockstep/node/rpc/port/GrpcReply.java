@@ -27,8 +27,12 @@ record GrpcReply<R>(ServerCall<?, R> call, @Nullable GrpcConnection connection, 
 
     @Override
     public void close(Status status, Map<String, String> trailers) {
+        call.close(status, metadata(trailers));
+    }
+
+    static Metadata metadata(Map<String, String> trailers) {
         Metadata metadata = new Metadata();
         trailers.forEach((name, value) -> metadata.put(Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER), value));
-        call.close(status, metadata);
+        return metadata;
     }
 }

@@ -47,8 +47,8 @@ final class StreamCallHandler<Q extends Message, R extends Message> implements S
         } catch (RuntimeException e) {
             return refuse(call, ErrorMapping.toStatus(e, rpc.method().getFullMethodName()));
         }
-        StreamCall<R> stream =
-                new StreamCall<>(new Outlet<>(call), rpc, metrics, opened, admission.needsLeader(metadata), limitNanos);
+        StreamCall<R> stream = new StreamCall<>(
+                new Outlet<>(call, opened), rpc, metrics, opened, admission.needsLeader(metadata), limitNanos);
         if (!openStreams.begin(stream)) {
             return refuse(call, ErrorMapping.of(KvError.TOO_MANY_REQUESTS));
         }
@@ -74,10 +74,12 @@ final class StreamCallHandler<Q extends Message, R extends Message> implements S
     /** Its methods are called by one thread at a time, so the flag needs no more. */
     private static final class Outlet<R> implements StreamCall.Outlet<R> {
         private final ServerCall<?, R> call;
+        private final RpcCall opened;
         private boolean begun;
 
-        Outlet(ServerCall<?, R> call) {
+        Outlet(ServerCall<?, R> call, RpcCall opened) {
             this.call = call;
+            this.opened = opened;
         }
 
         @Override
@@ -100,7 +102,7 @@ final class StreamCallHandler<Q extends Message, R extends Message> implements S
                 call.sendHeaders(new Metadata());
             }
             try {
-                call.close(status, new Metadata());
+                call.close(status, GrpcReply.metadata(opened.aside()));
             } catch (IllegalStateException closed) {
                 // By grpc, when it could not send an answer; the client has heard of it.
             }

@@ -55,6 +55,7 @@ final class UnaryCall<Q extends Message, R> implements UnreadAnswers.Unread {
     }
 
     void serve(Q request, Metadata metadata) {
+        metrics.received(request);
         try {
             admission.check(request, metadata, call);
         } catch (RuntimeException e) {
@@ -132,6 +133,7 @@ final class UnaryCall<Q extends Message, R> implements UnreadAnswers.Unread {
     private void answer(R response, int bytes) {
         try {
             hold(bytes);
+            metrics.sent(bytes);
             reply.send(response, bytes);
             close(Status.OK);
         } catch (RuntimeException e) {
@@ -147,6 +149,7 @@ final class UnaryCall<Q extends Message, R> implements UnreadAnswers.Unread {
         }
         hold(PieceSender.MAX_BYTES);
         openCalls.unread().await(this, answer.sizeBytes());
+        metrics.sent(answer.sizeBytes());
         reply.sendHeaders();
         pieces = new PieceSender(connection, reply.stream(), answer, this::close);
         // gRPC writes the headers in a task of its own, which must run first.
@@ -162,6 +165,7 @@ final class UnaryCall<Q extends Message, R> implements UnreadAnswers.Unread {
     }
 
     void close(Status status) {
+        metrics.took(call);
         metrics.ended(status);
         reply.close(status, call.aside());
     }

@@ -88,8 +88,13 @@ class GatewayTest {
                 "{" + readHeader(1, STALE) + ",\"version\":\"3.5.30\",\"dbSize\":\"20480\",\"leader\":\""
                         + Long.toUnsignedString(FakeNode.MEMBER_ID)
                         + "\",\"raftIndex\":\"12\",\"raftTerm\":\"3\",\"raftAppliedIndex\":\"11\",\"dbSizeInUse\":\"16384\","
+                        + "\"storageVersion\":\"3.5.0\",\"downgradeInfo\":{},"
                         + "\"lockstep_version\":\"0.1.0-test\",\"feature_level\":1,\"known_feature_level\":3}");
-        answers("maintenance/hashkv", "{}", 200, "{" + readHeader(1, STALE) + ",\"hash\":4026531841}");
+        answers(
+                "maintenance/hashkv",
+                "{}",
+                200,
+                "{" + readHeader(1, STALE) + ",\"hash\":4026531841,\"hash_revision\":\"1\"}");
         answers("maintenance/hash", "", 200, "{" + readHeader(1, STALE) + ",\"hash\":4026531841}");
         answers(
                 "cluster/member/list",

@@ -26,6 +26,7 @@ import io.lockstep.node.rpc.OpenCalls;
 import io.lockstep.node.rpc.ServiceTable;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -152,8 +153,20 @@ class CallsTest {
         port.node.learner = true;
         String text = "etcdserver: rpc not supported for learner";
 
-        refused(Status.Code.FAILED_PRECONDITION, text, () -> kv.put(PUT));
-        refused(Status.Code.FAILED_PRECONDITION, text, () -> kv.range(GET));
+        refused(Status.Code.UNAVAILABLE, text, () -> kv.put(PUT));
+        refused(Status.Code.UNAVAILABLE, text, () -> kv.range(GET));
+        for (String version : List.of("3.4", "3.5", "3.5.30", "three")) {
+            refused(
+                    Status.Code.UNAVAILABLE,
+                    text,
+                    () -> with("client-api-version", version).put(PUT));
+        }
+        for (String version : List.of("3.6", "3.7.1", "3.10", "4.0")) {
+            refused(
+                    Status.Code.FAILED_PRECONDITION,
+                    text,
+                    () -> with("client-api-version", version).put(PUT));
+        }
         assertThat(kv.range(GET.toBuilder().setSerializable(true).build()).getCount())
                 .isZero();
         assertThat(MaintenanceGrpc.newBlockingStub(port.channel())
@@ -167,7 +180,7 @@ class CallsTest {
         MethodDescriptor<RangeRequest, PutResponse> unknown = KVGrpc.getRangeMethod().toBuilder(
                         KVGrpc.getRangeMethod().getRequestMarshaller(),
                         KVGrpc.getPutMethod().getResponseMarshaller())
-                .setFullMethodName("etcdserverpb.KV/RangeStream")
+                .setFullMethodName("etcdserverpb.KV/Unheard")
                 .build();
 
         assertThatThrownBy(() -> ClientCalls.blockingUnaryCall(port.channel(), unknown, port.options(), GET))
