@@ -8,7 +8,7 @@ import java.util.Optional;
  *
  * @param ca who may have signed the servers' certificates; absent: the JVM's trust store
  * @param certificate the client's own chain; together with {@code key} or not at all
- * @param key its key, PKCS#8, not encrypted
+ * @param key its key, not encrypted: RSA, EC or Ed25519, as PKCS#8, PKCS#1 or SEC 1
  */
 public record ClientTls(Optional<Path> ca, Optional<Path> certificate, Optional<Path> key) {
     public ClientTls {

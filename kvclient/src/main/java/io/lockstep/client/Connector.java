@@ -1,5 +1,8 @@
 package io.lockstep.client;
 
+import java.io.IOException;
+import io.lockstep.proto.pem.Certificates;
+import io.lockstep.proto.pem.CertifiedKey;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyChannelBuilder;
@@ -68,22 +71,16 @@ final class Connector {
         }
         try {
             SslContextBuilder builder = GrpcSslContexts.forClient();
-            tls.ca().ifPresent(file -> builder.trustManager(file.toFile()));
+            if (tls.ca().isPresent()) {
+                builder.trustManager(Certificates.read(tls.ca().get()));
+            }
             if (tls.certificate().isPresent() && tls.key().isPresent()) {
-                builder.keyManager(
-                        tls.certificate().get().toFile(), tls.key().get().toFile());
+                CertifiedKey own = CertifiedKey.read(tls.certificate().get(), tls.key().get());
+                builder.keyManager(own.key(), own.chain());
             }
             return builder.build();
-        } catch (SSLException | IllegalArgumentException bad) {
-            throw new IllegalArgumentException(
-                    "cannot use the TLS files " + tls + ": " + rootMessage(bad)
-                            + " (PEM is needed, and for the key PKCS#8: openssl pkcs8 -topk8 -nocrypt)",
-                    bad);
+        } catch (IOException bad) {
+            throw new IllegalArgumentException("cannot use the TLS files: " + bad.getMessage(), bad);
         }
-    }
-
-    private static @Nullable String rootMessage(Throwable error) {
-        Throwable cause = error.getCause();
-        return cause == null ? error.getMessage() : cause.getMessage();
     }
 }

@@ -1,5 +1,6 @@
 package io.lockstep.node.tls;
 
+import io.lockstep.proto.pem.Certificates;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
@@ -16,8 +17,8 @@ public final class Authorities {
      * @throws IOException with a one-line message that names the file and what is wrong with it
      */
     public static Optional<String> common(Path one, Path other) throws IOException {
-        List<X509Certificate> others = KeyMaterial.certificates(other);
-        return KeyMaterial.certificates(one).stream()
+        List<X509Certificate> others = Certificates.read(other);
+        return Certificates.read(one).stream()
                 .filter(others::contains)
                 .findFirst()
                 .map(authority -> authority.getSubjectX500Principal().getName());

@@ -1,5 +1,6 @@
 package io.lockstep.node.tls;
 
+import io.lockstep.proto.pem.Certificates;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
@@ -16,7 +17,7 @@ public final class CertificateFile {
      * @throws IOException with a one-line message that names the file and what is wrong with it
      */
     public static Instant end(Path file) throws IOException {
-        return KeyMaterial.certificates(file).stream()
+        return Certificates.read(file).stream()
                 .map(X509Certificate::getNotAfter)
                 .min(Comparator.naturalOrder())
                 .orElseThrow()

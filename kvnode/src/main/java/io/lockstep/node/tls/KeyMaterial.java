@@ -1,5 +1,7 @@
 package io.lockstep.node.tls;
 
+import io.lockstep.proto.pem.Certificates;
+import io.lockstep.proto.pem.CertifiedKey;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import java.io.ByteArrayInputStream;
@@ -20,34 +22,11 @@ import javax.security.auth.x500.X500Principal;
 record KeyMaterial(PrivateKey key, List<X509Certificate> chain, Optional<List<X509Certificate>> authorities) {
     /** @throws IOException with a one-line message that names the file and what is wrong with it */
     static KeyMaterial load(PemFiles files) throws IOException {
-        List<X509Certificate> chain = certificates(files.certificate());
-        requireOrder(files.certificate(), chain);
-        PrivateKey key = PrivateKeys.read(files.key());
-        if (!PublicKeys.isPair(key, chain.get(0).getPublicKey())) {
-            // Also what a look between two writes sees, one file new and the other not yet.
-            throw new IOException("\"" + files.key() + "\" is not the key of \"" + files.certificate() + "\"");
-        }
+        CertifiedKey own = CertifiedKey.read(files.certificate(), files.key());
         Optional<List<X509Certificate>> authorities = files.authorities().isPresent()
-                ? Optional.of(certificates(files.authorities().get()))
+                ? Optional.of(Certificates.read(files.authorities().get()))
                 : Optional.empty();
-        return new KeyMaterial(key, chain, authorities);
-    }
-
-    /** The JDK refuses such a chain too, but names neither the file nor the certificate. */
-    private static void requireOrder(Path file, List<X509Certificate> chain) throws IOException {
-        for (int i = 1; i < chain.size(); i++) {
-            X509Certificate next = chain.get(i);
-            X500Principal issuer = chain.get(i - 1).getIssuerX500Principal();
-            String problem = chain.indexOf(next) < i
-                    ? "is there twice"
-                    : issuer.equals(next.getSubjectX500Principal())
-                            ? ""
-                            : "stands where that of " + issuer + " belongs";
-            if (!problem.isEmpty()) {
-                throw new IOException("in \"" + file + "\" the certificate of " + next.getSubjectX500Principal() + " "
-                        + problem + ": put the port's own certificate first, and after each one that of its issuer");
-            }
-        }
+        return new KeyMaterial(own.key(), own.chain(), authorities);
     }
 
     /**
@@ -68,25 +47,4 @@ record KeyMaterial(PrivateKey key, List<X509Certificate> chain, Optional<List<X5
         return cause == null ? Objects.requireNonNullElse(failure.getMessage(), failure.toString()) : firstCause(cause);
     }
 
-    static List<X509Certificate> certificates(Path file) throws IOException {
-        List<X509Certificate> certificates = new ArrayList<>();
-        for (Pem.Block block : Pem.read(file)) {
-            if (block.type().equals("CERTIFICATE")) {
-                certificates.add(certificate(file, block.der()));
-            }
-        }
-        if (certificates.isEmpty()) {
-            throw new IOException("\"" + file + "\" holds no certificate");
-        }
-        return certificates;
-    }
-
-    static X509Certificate certificate(Path file, byte[] der) throws IOException {
-        try {
-            return (X509Certificate)
-                    CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(der));
-        } catch (CertificateException e) {
-            throw new IOException("\"" + file + "\" holds a damaged certificate: " + firstCause(e), e);
-        }
-    }
 }

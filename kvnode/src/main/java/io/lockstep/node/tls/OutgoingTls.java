@@ -1,5 +1,7 @@
 package io.lockstep.node.tls;
 
+import io.lockstep.proto.pem.CertifiedKey;
+import io.lockstep.proto.pem.Certificates;
 import io.netty.handler.codec.http2.Http2SecurityUtil;
 import io.netty.handler.ssl.ApplicationProtocolConfig;
 import io.netty.handler.ssl.ApplicationProtocolNames;
@@ -36,11 +38,11 @@ public final class OutgoingTls {
                         ApplicationProtocolConfig.SelectedListenerFailureBehavior.ACCEPT,
                         ApplicationProtocolNames.HTTP_2));
         if (certificate.isPresent() && key.isPresent()) {
-            KeyMaterial own = KeyMaterial.load(new PemFiles(certificate.get(), key.get(), Optional.empty()));
+            CertifiedKey own = CertifiedKey.read(certificate.get(), key.get());
             builder.keyManager(own.key(), own.chain().toArray(X509Certificate[]::new));
         }
         if (authorities.isPresent()) {
-            builder.trustManager(KeyMaterial.certificates(authorities.get()).toArray(X509Certificate[]::new));
+            builder.trustManager(Certificates.read(authorities.get()).toArray(X509Certificate[]::new));
         }
         return KeyMaterial.build(
                 builder,

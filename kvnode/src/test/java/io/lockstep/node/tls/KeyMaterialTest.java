@@ -3,6 +3,8 @@ package io.lockstep.node.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import io.netty.handler.ssl.SslContextBuilder;
 import java.io.IOException;
 import java.math.BigInteger;
@@ -66,19 +68,18 @@ class KeyMaterialTest {
     }
 
     @Test
-    void chain_thatIsOutOfOrder_namesTheFileAndTheCertificate() throws Exception {
+    void chain_outOfOrderOrWithOtherCertificates_isPutInOrder() throws Exception {
         TestCa root = new TestCa("root");
         TestCa middle = root.authority("middle");
-        String own = TestCa.pem(middle.issue("port").writeTo(certificate, key).certificate());
-        PemFiles files = new PemFiles(certificate, key, Optional.empty());
+        X509Certificate own = middle.issue("port").writeTo(certificate, key).certificate();
+        X509Certificate other = new TestCa("other").certificate();
+        Files.writeString(
+                certificate,
+                Stream.of(own, root.certificate(), other, own, middle.certificate())
+                        .map(TestCa::pem)
+                        .collect(Collectors.joining()));
 
-        Files.writeString(certificate, own + TestCa.pem(root.certificate()) + TestCa.pem(middle.certificate()));
-        assertThatThrownBy(() -> PortTls.ofMembers(files))
-                .hasMessageContaining(
-                        "in \"" + certificate + "\" the certificate of CN=root stands where that of CN=middle belongs");
-
-        Files.writeString(certificate, own + own);
-        assertThatThrownBy(() -> PortTls.ofMembers(files)).hasMessageContaining("CN=port is there twice");
+        assertThat(load().chain()).containsExactly(own, middle.certificate(), root.certificate());
     }
 
     @Test
@@ -180,7 +181,7 @@ class KeyMaterialTest {
         TestCa.write(key, Files.readString(certificate));
         assertThatThrownBy(this::load).hasMessage("\"" + key + "\" holds no private key");
         TestCa.write(key, TestCa.pem("EC PRIVATE KEY", new byte[] {0x30, 0x7f, 1}));
-        assertThatThrownBy(this::load).hasMessageContaining("damaged EC key");
+        assertThatThrownBy(this::load).hasMessageContaining("damaged private key");
         Files.delete(key);
         assertThatThrownBy(this::load).hasMessage("\"" + key + "\" does not exist");
     }

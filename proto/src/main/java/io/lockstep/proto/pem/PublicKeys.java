@@ -1,4 +1,4 @@
-package io.lockstep.node.tls;
+package io.lockstep.proto.pem;
 
 import java.io.IOException;
 import java.math.BigInteger;
@@ -41,7 +41,7 @@ public final class PublicKeys {
                     return fromX509(file, PrivateKeys.labelledPublic(block.der()));
                 }
                 case "CERTIFICATE" -> {
-                    return KeyMaterial.certificate(file, block.der()).getPublicKey();
+                    return Certificates.parse(file, block.der()).getPublicKey();
                 }
                 default -> {} // "EC PARAMETERS" before the key
             }

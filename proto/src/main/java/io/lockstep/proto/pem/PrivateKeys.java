@@ -1,6 +1,11 @@
-package io.lockstep.node.tls;
+package io.lockstep.proto.pem;
 
-import java.io.ByteArrayOutputStream;
+import static io.lockstep.proto.pem.Der.BIT_STRING;
+import static io.lockstep.proto.pem.Der.INTEGER;
+import static io.lockstep.proto.pem.Der.OCTET_STRING;
+import static io.lockstep.proto.pem.Der.SEQUENCE;
+import static io.lockstep.proto.pem.Der.element;
+
 import java.io.IOException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -29,9 +34,6 @@ public final class PrivateKeys {
     private static final byte[] EC = {0x06, 0x07, 0x2a, (byte) 0x86, 0x48, (byte) 0xce, 0x3d, 0x02, 0x01};
 
     private static final byte[] VERSION_0 = {0x02, 0x01, 0x00};
-    private static final int SEQUENCE = 0x30;
-    private static final int OCTET_STRING = 0x04;
-    private static final int BIT_STRING = 0x03;
     private static final int CURVE = 0xa0;
 
     private PrivateKeys() {}
@@ -39,20 +41,26 @@ public final class PrivateKeys {
     /** @throws IOException with a one-line message that names the file and what is wrong with it */
     public static PrivateKey read(Path file) throws IOException {
         for (Pem.Block block : Pem.read(file)) {
-            switch (block.type()) {
-                case "PRIVATE KEY" -> {
-                    return fromPkcs8(file, block.der());
+            if (block.type().endsWith("PRIVATE KEY")) {
+                try {
+                    return fromPkcs8(file, pkcs8(file, block.der()));
+                } catch (BufferUnderflowException | IllegalArgumentException e) {
+                    throw new IOException("\"" + file + "\" holds a damaged private key", e);
                 }
-                case "RSA PRIVATE KEY" -> {
-                    return fromPkcs8(file, labelled(RSA, block.der()));
-                }
-                case "EC PRIVATE KEY" -> {
-                    return fromPkcs8(file, labelled(concat(EC, curve(file, block.der())), block.der()));
-                }
-                default -> {} // "EC PARAMETERS" before the key, certificates in the same file
             }
         }
         throw new IOException("\"" + file + "\" holds no private key");
+    }
+
+    /** What follows the version tells the form. As in Go, the block's name does not count: scripts often get it wrong. */
+    private static byte[] pkcs8(Path file, byte[] key) throws IOException {
+        ByteBuffer in = content(ByteBuffer.wrap(key), SEQUENCE);
+        content(in, INTEGER);
+        return switch (nextTag(in)) {
+            case INTEGER -> labelled(element(SEQUENCE, RSA), key);
+            case OCTET_STRING -> labelled(element(SEQUENCE, EC, curve(file, in)), key);
+            default -> key;
+        };
     }
 
     private static PrivateKey fromPkcs8(Path file, byte[] der) throws IOException {
@@ -68,31 +76,30 @@ public final class PrivateKeys {
     }
 
     private static byte[] labelled(byte[] algorithm, byte[] key) {
-        return element(SEQUENCE, concat(VERSION_0, element(SEQUENCE, algorithm), element(OCTET_STRING, key)));
+        return element(SEQUENCE, VERSION_0, algorithm, element(OCTET_STRING, key));
     }
 
     /** A public RSA key that is as bare, with its label. */
     static byte[] labelledPublic(byte[] key) {
-        return element(SEQUENCE, concat(element(SEQUENCE, RSA), element(BIT_STRING, concat(new byte[1], key))));
+        return element(SEQUENCE, element(SEQUENCE, RSA), element(BIT_STRING, new byte[1], key));
     }
 
     /** What stands in an EC key behind its version and its number. */
-    private static byte[] curve(Path file, byte[] key) throws IOException {
-        try {
-            ByteBuffer in = content(ByteBuffer.wrap(key), SEQUENCE);
-            while (in.hasRemaining()) {
-                int tag = in.get(in.position()) & 0xff;
-                ByteBuffer element = content(in, tag);
-                if (tag == CURVE) {
-                    byte[] curve = new byte[element.remaining()];
-                    element.get(curve);
-                    return curve;
-                }
+    private static byte[] curve(Path file, ByteBuffer in) throws IOException {
+        while (in.hasRemaining()) {
+            int tag = nextTag(in);
+            ByteBuffer element = content(in, tag);
+            if (tag == CURVE) {
+                byte[] curve = new byte[element.remaining()];
+                element.get(curve);
+                return curve;
             }
-        } catch (BufferUnderflowException | IllegalArgumentException e) {
-            throw new IOException("\"" + file + "\" holds a damaged EC key", e);
         }
         throw new IOException("\"" + file + "\" holds an EC key that does not say on which curve it is");
+    }
+
+    private static int nextTag(ByteBuffer in) {
+        return in.duplicate().get() & 0xff;
     }
 
     /** The content of the element that begins here; the buffer goes on behind it. */
@@ -120,27 +127,4 @@ public final class PrivateKeys {
         return length;
     }
 
-    private static byte[] element(int tag, byte[] content) {
-        ByteArrayOutputStream out = new ByteArrayOutputStream();
-        out.write(tag);
-        if (content.length < 0x80) {
-            out.write(content.length);
-        } else {
-            int bytes = content.length < 0x100 ? 1 : content.length < 0x10000 ? 2 : 3;
-            out.write(0x80 | bytes);
-            for (int i = bytes - 1; i >= 0; i--) {
-                out.write(content.length >> (8 * i));
-            }
-        }
-        out.writeBytes(content);
-        return out.toByteArray();
-    }
-
-    private static byte[] concat(byte[]... parts) {
-        ByteArrayOutputStream out = new ByteArrayOutputStream();
-        for (byte[] part : parts) {
-            out.writeBytes(part);
-        }
-        return out.toByteArray();
-    }
 }

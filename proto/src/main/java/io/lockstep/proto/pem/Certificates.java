@@ -1,0 +1,68 @@
+package io.lockstep.proto.pem;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.math.BigInteger;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509CRL;
+import java.security.cert.X509CRLEntry;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/** Files of certificates, and of revoked ones. Each exception has a one-line message that names the file. */
+public final class Certificates {
+    private Certificates() {}
+
+    /** All that the file holds, in its order; at least one. */
+    public static List<X509Certificate> read(Path file) throws IOException {
+        List<X509Certificate> certificates = new ArrayList<>();
+        for (Pem.Block block : Pem.read(file)) {
+            if (block.type().endsWith("CERTIFICATE")) {
+                certificates.add(parse(file, block.der()));
+            }
+        }
+        if (certificates.isEmpty()) {
+            throw new IOException("\"" + file + "\" holds no certificate");
+        }
+        return certificates;
+    }
+
+    static X509Certificate parse(Path file, byte[] der) throws IOException {
+        try {
+            return (X509Certificate)
+                    CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(der));
+        } catch (CertificateException e) {
+            throw new IOException("\"" + file + "\" holds a damaged certificate: " + e.getMessage(), e);
+        }
+    }
+
+    /** The serial numbers in a file of revocation lists: one or more as PEM, or one as DER. */
+    public static Set<BigInteger> revoked(Path file) throws IOException {
+        byte[] content = Pem.bytes(file);
+        List<byte[]> lists = Pem.blocks(file, content).stream()
+                .filter(block -> block.type().endsWith("CRL"))
+                .map(Pem.Block::der)
+                .toList();
+        Set<BigInteger> serials = new HashSet<>();
+        for (byte[] list : lists.isEmpty() ? List.of(content) : lists) {
+            entries(file, list).forEach(entry -> serials.add(entry.getSerialNumber()));
+        }
+        return serials;
+    }
+
+    private static Set<? extends X509CRLEntry> entries(Path file, byte[] der) throws IOException {
+        try {
+            X509CRL list = (X509CRL) CertificateFactory.getInstance("X.509").generateCRL(new ByteArrayInputStream(der));
+            Set<? extends X509CRLEntry> entries = list.getRevokedCertificates();
+            return entries == null ? Set.of() : entries;
+        } catch (GeneralSecurityException e) {
+            throw new IOException("\"" + file + "\" is no certificate revocation list, or is not whole", e);
+        }
+    }
+}

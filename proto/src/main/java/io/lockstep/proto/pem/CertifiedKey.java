@@ -1,0 +1,48 @@
+package io.lockstep.proto.pem;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.PrivateKey;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What one side of a TLS connection proves itself with.
+ *
+ * @param chain the key's certificate, and after each certificate that of its issuer
+ */
+public record CertifiedKey(PrivateKey key, List<X509Certificate> chain) {
+    /** @throws IOException with a one-line message that names the file and what is wrong with it */
+    public static CertifiedKey read(Path certificateFile, Path keyFile) throws IOException {
+        List<X509Certificate> chain = ordered(Certificates.read(certificateFile));
+        PrivateKey key = PrivateKeys.read(keyFile);
+        if (!PublicKeys.isPair(key, chain.get(0).getPublicKey())) {
+            // Also what a look between two writes sees, one file new and the other not yet.
+            throw new IOException("\"" + keyFile + "\" is not the key of \"" + certificateFile + "\"");
+        }
+        return new CertifiedKey(key, chain);
+    }
+
+    /** Go takes the certificates after the first in any order, twice, or unrelated to it. The JDK takes only a chain. */
+    private static List<X509Certificate> ordered(List<X509Certificate> all) {
+        List<X509Certificate> chain = new ArrayList<>();
+        Optional<X509Certificate> next = Optional.of(all.get(0));
+        while (next.isPresent()) {
+            X509Certificate last = next.get();
+            chain.add(last);
+            next = all.stream()
+                    .filter(other -> other.getSubjectX500Principal().equals(last.getIssuerX500Principal()))
+                    .filter(other -> !chain.contains(other))
+                    .findFirst();
+        }
+        return List.copyOf(chain);
+    }
+
+    /** Without the key. */
+    @Override
+    public String toString() {
+        return "the key of " + chain.get(0).getSubjectX500Principal();
+    }
+}
