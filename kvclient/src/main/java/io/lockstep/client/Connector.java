@@ -1,14 +1,14 @@
 package io.lockstep.client;
 
-import java.io.IOException;
-import io.lockstep.proto.pem.Certificates;
-import io.lockstep.proto.pem.CertifiedKey;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyChannelBuilder;
+import io.lockstep.proto.pem.Certificates;
+import io.lockstep.proto.pem.CertifiedKey;
 import io.netty.channel.ChannelOption;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /** Opens channels over the network, all on the client's own event loop. Any thread. */
@@ -39,7 +38,7 @@ final class Connector {
 
     ManagedChannel open(Endpoint endpoint) {
         NettyChannelBuilder builder = eventLoop
-                .configure(NettyChannelBuilder.forAddress(endpoint.host(), endpoint.port()))
+                .channelTo(endpoint)
                 // Listeners only judge and hand on: see Call.
                 .directExecutor()
                 // Looks up names; grpc's own would be a thread that outlives the client.
@@ -75,7 +74,8 @@ final class Connector {
                 builder.trustManager(Certificates.read(tls.ca().get()));
             }
             if (tls.certificate().isPresent() && tls.key().isPresent()) {
-                CertifiedKey own = CertifiedKey.read(tls.certificate().get(), tls.key().get());
+                CertifiedKey own =
+                        CertifiedKey.read(tls.certificate().get(), tls.key().get());
                 builder.keyManager(own.key(), own.chain());
             }
             return builder.build();

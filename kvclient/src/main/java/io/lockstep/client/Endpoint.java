@@ -5,21 +5,39 @@ import java.net.URISyntaxException;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** A client port of one member. Written as {@code host:port}, {@code http://host:port} or {@code https://host:port}. */
+/**
+ * A client port of one member. Written as {@code host:port}, {@code http://host:port} or {@code https://host:port}; a unix socket
+ * as {@code unix:///path}, or with TLS as {@code unixs:///path}.
+ *
+ * @param host of a unix socket: its path
+ * @param port of a unix socket: -1
+ */
 public record Endpoint(String host, int port, boolean tls) {
     private static final int DEFAULT_PORT = 2379;
+    private static final int UNIX_SOCKET = -1;
 
     public Endpoint {
         if (host.isEmpty()) {
             throw new IllegalArgumentException("the endpoint has no host");
         }
-        if (port < 1 || port > 65535) {
+        if (port != UNIX_SOCKET && (port < 1 || port > 65535)) {
             throw new IllegalArgumentException("port " + port + " is not between 1 and 65535");
         }
-        if (!isHost(host)) {
+        if (port != UNIX_SOCKET && !isHost(host)) {
             throw new IllegalArgumentException(
                     "\"" + host + "\" is no valid host: one has letters, digits, dots and hyphens");
         }
+    }
+
+    /** Whether {@link #host} is the path of a unix socket. */
+    public boolean isUnixSocket() {
+        return port == UNIX_SOCKET;
+    }
+
+    /** What the certificate behind a unix socket must name. As for etcdctl, that is the file's name, without a port. */
+    String socketName() {
+        String name = host.substring(host.lastIndexOf('/') + 1).replaceFirst(":\\d+$", "");
+        return isHost(name) ? name : "localhost";
     }
 
     /** As grpc sees it, which would fail only when it is to connect. */
@@ -36,12 +54,16 @@ public record Endpoint(String host, int port, boolean tls) {
      */
     public static Endpoint parse(String text) {
         String rest = text.strip();
+        // "unix:2379" is a host with its port.
+        if (rest.startsWith("unix") && rest.matches("unixs?:(?!\\d+$).*")) {
+            return unixSocket(rest);
+        }
         boolean tls = false;
         int scheme = rest.indexOf("://");
         if (scheme >= 0) {
             String name = rest.substring(0, scheme).toLowerCase(Locale.ROOT);
             if (!name.equals("http") && !name.equals("https")) {
-                throw bad(text, "the scheme " + name + " is neither http nor https");
+                throw bad(text, "the scheme " + name + " is none of http, https, unix and unixs");
             }
             tls = name.equals("https");
             rest = rest.substring(scheme + 3);
@@ -73,9 +95,17 @@ public record Endpoint(String host, int port, boolean tls) {
         return new Endpoint(host, number, tls);
     }
 
+    private static Endpoint unixSocket(String text) {
+        String path = text.replaceFirst("unixs?:(//)?", "");
+        if (path.isEmpty()) {
+            throw bad(text, "it has no path");
+        }
+        return new Endpoint(path, UNIX_SOCKET, text.startsWith("unixs"));
+    }
+
     private static IllegalArgumentException bad(String text, String why) {
-        return new IllegalArgumentException(
-                "endpoint \"" + text + "\": " + why + " (use host:port, http://host:port or https://host:port)");
+        return new IllegalArgumentException("endpoint \"" + text + "\": " + why
+                + " (use host:port, http://host:port, https://host:port or unix:///path)");
     }
 
     /** Written out, since a record's own is made of method handles at its first use: 25 ms of a command's start. */
@@ -91,12 +121,15 @@ public record Endpoint(String host, int port, boolean tls) {
 
     /** With the scheme, as members name each other: {@code https://host:port}. */
     String url() {
-        return (tls ? "https://" : "http://") + this;
+        return isUnixSocket() ? toString() : (tls ? "https://" : "http://") + this;
     }
 
-    /** {@code host:port}, with brackets around an IPv6 address. */
+    /** {@code host:port}, with brackets around an IPv6 address; the URL of a unix socket. */
     @Override
     public String toString() {
+        if (isUnixSocket()) {
+            return (tls ? "unixs://" : "unix://") + host;
+        }
         return (host.indexOf(':') >= 0 ? "[" + host + "]" : host) + ":" + port;
     }
 }

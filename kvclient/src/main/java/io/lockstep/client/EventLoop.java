@@ -1,14 +1,19 @@
 package io.lockstep.client;
 
 import io.grpc.netty.NettyChannelBuilder;
+import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.epoll.Epoll;
+import io.netty.channel.epoll.EpollDomainSocketChannel;
 import io.netty.channel.epoll.EpollEventLoopGroup;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.channel.socket.SocketChannel;
+import io.netty.channel.socket.nio.NioDomainSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.channel.unix.DomainSocketAddress;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import java.net.UnixDomainSocketAddress;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 
@@ -41,8 +46,21 @@ record EventLoop(EventLoopGroup group, Class<? extends SocketChannel> channelTyp
         return new DefaultThreadFactory("lockstep-client-io", true);
     }
 
-    NettyChannelBuilder configure(NettyChannelBuilder channel) {
-        return channel.eventLoopGroup(group).channelType(channelType);
+    NettyChannelBuilder channelTo(Endpoint endpoint) {
+        if (!endpoint.isUnixSocket()) {
+            return NettyChannelBuilder.forAddress(endpoint.host(), endpoint.port())
+                    .eventLoopGroup(group)
+                    .channelType(channelType);
+        }
+        NettyChannelBuilder channel = channelType == NioSocketChannel.class
+                ? NettyChannelBuilder.forAddress(UnixDomainSocketAddress.of(endpoint.host()))
+                        .channelType(NioDomainSocketChannel.class, UnixDomainSocketAddress.class)
+                : NativeLoop.unixSocket(endpoint.host());
+        // gRPC sets these options of TCP, and netty would warn of them with each connection.
+        return channel.eventLoopGroup(group)
+                .overrideAuthority(endpoint.socketName())
+                .withOption(ChannelOption.SO_KEEPALIVE, null)
+                .withOption(ChannelOption.valueOf("io.netty.channel.epoll.EpollChannelOption#TCP_USER_TIMEOUT"), null);
     }
 
     /** Ends the threads; blocks until they are gone, at most 5 s. */
@@ -54,6 +72,11 @@ record EventLoop(EventLoopGroup group, Class<? extends SocketChannel> channelTyp
     private static final class NativeLoop {
         static boolean isAvailable() {
             return Epoll.isAvailable();
+        }
+
+        static NettyChannelBuilder unixSocket(String path) {
+            return NettyChannelBuilder.forAddress(new DomainSocketAddress(path))
+                    .channelType(EpollDomainSocketChannel.class, DomainSocketAddress.class);
         }
 
         static EventLoop start(int threads) {

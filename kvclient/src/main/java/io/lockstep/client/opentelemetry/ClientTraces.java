@@ -56,7 +56,9 @@ public final class ClientTraces implements CallListener {
     private static void end(Span span, CallReport report, @Nullable ClientException failure) {
         Endpoint server = Endpoint.parse(report.endpoint());
         span.setAttribute("server.address", server.host());
-        span.setAttribute("server.port", server.port());
+        if (!server.isUnixSocket()) {
+            span.setAttribute("server.port", server.port());
+        }
         span.setAttribute("lockstep.outcome", report.outcome().name());
         if (report.attempts() > 1) {
             span.setAttribute("lockstep.attempts", report.attempts());

@@ -1,5 +1,6 @@
 package io.lockstep.node.loops;
 
+import io.grpc.ServerCredentials;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;
 import io.netty.channel.ChannelOption;
@@ -7,13 +8,18 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollChannelOption;
 import io.netty.channel.epoll.EpollEventLoopGroup;
+import io.netty.channel.epoll.EpollServerDomainSocketChannel;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.nio.NioEventLoopGroup;
+import io.netty.channel.socket.nio.NioServerDomainSocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.channel.unix.DomainSocketAddress;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
+import java.net.SocketAddress;
+import java.net.UnixDomainSocketAddress;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
@@ -66,6 +72,22 @@ public final class EventLoops implements AutoCloseable {
                 .channelType(epoll ? EpollServerSocketChannel.class : NioServerSocketChannel.class)
                 .withOption(ChannelOption.SO_REUSEADDR, true)
                 .withChildOption(ChannelOption.TCP_NODELAY, true);
+    }
+
+    /** A server on these loops, at a TCP address or a {@link UnixDomainSocketAddress}. */
+    public NettyServerBuilder server(SocketAddress address, ServerCredentials credentials) {
+        if (!(address instanceof UnixDomainSocketAddress unix)) {
+            NettyServerBuilder builder = NettyServerBuilder.forAddress(address, credentials);
+            configure(builder);
+            return builder;
+        }
+        return NettyServerBuilder.forAddress(
+                        epoll ? new DomainSocketAddress(unix.getPath().toString()) : unix, credentials)
+                .bossEventLoopGroup(group)
+                .workerEventLoopGroup(new AcceptingLoops(group, files))
+                .channelType(epoll ? EpollServerDomainSocketChannel.class : NioServerDomainSocketChannel.class)
+                // gRPC sets this option of TCP, and netty would warn of it with each connection.
+                .withChildOption(ChannelOption.SO_KEEPALIVE, null);
     }
 
     public void configure(NettyChannelBuilder builder, int connectTimeoutMillis) {

@@ -1,28 +1,32 @@
 package io.lockstep.node.raft;
 
+import io.lockstep.node.tls.MemberTls;
 import io.lockstep.node.tls.PemFiles;
+import io.lockstep.node.tls.TlsRules;
 import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * The files for mutual TLS on the peer port. This member presents its certificate, and requires one from each peer that
- * is signed by a trusted authority. The files are reloaded when they change.
+ * TLS on the peer port. The files are reloaded when they change.
  *
- * @param certificate this member's PEM certificate chain, with a subject alternative name for its advertised host
- * @param key the unencrypted PEM private key
- * @param authorities the PEM certificates of the trusted authorities
  * @param optional whether peers without TLS are accepted and connected to as well, while the members change over
  */
-public record PeerTls(Path certificate, Path key, Path authorities, boolean optional) {
+public record PeerTls(MemberTls member, boolean optional) {
+    /**
+     * Mutual TLS: this member presents its certificate, and requires one from each peer.
+     *
+     * @param certificate this member's PEM certificate chain, with a subject alternative name for its advertised host
+     * @param key the unencrypted PEM private key
+     * @param authorities the PEM certificates of the trusted authorities
+     */
     public PeerTls(Path certificate, Path key, Path authorities) {
-        this(certificate, key, authorities, false);
+        this(
+                new MemberTls(
+                        new PemFiles(certificate, key, Optional.of(authorities)), Optional.empty(), TlsRules.NONE),
+                false);
     }
 
     public PeerTls withOptional(boolean isOptional) {
-        return new PeerTls(certificate, key, authorities, isOptional);
-    }
-
-    public PemFiles files() {
-        return new PemFiles(certificate, key, Optional.of(authorities));
+        return new PeerTls(member, isOptional);
     }
 }

@@ -59,7 +59,14 @@ public record RaftConfig(
      * @param tls the TLS files; empty for plain text
      * @param gate which members can be reached, for tests with partitions
      */
-    public record Port(InetSocketAddress listenAddress, Optional<PeerTls> tls, PeerLinkGate gate) {}
+    public record Port(List<Listener> listeners, Optional<PeerTls> tls, PeerLinkGate gate) {
+        public Port(InetSocketAddress listenAddress, Optional<PeerTls> tls, PeerLinkGate gate) {
+            this(List.of(new Listener(listenAddress, tls.isPresent())), tls, gate);
+        }
+    }
+
+    /** One address of the peer port. While TLS is optional, each accepts peers with and without it. */
+    public record Listener(InetSocketAddress address, boolean tls) {}
 
     /**
      * The intervals that determine how soon followers detect a dead leader.

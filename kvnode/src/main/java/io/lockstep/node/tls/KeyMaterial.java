@@ -4,19 +4,14 @@ import io.lockstep.proto.pem.Certificates;
 import io.lockstep.proto.pem.CertifiedKey;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.PrivateKey;
-import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import javax.net.ssl.SSLException;
-import javax.security.auth.x500.X500Principal;
 
 /** What the files of a port hold, found to be usable and to belong together. */
 record KeyMaterial(PrivateKey key, List<X509Certificate> chain, Optional<List<X509Certificate>> authorities) {
@@ -46,5 +41,4 @@ record KeyMaterial(PrivateKey key, List<X509Certificate> chain, Optional<List<X5
         Throwable cause = failure.getCause();
         return cause == null ? Objects.requireNonNullElse(failure.getMessage(), failure.toString()) : firstCause(cause);
     }
-
 }

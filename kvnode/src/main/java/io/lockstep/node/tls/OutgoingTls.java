@@ -1,7 +1,7 @@
 package io.lockstep.node.tls;
 
-import io.lockstep.proto.pem.CertifiedKey;
 import io.lockstep.proto.pem.Certificates;
+import io.lockstep.proto.pem.CertifiedKey;
 import io.netty.handler.codec.http2.Http2SecurityUtil;
 import io.netty.handler.ssl.ApplicationProtocolConfig;
 import io.netty.handler.ssl.ApplicationProtocolNames;

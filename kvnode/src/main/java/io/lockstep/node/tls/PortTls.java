@@ -1,6 +1,6 @@
 package io.lockstep.node.tls;
 
-import io.netty.handler.codec.http2.Http2SecurityUtil;
+import io.lockstep.proto.pem.Certificates;
 import io.netty.handler.ssl.ApplicationProtocolConfig;
 import io.netty.handler.ssl.ApplicationProtocolNames;
 import io.netty.handler.ssl.ClientAuth;
@@ -8,7 +8,9 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.netty.handler.ssl.SupportedCipherSuiteFilter;
+import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import java.io.IOException;
+import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
@@ -17,6 +19,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,17 +30,19 @@ import org.slf4j.LoggerFactory;
  * again. Called on all event loops of the port, hence the lock.
  *
  * <p>Each change of the files makes new contexts rather than new keys in the old one, since a context remembers sessions: a
- * client that resumes one is not asked for its certificate again, and would outlive the authority that signed it.
+ * client that resumes one is not asked for its certificate again, and would outlive the authority that signed it, or its revocation.
  */
 public final class PortTls {
     private static final Logger LOG = LoggerFactory.getLogger(PortTls.class);
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
-    private static final String[] VERSIONS = {"TLSv1.3", "TLSv1.2"};
 
     private final String port;
     private final PemFiles files;
-    /** Whether those who connect are connected to as well. */
-    private final boolean ofMembers;
+    private final PemFiles outgoing;
+    private final TlsRules rules;
+
+    /** Whether those who connect are connected to as well, with the same certificate. */
+    private final boolean onlyServers;
 
     private final ApplicationProtocolConfig alpn;
     private final SslContext server = new FollowingContext(this, false);
@@ -52,29 +58,32 @@ public final class PortTls {
      * @param protocols offered by ALPN, the best first
      * @throws IOException with a one-line message that says what is wrong with the files
      */
-    public PortTls(String port, PemFiles files, String... protocols) throws IOException {
-        this(port, files, false, protocols);
+    public PortTls(String port, PemFiles files, TlsRules rules, String... protocols) throws IOException {
+        this(port, new MemberTls(files, Optional.empty(), rules), false, protocols);
     }
 
     /**
-     * The port of members, who connect to each other: see {@link MemberTrust}.
+     * The port of members, who connect to each other: see {@link PortTrust#requireServer}. Members that have a second
+     * certificate for connecting can't demand that, since it is for clients only.
      *
      * @throws IOException with a one-line message that says what is wrong with the files
      */
-    public static PortTls ofMembers(PemFiles files) throws IOException {
-        return new PortTls("peer port", files, true, ApplicationProtocolNames.HTTP_2);
+    public static PortTls ofMembers(MemberTls tls) throws IOException {
+        return new PortTls("peer port", tls, tls.outgoing().isEmpty(), ApplicationProtocolNames.HTTP_2);
     }
 
-    private PortTls(String port, PemFiles files, boolean ofMembers, String... protocols) throws IOException {
+    private PortTls(String port, MemberTls tls, boolean onlyServers, String... protocols) throws IOException {
         this.port = port;
-        this.files = files;
-        this.ofMembers = ofMembers;
+        this.files = tls.files();
+        this.outgoing = tls.outgoing().orElse(files);
+        this.rules = tls.rules();
+        this.onlyServers = onlyServers;
         this.alpn = new ApplicationProtocolConfig(
                 ApplicationProtocolConfig.Protocol.ALPN,
                 ApplicationProtocolConfig.SelectorFailureBehavior.NO_ADVERTISE,
                 ApplicationProtocolConfig.SelectedListenerFailureBehavior.ACCEPT,
                 protocols);
-        this.seen = look(files);
+        this.seen = look();
         try {
             this.contexts = load();
         } catch (IOException e) {
@@ -87,7 +96,7 @@ public final class PortTls {
         return server;
     }
 
-    /** For who connects: shows the same certificate, and trusts the same authorities. */
+    /** For who connects: trusts the same authorities. Without any, it trusts everybody: see {@link MemberTls}. */
     public SslContext client() {
         return client;
     }
@@ -103,7 +112,7 @@ public final class PortTls {
     }
 
     private void reloadIfChanged() {
-        List<Object> found = look(files);
+        List<Object> found = look();
         if (found.equals(seen)) {
             return;
         }
@@ -111,16 +120,16 @@ public final class PortTls {
         seen = found;
         try {
             contexts = load();
-            LOG.info("{}: new connections get the changed certificates of {}", port, files.all());
+            LOG.info("{}: new connections get the changed certificates of {}", port, paths());
         } catch (IOException e) {
             LOG.warn("{}: goes on with the certificates that it has: {}", port, e.getMessage());
         }
     }
 
     /** What tells a changed file from an unchanged one: a replaced one may have the time and the size of the old. */
-    private static List<Object> look(PemFiles files) {
+    private List<Object> look() {
         List<Object> found = new ArrayList<>();
-        for (Path file : files.all()) {
+        for (Path file : paths()) {
             try {
                 BasicFileAttributes attributes = Files.readAttributes(file, BasicFileAttributes.class);
                 found.add(attributes.lastModifiedTime());
@@ -133,26 +142,44 @@ public final class PortTls {
         return found;
     }
 
+    private List<Path> paths() {
+        return Stream.of(files.all().stream(), outgoing.all().stream(), rules.revocations().stream())
+                .flatMap(paths -> paths)
+                .distinct()
+                .toList();
+    }
+
     private Contexts load() throws IOException {
-        KeyMaterial material = KeyMaterial.load(files);
-        X509Certificate[] chain = material.chain().toArray(X509Certificate[]::new);
-        SslContextBuilder forServer = common(SslContextBuilder.forServer(material.key(), chain));
-        SslContextBuilder forClient = common(SslContextBuilder.forClient().keyManager(material.key(), chain));
-        if (material.authorities().isPresent()) {
-            List<X509Certificate> authorities = material.authorities().get();
-            X509Certificate[] trusted = authorities.toArray(X509Certificate[]::new);
-            (ofMembers ? forServer.trustManager(new MemberTrust(authorities)) : forServer.trustManager(trusted))
-                    .clientAuth(ClientAuth.REQUIRE);
-            forClient.trustManager(trusted);
+        KeyMaterial own = KeyMaterial.load(files);
+        KeyMaterial shown = outgoing.equals(files) ? own : KeyMaterial.load(outgoing);
+        SslContextBuilder forServer = common(SslContextBuilder.forServer(own.key(), own.chain()));
+        SslContextBuilder forClient = common(SslContextBuilder.forClient().keyManager(shown.key(), shown.chain()));
+        if (own.authorities().isPresent()) {
+            trust(own.authorities().get(), forServer, forClient);
+        } else {
+            forClient.trustManager(InsecureTrustManagerFactory.INSTANCE);
         }
-        return new Contexts(KeyMaterial.build(forServer, files.all()), KeyMaterial.build(forClient, files.all()));
+        return new Contexts(KeyMaterial.build(forServer, paths()), KeyMaterial.build(forClient, paths()));
+    }
+
+    private void trust(List<X509Certificate> authorities, SslContextBuilder forServer, SslContextBuilder forClient)
+            throws IOException {
+        Set<BigInteger> revoked = rules.revocations().isPresent()
+                ? Certificates.revoked(rules.revocations().get())
+                : Set.of();
+        forClient.trustManager(new PortTrust(authorities, chain -> rules.check(chain, revoked)));
+        forServer.clientAuth(ClientAuth.REQUIRE).trustManager(new PortTrust(authorities, chain -> {
+            rules.check(chain, revoked);
+            if (onlyServers) {
+                PortTrust.requireServer(chain);
+            }
+        }));
     }
 
     private SslContextBuilder common(SslContextBuilder builder) {
         return builder.sslProvider(SslProvider.JDK)
-                .protocols(VERSIONS)
-                // Those that HTTP/2 permits: no CBC, no RSA key exchange.
-                .ciphers(Http2SecurityUtil.CIPHERS, SupportedCipherSuiteFilter.INSTANCE)
+                .protocols(rules.protocols().versions())
+                .ciphers(rules.protocols().cipherSuites(), SupportedCipherSuiteFilter.INSTANCE)
                 .applicationProtocolConfig(alpn);
     }
 }

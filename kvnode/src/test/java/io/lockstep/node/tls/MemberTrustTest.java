@@ -12,12 +12,12 @@ import org.junit.jupiter.api.Test;
 
 class MemberTrustTest {
     private TestCa ca;
-    private MemberTrust trust;
+    private PortTrust trust;
 
     @BeforeEach
     void trustCa() throws Exception {
         ca = new TestCa("ca");
-        trust = new MemberTrust(List.of(ca.certificate()));
+        trust = new PortTrust(List.of(ca.certificate()), PortTrust::requireServer);
     }
 
     private void connect(X509Certificate... chain) throws CertificateException {

@@ -1,5 +1,6 @@
 package io.lockstep.node.tls;
 
+import io.lockstep.proto.pem.Pem;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.Files;
@@ -13,7 +14,6 @@ import java.security.cert.X509Certificate;
 import java.security.spec.ECGenParameterSpec;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Base64;
 import java.util.Date;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
@@ -25,6 +25,7 @@ import org.bouncycastle.asn1.x509.GeneralName;
 import org.bouncycastle.asn1.x509.GeneralNames;
 import org.bouncycastle.asn1.x509.KeyPurposeId;
 import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
+import org.bouncycastle.cert.jcajce.JcaX509v2CRLBuilder;
 import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
@@ -92,6 +93,17 @@ public final class TestCa {
         return new Issued(sign(new X500Principal("CN=" + commonName), own, List.of(hosts), false), own.getPrivate());
     }
 
+    /** A revocation list, as DER. */
+    public byte[] revoke(X509Certificate... revoked) throws Exception {
+        Date now = Date.from(Instant.now());
+        var list = new JcaX509v2CRLBuilder(name, now);
+        for (X509Certificate each : revoked) {
+            list.addCRLEntry(each.getSerialNumber(), now, 0);
+        }
+        return list.build(new JcaContentSignerBuilder("SHA256withECDSA").build(pair.getPrivate()))
+                .getEncoded();
+    }
+
     private X509Certificate sign(X500Principal subject, KeyPair own, List<String> hosts, boolean authority)
             throws GeneralSecurityException, IOException, OperatorCreationException {
         Instant now = Instant.now();
@@ -134,9 +146,7 @@ public final class TestCa {
     }
 
     public static String pem(String type, byte[] der) {
-        return "-----BEGIN " + type + "-----\n"
-                + Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(der)
-                + "\n-----END " + type + "-----\n";
+        return Pem.format(type, der);
     }
 
     /** In one step, as a careful operator does. */

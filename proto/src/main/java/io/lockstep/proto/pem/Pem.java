@@ -63,7 +63,8 @@ public final class Pem {
             throw new IOException("\"" + file + "\" is encrypted: give a key without a password, as \"openssl pkey -in "
                     + file + "\" prints it");
         }
-        String withoutHeaders = body.lines().filter(line -> line.indexOf(':') < 0).collect(Collectors.joining());
+        String withoutHeaders =
+                body.lines().filter(line -> line.indexOf(':') < 0).collect(Collectors.joining());
         try {
             return new Block(type, Base64.getMimeDecoder().decode(withoutHeaders));
         } catch (IllegalArgumentException e) {

@@ -126,5 +126,4 @@ public final class PrivateKeys {
         }
         return length;
     }
-
 }

@@ -28,7 +28,7 @@ public final class JoinClient {
             if (tls == null) {
                 builder.usePlaintext();
             } else {
-                builder.sslContext(PortTls.ofMembers(tls.files()).client());
+                builder.sslContext(PortTls.ofMembers(tls.member()).client());
             }
             channel = builder.build();
         } catch (IOException e) {

@@ -17,7 +17,9 @@ import io.lockstep.node.tls.PortTls;
 import io.lockstep.proto.peer.Hello;
 import io.lockstep.proto.peer.PeerGrpc;
 import java.io.IOException;
-import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -50,7 +52,7 @@ final class PeerServer implements AutoCloseable {
     private final JoinDesk joins;
     private final Requests requests;
     private final ScheduledExecutorService timer;
-    private final Server server;
+    private final List<Server> servers = new ArrayList<>();
     private final PeerLinkGate gate;
     /** The refusals logged so far, so that a retry does not log the same line again. Written by event loops. */
     private final Set<String> loggedRefusals = ConcurrentHashMap.newKeySet();
@@ -71,9 +73,20 @@ final class PeerServer implements AutoCloseable {
         this.requests = requests;
         this.timer = timer;
         this.gate = config.port().gate();
-        NettyServerBuilder builder = listener(config, tls);
-        loops.configure(builder);
-        this.server = builder.addService(ServerServiceDefinition.builder(PeerGrpc.SERVICE_NAME)
+        try {
+            for (RaftConfig.Listener listener : config.port().listeners()) {
+                NettyServerBuilder builder = builder(config, listener, tls);
+                loops.configure(builder);
+                servers.add(start(builder, config));
+            }
+        } catch (IOException | RuntimeException e) {
+            close();
+            throw e;
+        }
+    }
+
+    private Server start(NettyServerBuilder builder, RaftConfig config) throws IOException {
+        return builder.addService(ServerServiceDefinition.builder(PeerGrpc.SERVICE_NAME)
                         .addMethod(FrameCodec.SERVE, this::open)
                         .addMethod(PeerGrpc.getJoinMethod(), ServerCalls.asyncUnaryCall(this.joins::answer))
                         .build())
@@ -86,14 +99,12 @@ final class PeerServer implements AutoCloseable {
                 .start();
     }
 
-    private static NettyServerBuilder listener(RaftConfig config, @Nullable PortTls tls) {
-        InetSocketAddress address = config.port().listenAddress();
-        if (tls == null) {
-            return NettyServerBuilder.forAddress(address);
+    private static NettyServerBuilder builder(RaftConfig config, RaftConfig.Listener listener, @Nullable PortTls tls) {
+        if (tls != null && PeerTransport.isTlsOptional(config)) {
+            return NettyServerBuilder.forAddress(listener.address(), TlsOrPlain.credentials(tls.server()));
         }
-        return PeerTransport.isTlsOptional(config)
-                ? NettyServerBuilder.forAddress(address, TlsOrPlain.credentials(tls.server()))
-                : NettyServerBuilder.forAddress(address).sslContext(tls.server());
+        NettyServerBuilder builder = NettyServerBuilder.forAddress(listener.address());
+        return listener.tls() ? builder.sslContext(Objects.requireNonNull(tls).server()) : builder;
     }
 
     private ServerCall.Listener<Inbound> open(ServerCall<Inbound, byte[]> call, Metadata headers) {
@@ -128,9 +139,11 @@ final class PeerServer implements AutoCloseable {
 
     @Override
     public void close() {
-        server.shutdownNow();
+        servers.forEach(Server::shutdownNow);
         try {
-            server.awaitTermination(3, TimeUnit.SECONDS);
+            for (Server server : servers) {
+                server.awaitTermination(3, TimeUnit.SECONDS);
+            }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

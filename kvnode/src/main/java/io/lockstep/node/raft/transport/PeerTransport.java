@@ -37,6 +37,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -124,8 +125,11 @@ public final class PeerTransport implements AutoCloseable {
             return new PeerTransport(config, guests, clientLoops, tls, metrics);
         } catch (IOException | RuntimeException e) {
             Throwable cause = e.getCause() == null ? e : e.getCause();
+            String addresses = config.port().listeners().stream()
+                    .map(listener -> listener.address().toString())
+                    .collect(Collectors.joining(", "));
             throw new RaftStartException(
-                    "the peer port " + config.port().listenAddress() + " can't be opened: " + cause.getMessage()
+                    "the peer port " + addresses + " can't be opened: " + cause.getMessage()
                             + "; check that no other process has it",
                     e);
         }
@@ -134,7 +138,7 @@ public final class PeerTransport implements AutoCloseable {
     private static @Nullable PortTls tls(RaftConfig config) throws RaftStartException {
         PeerTls files = config.port().tls().orElse(null);
         try {
-            return files == null ? null : PortTls.ofMembers(files.files());
+            return files == null ? null : PortTls.ofMembers(files.member());
         } catch (IOException e) {
             throw new RaftStartException(String.valueOf(e.getMessage()), e);
         }

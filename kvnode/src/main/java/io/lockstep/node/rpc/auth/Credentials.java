@@ -1,10 +1,8 @@
 package io.lockstep.node.rpc.auth;
 
 import io.grpc.Metadata;
+import io.lockstep.node.tls.CertificateNames;
 import java.security.cert.X509Certificate;
-import javax.naming.InvalidNameException;
-import javax.naming.ldap.LdapName;
-import javax.naming.ldap.Rdn;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
@@ -52,26 +50,11 @@ public record Credentials(@Nullable String token, @Nullable SSLSession session) 
         }
         try {
             return session.getPeerCertificates()[0] instanceof X509Certificate certificate
-                    ? commonName(certificate)
+                    ? CertificateNames.commonName(certificate).orElse(null)
                     : null;
         } catch (SSLPeerUnverifiedException noCertificate) {
             return null;
         }
-    }
-
-    private static @Nullable String commonName(X509Certificate certificate) {
-        String last = null;
-        try {
-            // In the certificate's order. Of several, etcd takes the last, which is the most particular.
-            for (Rdn part : new LdapName(certificate.getSubjectX500Principal().getName()).getRdns()) {
-                if (part.getType().equalsIgnoreCase("CN")) {
-                    last = part.getValue().toString();
-                }
-            }
-        } catch (InvalidNameException e) {
-            return null;
-        }
-        return last;
     }
 
     /** Without what must not be seen. */

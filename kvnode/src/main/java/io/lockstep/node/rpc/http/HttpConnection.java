@@ -173,8 +173,12 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
 
     /** What is not HTTP after all, too long or too slow is told so and ended: where its next request begins is not known. */
     private void refuse(HttpResponseStatus status) {
+        refuse(status, "");
+    }
+
+    private void refuse(HttpResponseStatus status, String why) {
         FullHttpResponse response =
-                response(HttpAnswer.text(status, status.code() + " " + status.reasonPhrase() + "\n"));
+                response(HttpAnswer.text(status, status.code() + " " + status.reasonPhrase() + why + "\n"));
         response.headers().set(HttpHeaderNames.CONNECTION, "close");
         requests.end(response);
     }
@@ -182,6 +186,10 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     /** The request was not whole in time. */
     void refuseLate() {
         refuse(HttpResponseStatus.REQUEST_TIMEOUT);
+    }
+
+    void refuseHost() {
+        refuse(HttpResponseStatus.MISDIRECTED_REQUEST, ": use a host name that is in --host-whitelist, or use TLS");
     }
 
     void refuseUnreadable() {

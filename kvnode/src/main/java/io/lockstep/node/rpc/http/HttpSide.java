@@ -5,6 +5,7 @@ import io.lockstep.node.rpc.LiveMetrics;
 import io.lockstep.node.rpc.NodeServices;
 import io.lockstep.node.rpc.OpenCalls;
 import io.lockstep.node.rpc.ServiceTable;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.ChannelPipeline;
 import io.netty.channel.epoll.EpollChannelOption;
@@ -12,15 +13,24 @@ import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.handler.codec.http.HttpResponseEncoder;
 import io.netty.handler.codec.http.HttpServerKeepAliveHandler;
+import io.netty.handler.codec.http2.Http2ConnectionHandler;
+import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import io.prometheus.metrics.core.metrics.Counter;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
 
-/** Serves the connections of the client port that speak HTTP/1. */
+/** Serves the connections of the client port that speak HTTP/1, and the streams of HTTP/2 that are no calls of gRPC. */
 public final class HttpSide implements AutoCloseable {
     private static final int KEEP_ALIVE_SECONDS = 30;
 
+    /** Over all connections. Streams take no files, whose limit bounds the connections of HTTP/1. */
+    static final int MAX_HTTP2_STREAMS = 10_000;
+
+    private final Semaphore http2Streams = new Semaphore(MAX_HTTP2_STREAMS);
+    private final HttpAccess access;
     private final Site site;
     private final OpenCalls openCalls;
     private final Map<String, StreamGateway<?, ?>> streams;
@@ -33,7 +43,14 @@ public final class HttpSide implements AutoCloseable {
     /** gRPC does not know these connections any more, so closing them is on us. */
     private final ChannelGroup connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE, true);
 
-    public HttpSide(NodeServices services, ServiceTable table, CallIntake intake, HttpLimits limits, Executor pool) {
+    public HttpSide(
+            NodeServices services,
+            ServiceTable table,
+            CallIntake intake,
+            HttpLimits limits,
+            HttpAccess access,
+            Executor pool) {
+        this.access = access;
         GatewayRoutes gateway = new GatewayRoutes(table, intake, pool);
         this.streams = gateway.streams();
         this.pool = pool;
@@ -50,23 +67,49 @@ public final class HttpSide implements AutoCloseable {
     }
 
     /** Puts the handlers of HTTP/1 at the end of a connection's pipeline. On its event loop. */
-    public void takeOver(ChannelPipeline pipeline) {
+    public void takeOver(ChannelPipeline pipeline, PageSet pages) {
         // A client that vanished is never heard of again, and its watch would stay: nothing is sent where nothing
         // changes.
         pipeline.channel().config().setOption(ChannelOption.SO_KEEPALIVE, true);
         pipeline.channel().config().setOption(EpollChannelOption.TCP_KEEPIDLE, KEEP_ALIVE_SECONDS);
         pipeline.channel().config().setOption(EpollChannelOption.TCP_KEEPINTVL, KEEP_ALIVE_SECONDS);
+        pipeline.addLast(new HttpResponseEncoder());
+        serve(pipeline, pages, isTls(pipeline.channel()));
+    }
+
+    /** Steps in front of gRPC on a connection of HTTP/2, before its first frame is read. On its event loop. */
+    public void share(Channel channel, Http2ConnectionHandler grpc, PageSet pages) {
+        boolean tls = isTls(channel);
+        Http2Requests.install(channel, grpc, http2Streams, pipeline -> serve(pipeline, pages, tls));
+    }
+
+    private static boolean isTls(Channel channel) {
+        return channel.pipeline().get(SslHandler.class) != null;
+    }
+
+    private void serve(ChannelPipeline pipeline, PageSet pages, boolean tls) {
         HttpTimer timer = new HttpTimer(limits, memory, ended);
         RequestDecoder requests = new RequestDecoder(limits, timer);
-        HttpConnection connection = new HttpConnection(site, timer, requests, openCalls, callLimitNanos);
+        HttpConnection connection = new HttpConnection(only(pages), timer, requests, openCalls, callLimitNanos);
         pipeline.addLast(timer);
-        pipeline.addLast(new HttpResponseEncoder());
         pipeline.addLast(requests);
+        // Probes come by the pod's address, which no list has.
+        boolean checksHosts = !tls && pages == PageSet.ALL && !access.allowsAllHosts();
+        if (checksHosts || !access.allowsAllOrigins()) {
+            pipeline.addLast(new BrowserGuard(access, checksHosts, connection));
+        }
         pipeline.addLast(new HttpServerKeepAliveHandler());
-        pipeline.addLast(new HttpStreams(streams, timer, requests, connection, limits.maxBodyBytes(), pool));
+        Map<String, StreamGateway<?, ?>> served = pages == PageSet.ALL && access.gateway() ? streams : Map.of();
+        pipeline.addLast(new HttpStreams(served, timer, requests, connection, limits.maxBodyBytes(), pool));
         pipeline.addLast(connection.bodies(limits.maxBodyBytes()));
         pipeline.addLast(connection);
         connections.add(pipeline.channel());
+    }
+
+    private Pages only(PageSet pages) {
+        return (request, call) -> pages.has(request.path()) && (access.gateway() || !GatewayRoutes.owns(request.path()))
+                ? site.answer(request, call)
+                : CompletableFuture.completedFuture(HttpAnswer.notFound());
     }
 
     /** Several times a second. */

@@ -3,6 +3,7 @@ package io.lockstep.node.rpc.http;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.handler.codec.http.HttpContent;
 import io.netty.util.concurrent.Future;
 import io.prometheus.metrics.core.metrics.Counter;
 import java.time.Duration;
@@ -72,8 +73,10 @@ final class HttpTimer extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
-        if (state != State.ANSWERING && message instanceof ByteBuf bytes) {
-            receiving(ctx, bytes.readableBytes());
+        if (state != State.ANSWERING) {
+            // A stream of HTTP/2 brings the parts of a request in place of bytes.
+            Object content = message instanceof HttpContent part ? part.content() : message;
+            receiving(ctx, content instanceof ByteBuf bytes ? bytes.readableBytes() : 0);
         }
         ctx.fireChannelRead(message);
     }

@@ -19,8 +19,9 @@ import io.lockstep.node.rpc.RpcMetrics;
 import io.lockstep.node.rpc.ServiceTable;
 import io.lockstep.node.rpc.UnreadAnswers;
 import io.lockstep.node.rpc.http.HttpSide;
+import io.lockstep.node.rpc.port.ClientPortConfig.Address;
 import io.lockstep.node.tls.PortTls;
-import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.ssl.ApplicationProtocolNames;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -29,9 +30,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -63,6 +63,7 @@ public final class ClientPort implements AutoCloseable {
     private final Future<?> ticks;
     private final GrpcServices services;
     private final List<Server> servers = new ArrayList<>();
+    private final List<InetSocketAddress> addresses = new ArrayList<>();
     private final InProcessPort inProcess;
     private final OpenStreams openStreams;
     private final UnreadAnswers unread;
@@ -85,7 +86,7 @@ public final class ClientPort implements AutoCloseable {
                 openStreams,
                 config.limits());
         services = new GrpcServices(table, intake);
-        http = new HttpSide(node, table, intake, config.http(), readPool);
+        http = new HttpSide(node, table, intake, config.http(), config.access(), readPool);
         inProcess = new InProcessPort(services.definitions(), loops.any());
         ticks = loops.any()
                 .scheduleWithFixedDelay(
@@ -122,25 +123,30 @@ public final class ClientPort implements AutoCloseable {
 
     private void bind() throws IOException {
         inProcess.start();
-        List<SocketAddress> plain = sockets(false);
-        if (!plain.isEmpty()) {
-            bind(plain, Negotiation.credentials(false, this::sniffer));
+        HandshakeLog log = new HandshakeLog(LOG::warn, System.nanoTime());
+        for (Address address : config.listen()) {
+            Server server = bind(address.socket(), address.tls() ? secured(address, log) : plain(address));
+            servers.add(server);
+            if (address.grpc() && server.getListenSockets().get(0) instanceof InetSocketAddress bound) {
+                addresses.add(bound);
+            }
         }
-        List<SocketAddress> secured = sockets(true);
-        if (!secured.isEmpty()) {
-            // HTTP/1 first: who offers both is no gRPC client but curl, Prometheus or a probe, and HTTP/2 is gRPC's
-            // alone.
-            PortTls tls = new PortTls(
-                    "client port",
-                    config.tls().orElseThrow().files(),
-                    ApplicationProtocolNames.HTTP_1_1,
-                    ApplicationProtocolNames.HTTP_2);
-            long timeoutMillis = config.http().firstBytesTimeout().toMillis();
-            HandshakeLog log = new HandshakeLog(LOG::warn, System.nanoTime());
-            Function<GrpcHttp2ConnectionHandler, ChannelHandler> first =
-                    grpc -> new TlsThenSniff(tls.server(), sniffer(grpc), timeoutMillis, log);
-            bind(secured, Negotiation.credentials(true, first));
-        }
+    }
+
+    private ServerCredentials plain(Address address) {
+        return Negotiation.credentials(false, grpc -> sniffer(address, grpc));
+    }
+
+    private ServerCredentials secured(Address address, HandshakeLog log) throws IOException {
+        // HTTP/2 first: a proxy that offers both sends gRPC and requests for pages over the one that is chosen.
+        String[] protocols = address.grpc()
+                ? new String[] {ApplicationProtocolNames.HTTP_2, ApplicationProtocolNames.HTTP_1_1}
+                : new String[] {ApplicationProtocolNames.HTTP_1_1};
+        ClientTls given = config.tls().orElseThrow();
+        PortTls tls = new PortTls("client port", given.files(), given.rules(), protocols);
+        long timeoutMillis = config.http().firstBytesTimeout().toMillis();
+        return Negotiation.credentials(
+                true, grpc -> new TlsThenSniff(tls.server(), sniffer(address, grpc), timeoutMillis, log));
     }
 
     private void onTick() {
@@ -155,25 +161,24 @@ public final class ClientPort implements AutoCloseable {
         health.onTick();
     }
 
-    private List<SocketAddress> sockets(boolean tls) {
-        return config.listen().stream()
-                .filter(address -> address.tls() == tls)
-                .map(ClientPortConfig.Address::socket)
-                .collect(Collectors.toList());
-    }
-
-    private ProtocolSniffer sniffer(GrpcHttp2ConnectionHandler grpc) {
+    private ProtocolSniffer sniffer(Address address, GrpcHttp2ConnectionHandler grpc) {
+        Consumer<ChannelHandlerContext> http1 = ctx -> {
+            Negotiation.leaveGrpc(ctx.pipeline());
+            http.takeOver(ctx.pipeline(), address.pages());
+        };
+        Consumer<ChannelHandlerContext> http2 = ctx -> {
+            http.share(ctx.channel(), grpc, address.pages());
+            Negotiation.becomeGrpc(ctx, grpc, services.direct());
+        };
         return new ProtocolSniffer(
-                ctx -> Negotiation.becomeGrpc(ctx, grpc, services.direct()),
-                http::takeOver,
+                address.grpc() ? http2 : http1,
+                http1,
                 config.http().firstBytesTimeout().toMillis());
     }
 
-    private void bind(List<SocketAddress> addresses, ServerCredentials credentials) throws IOException {
-        NettyServerBuilder builder = NettyServerBuilder.forAddress(addresses.get(0), credentials);
-        addresses.stream().skip(1).forEach(builder::addListenAddress);
+    private Server bind(SocketAddress address, ServerCredentials credentials) throws IOException {
+        NettyServerBuilder builder = loops.server(address, credentials);
         services.definitions().forEach(builder::addService);
-        loops.configure(builder);
         Server server = builder.directExecutor()
                 .maxConcurrentCallsPerConnection(config.limits().calls().maxPerConnection())
                 .maxInboundMessageSize(config.limits().maxMessageBytes())
@@ -187,19 +192,16 @@ public final class ClientPort implements AutoCloseable {
                 .keepAliveTimeout(20, TimeUnit.SECONDS)
                 .build();
         try {
-            servers.add(server.start());
+            return server.start();
         } catch (IOException e) {
             String why = e.getCause() == null ? e.getMessage() : e.getCause().getMessage();
-            throw new IOException("can't listen for clients on " + addresses + ": " + why, e);
+            throw new IOException("can't listen for clients on " + address + ": " + why, e);
         }
     }
 
-    /** The addresses in use, with the ports that were found for port 0: plain ones first. */
+    /** The TCP addresses that serve gRPC, in the order of the settings, with the ports that were found for port 0. */
     public List<InetSocketAddress> addresses() {
-        return servers.stream()
-                .flatMap(server -> server.getListenSockets().stream())
-                .map(InetSocketAddress.class::cast)
-                .toList();
+        return List.copyOf(addresses);
     }
 
     /** The same services without TCP, for callers in this process; closed with the port. */

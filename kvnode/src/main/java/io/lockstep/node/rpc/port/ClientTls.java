@@ -1,6 +1,7 @@
 package io.lockstep.node.rpc.port;
 
 import io.lockstep.node.tls.PemFiles;
+import io.lockstep.node.tls.TlsRules;
 import java.nio.file.Path;
 import java.util.Optional;
 
@@ -9,7 +10,11 @@ import java.util.Optional;
  *
  * @param trustedCa who must have signed the clients' certificates; empty: clients need none
  */
-public record ClientTls(Path certificate, Path key, Optional<Path> trustedCa) {
+public record ClientTls(Path certificate, Path key, Optional<Path> trustedCa, TlsRules rules) {
+    public ClientTls(Path certificate, Path key, Optional<Path> trustedCa) {
+        this(certificate, key, trustedCa, TlsRules.NONE);
+    }
+
     PemFiles files() {
         return new PemFiles(certificate, key, trustedCa);
     }

@@ -3,7 +3,6 @@ package io.lockstep.node.rpc.port;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelPipeline;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.codec.http2.Http2CodecUtil;
 import io.netty.util.concurrent.Future;
@@ -19,16 +18,16 @@ import org.jspecify.annotations.Nullable;
 final class ProtocolSniffer extends ByteToMessageDecoder {
     private final ByteBuf preface = Http2CodecUtil.connectionPrefaceBuf();
     private final Consumer<ChannelHandlerContext> grpc;
-    private final Consumer<ChannelPipeline> http1;
+    private final Consumer<ChannelHandlerContext> http1;
     private final long firstBytesTimeoutMillis;
     private @Nullable Future<?> timeout;
 
     /**
      * @param grpc puts the handlers of gRPC around this one
-     * @param http1 puts the handlers of HTTP/1 at the end of a pipeline
+     * @param http1 puts the handlers of HTTP/1 in place of those of gRPC
      */
     ProtocolSniffer(
-            Consumer<ChannelHandlerContext> grpc, Consumer<ChannelPipeline> http1, long firstBytesTimeoutMillis) {
+            Consumer<ChannelHandlerContext> grpc, Consumer<ChannelHandlerContext> http1, long firstBytesTimeoutMillis) {
         this.grpc = grpc;
         this.http1 = http1;
         this.firstBytesTimeoutMillis = firstBytesTimeoutMillis;
@@ -69,8 +68,7 @@ final class ProtocolSniffer extends ByteToMessageDecoder {
             grpc.accept(ctx);
             ctx.pipeline().remove(this);
         } else if (beginsLikeAMethod(in)) {
-            Negotiation.leaveGrpc(ctx.pipeline());
-            http1.accept(ctx.pipeline());
+            http1.accept(ctx);
             ctx.pipeline().remove(this);
         } else {
             in.skipBytes(in.readableBytes());

@@ -365,9 +365,9 @@ class PeerTransportTest {
         PeerTls good = TestCertificates.good();
         // Trusts this cluster, but shows a certificate of somebody else: only the server can refuse it.
         PeerTls stranger = new PeerTls(
-                TestCertificates.stranger().certificate(),
-                TestCertificates.stranger().key(),
-                good.authorities());
+                TestCertificates.stranger().member().files().certificate(),
+                TestCertificates.stranger().member().files().key(),
+                good.member().files().authorities().orElseThrow());
         PeerTransport caller = start(one, 7, List.of(one, two), good);
         PeerTransport called = start(two, 7, List.of(one, two), good);
         await().atMost(PATIENCE).until(() -> caller.isUsable(2) && called.isUsable(1));
@@ -391,8 +391,11 @@ class PeerTransportTest {
     private PeerTls certificates(String member, TestCa ca, String... hosts) throws Exception {
         Path folder = Files.createDirectories(directory.resolve(member));
         PeerTls files = new PeerTls(folder.resolve("peer.crt"), folder.resolve("peer.key"), folder.resolve("ca.crt"));
-        ca.writeTo(files.authorities());
-        ca.issue("member", hosts).writeTo(files.certificate(), files.key());
+        ca.writeTo(files.member().files().authorities().orElseThrow());
+        ca.issue("member", hosts)
+                .writeTo(
+                        files.member().files().certificate(),
+                        files.member().files().key());
         return files;
     }
 
@@ -441,12 +444,15 @@ class PeerTransportTest {
     @Test
     void tls_keyOfAnotherCertificate_refusesToStartWithOneLine() throws Exception {
         PeerTls files = certificates("one", new TestCa("ca"), "127.0.0.1");
-        new TestCa("ca").issue("x").writeTo(directory.resolve("other.crt"), files.key());
+        new TestCa("ca")
+                .issue("x")
+                .writeTo(directory.resolve("other.crt"), files.member().files().key());
 
         assertThatThrownBy(() -> start(one, 7, List.of(one, two), files))
                 .isInstanceOf(RaftStartException.class)
-                .hasMessage("the certificates of the peer port can't be used: \"" + files.key()
-                        + "\" is not the key of \"" + files.certificate() + "\"");
+                .hasMessage("the certificates of the peer port can't be used: \""
+                        + files.member().files().key() + "\" is not the key of \""
+                        + files.member().files().certificate() + "\"");
     }
 
     @Test

@@ -11,20 +11,21 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 
-/**
- * Who connects to the port of members must have a certificate that is good for servers too, as each member's is: others
- * connect to it. So a certificate for clients only does not make a member of a client where both have one CA.
- *
- * <p>The purposes are judged as Go does: by the certificate and by each authority that was sent with it; one that names none,
- * as many private CAs leave it, is good for all.
- */
-final class MemberTrust extends X509ExtendedTrustManager {
+/** Trusts a certificate that one of a port's authorities has signed, and that passes the port's own check. */
+final class PortTrust extends X509ExtendedTrustManager {
     private static final String SERVER = "1.3.6.1.5.5.7.3.1";
     private static final String ANY = "2.5.29.37.0";
 
-    private final X509ExtendedTrustManager authorities;
+    /** Throws if the other side is not admitted. */
+    interface Check {
+        void accept(X509Certificate[] chain) throws CertificateException;
+    }
 
-    MemberTrust(List<X509Certificate> trusted) throws IOException {
+    private final X509ExtendedTrustManager authorities;
+    private final Check check;
+
+    PortTrust(List<X509Certificate> trusted, Check check) throws IOException {
+        this.check = check;
         try {
             KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
             store.load(null, null);
@@ -39,7 +40,14 @@ final class MemberTrust extends X509ExtendedTrustManager {
         }
     }
 
-    private static void requireServer(X509Certificate[] chain) throws CertificateException {
+    /**
+     * Who connects to the port of members must have a certificate that is good for servers too, as each member's is: others
+     * connect to it. So a certificate for clients only does not make a member of a client where both have one CA.
+     *
+     * <p>The purposes are judged as Go does: by the certificate and by each authority that was sent with it; one that names none,
+     * as many private CAs leave it, is good for all.
+     */
+    static void requireServer(X509Certificate[] chain) throws CertificateException {
         for (X509Certificate certificate : chain) {
             List<String> purposes = certificate.getExtendedKeyUsage();
             if (purposes != null && !purposes.contains(SERVER) && !purposes.contains(ANY)) {
@@ -54,37 +62,40 @@ final class MemberTrust extends X509ExtendedTrustManager {
     public void checkClientTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
             throws CertificateException {
         authorities.checkClientTrusted(chain, authType, engine);
-        requireServer(chain);
+        check.accept(chain);
     }
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String authType, Socket socket)
             throws CertificateException {
         authorities.checkClientTrusted(chain, authType, socket);
-        requireServer(chain);
+        check.accept(chain);
     }
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String authType) throws CertificateException {
         authorities.checkClientTrusted(chain, authType);
-        requireServer(chain);
+        check.accept(chain);
     }
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
             throws CertificateException {
         authorities.checkServerTrusted(chain, authType, engine);
+        check.accept(chain);
     }
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String authType, Socket socket)
             throws CertificateException {
         authorities.checkServerTrusted(chain, authType, socket);
+        check.accept(chain);
     }
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String authType) throws CertificateException {
         authorities.checkServerTrusted(chain, authType);
+        check.accept(chain);
     }
 
     @Override

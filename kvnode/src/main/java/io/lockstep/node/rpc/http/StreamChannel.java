@@ -1,0 +1,166 @@
+package io.lockstep.node.rpc.http;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.UnpooledByteBufAllocator;
+import io.netty.buffer.UnpooledHeapByteBuf;
+import io.netty.channel.AbstractChannel;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelConfig;
+import io.netty.channel.ChannelMetadata;
+import io.netty.channel.ChannelOutboundBuffer;
+import io.netty.channel.ChannelPromise;
+import io.netty.channel.DefaultChannelConfig;
+import io.netty.channel.EventLoop;
+import io.netty.handler.codec.http.DefaultHttpContent;
+import io.netty.handler.codec.http.DefaultLastHttpContent;
+import java.net.SocketAddress;
+
+/**
+ * One stream of HTTP/2, as a connection that carries one request. So the handlers of HTTP/1 serve it, with their limits on time
+ * and memory. Netty has such channels too, but only for a connection whose streams are all its own.
+ *
+ * <p>While the handlers do not read, the body waits here and the client's window stays closed, which bounds it. Runs on the
+ * connection's event loop.
+ */
+final class StreamChannel extends AbstractChannel {
+    private static final ChannelMetadata METADATA = new ChannelMetadata(false);
+
+    private final ChannelConfig config = new DefaultChannelConfig(this);
+    private final Http2Answer answer;
+    /** A plain array, which needs no release. */
+    private ByteBuf unread = emptyBuffer();
+
+    private long heldBytes;
+    private boolean requestIsWhole;
+    private boolean endIsUnread;
+
+    /** Written by the event loop; read by it, and by the threads that write answers. */
+    private volatile boolean open = true;
+
+    StreamChannel(Channel connection, Http2Answer answer) {
+        super(connection);
+        this.answer = answer;
+        pipeline().addLast(answer);
+    }
+
+    /** Copies the data: it is a slice of all that was read from the socket. */
+    void onData(ByteBuf data, boolean last) {
+        if (!open || requestIsWhole) {
+            return;
+        }
+        unread.writeBytes(data, data.readerIndex(), data.readableBytes());
+        requestIsWhole = last;
+        endIsUnread = last;
+        if (config.isAutoRead()) {
+            deliver();
+        } else {
+            share().hold(data.readableBytes());
+            heldBytes += data.readableBytes();
+        }
+    }
+
+    private void deliver() {
+        if (!open || !config.isAutoRead() || !(unread.isReadable() || endIsUnread)) {
+            return;
+        }
+        ByteBuf body = unread;
+        boolean last = endIsUnread;
+        unread = emptyBuffer();
+        endIsUnread = false;
+        releaseHeld();
+        answer.consumed(body.readableBytes());
+        // A request that was refused, as too slow for example, must not be carried out when its rest arrives.
+        if (!answer.isComplete()) {
+            pipeline().fireChannelRead(last ? new DefaultLastHttpContent(body) : new DefaultHttpContent(body));
+        }
+    }
+
+    private static ByteBuf emptyBuffer() {
+        return new UnpooledHeapByteBuf(UnpooledByteBufAllocator.DEFAULT, 0, Integer.MAX_VALUE);
+    }
+
+    private HeldMemory.Share share() {
+        return pipeline().get(HttpTimer.class).share();
+    }
+
+    private void releaseHeld() {
+        if (heldBytes > 0) {
+            share().release(heldBytes);
+            heldBytes = 0;
+        }
+    }
+
+    @Override
+    protected void doBeginRead() {
+        if (unread.isReadable() || endIsUnread) {
+            eventLoop().execute(this::deliver);
+        }
+    }
+
+    @Override
+    protected void doClose() {
+        open = false;
+        releaseHeld();
+        answer.end(requestIsWhole);
+    }
+
+    @Override
+    protected void doDisconnect() {
+        doClose();
+    }
+
+    @Override
+    protected void doWrite(ChannelOutboundBuffer writes) {
+        throw new UnsupportedOperationException("Http2Answer takes all writes");
+    }
+
+    @Override
+    protected void doBind(SocketAddress address) {
+        throw new UnsupportedOperationException("a stream has the address of its connection");
+    }
+
+    @Override
+    protected AbstractUnsafe newUnsafe() {
+        return new AbstractUnsafe() {
+            @Override
+            public void connect(SocketAddress remote, SocketAddress local, ChannelPromise promise) {
+                promise.setFailure(new UnsupportedOperationException("the client opens a stream"));
+            }
+        };
+    }
+
+    @Override
+    protected boolean isCompatible(EventLoop loop) {
+        return true;
+    }
+
+    @Override
+    protected SocketAddress localAddress0() {
+        return parent().localAddress();
+    }
+
+    @Override
+    protected SocketAddress remoteAddress0() {
+        return parent().remoteAddress();
+    }
+
+    @Override
+    public ChannelConfig config() {
+        return config;
+    }
+
+    @Override
+    public boolean isOpen() {
+        return open;
+    }
+
+    @Override
+    public boolean isActive() {
+        return open;
+    }
+
+    @Override
+    public ChannelMetadata metadata() {
+        return METADATA;
+    }
+}

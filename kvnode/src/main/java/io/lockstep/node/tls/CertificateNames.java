@@ -1,0 +1,57 @@
+package io.lockstep.node.tls;
+
+import io.netty.util.NetUtil;
+import java.security.cert.CertificateParsingException;
+import java.security.cert.X509Certificate;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import javax.naming.InvalidNameException;
+import javax.naming.ldap.LdapName;
+import javax.naming.ldap.Rdn;
+
+/** Whom a certificate names, judged as Go does it for etcd. */
+public final class CertificateNames {
+    /** The kinds of subject alternative names, as X.509 numbers them. */
+    static final int DNS_NAME = 2;
+
+    static final int IP_ADDRESS = 7;
+
+    private CertificateNames() {}
+
+    /** Of several, the last, which is the most particular. */
+    public static Optional<String> commonName(X509Certificate certificate) {
+        Optional<String> last = Optional.empty();
+        try {
+            // In the certificate's order.
+            for (Rdn part : new LdapName(certificate.getSubjectX500Principal().getName()).getRdns()) {
+                if (part.getType().equalsIgnoreCase("CN")) {
+                    last = Optional.of(part.getValue().toString());
+                }
+            }
+        } catch (InvalidNameException e) {
+            return Optional.empty();
+        }
+        return last;
+    }
+
+    /** Only subject alternative names count, never the common name. */
+    static boolean coversAny(X509Certificate certificate, List<String> hosts) throws CertificateParsingException {
+        Collection<List<?>> names = certificate.getSubjectAlternativeNames();
+        return names != null && names.stream().anyMatch(name -> hosts.stream().anyMatch(host -> covers(name, host)));
+    }
+
+    private static boolean covers(List<?> alternative, String host) {
+        int kind = (Integer) alternative.get(0);
+        String name = String.valueOf(alternative.get(1));
+        byte[] address = NetUtil.createByteArrayFromIpAddressString(host);
+        if (address != null) {
+            return kind == IP_ADDRESS && Arrays.equals(address, NetUtil.createByteArrayFromIpAddressString(name));
+        }
+        String bare = host.endsWith(".") ? host.substring(0, host.length() - 1) : host;
+        int dot = bare.indexOf('.');
+        return kind == DNS_NAME
+                && (name.equalsIgnoreCase(bare) || (dot > 0 && name.equalsIgnoreCase("*" + bare.substring(dot))));
+    }
+}

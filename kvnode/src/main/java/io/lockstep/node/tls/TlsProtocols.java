@@ -1,0 +1,64 @@
+package io.lockstep.node.tls;
+
+import io.netty.handler.codec.http2.Http2SecurityUtil;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/**
+ * The versions of TLS and the cipher suites that a port agrees to, by the JDK's names. Never more than HTTP/2 permits: no CBC,
+ * no RSA key exchange, nothing before TLS 1.2.
+ */
+public record TlsProtocols(List<String> versions, List<String> cipherSuites) {
+    private static final String TLS_12 = "TLSv1.2";
+    private static final String TLS_13 = "TLSv1.3";
+
+    public static final TlsProtocols ALL = new TlsProtocols(List.of(TLS_13, TLS_12), Http2SecurityUtil.CIPHERS);
+
+    /** Suites that Go knows and HTTP/2 forbids. Lists for etcd often have them at their end. */
+    private static final Pattern WEAK =
+            Pattern.compile("TLS_RSA_WITH_\\w+|TLS_ECDHE_(RSA|ECDSA)_WITH_\\w*(CBC|RC4)\\w+");
+
+    /**
+     * As in Go, the list of suites limits only TLS 1.2: those of TLS 1.3 are all sound.
+     *
+     * @param suites by Go's names; empty: all
+     * @throws IllegalArgumentException with one line, if a suite is unknown, or none of them can be used
+     */
+    public static TlsProtocols of(boolean tls12, boolean tls13, List<String> suites) {
+        List<String> named = suites.stream().map(TlsProtocols::jdkName).toList();
+        List<String> usable = ALL.cipherSuites.stream()
+                .filter(suite -> !isOfTls12(suite) || named.isEmpty() || named.contains(suite))
+                .toList();
+        boolean hasTls12 = usable.stream().anyMatch(TlsProtocols::isOfTls12);
+        if (tls12 && !hasTls12 && (!tls13 || named.stream().anyMatch(TlsProtocols::isOfTls12))) {
+            throw new IllegalArgumentException("\"" + String.join(",", suites) + "\" leaves no suite for TLS 1.2 that"
+                    + " HTTP/2 permits; add one of " + suitesOfTls12());
+        }
+        List<String> versions = new ArrayList<>();
+        if (tls13) {
+            versions.add(TLS_13);
+        }
+        if (tls12 && hasTls12) {
+            versions.add(TLS_12);
+        }
+        return new TlsProtocols(List.copyOf(versions), usable);
+    }
+
+    private static String jdkName(String suite) {
+        String name = suite.endsWith("_POLY1305") ? suite + "_SHA256" : suite;
+        if (!ALL.cipherSuites.contains(name) && !WEAK.matcher(name).matches()) {
+            throw new IllegalArgumentException("\"" + suite + "\" is unknown; choose from " + suitesOfTls12());
+        }
+        return name;
+    }
+
+    private static boolean isOfTls12(String suite) {
+        return suite.contains("_WITH_");
+    }
+
+    private static String suitesOfTls12() {
+        return String.join(
+                ", ", ALL.cipherSuites.stream().filter(TlsProtocols::isOfTls12).toList());
+    }
+}
