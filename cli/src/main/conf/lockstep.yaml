@@ -33,6 +33,12 @@
 # Tells apart clusters that are bootstrapped with the same addresses.
 #initial-cluster-token: lockstep-cluster
 
+# In place of initial-cluster: the domain whose SRV records name the members.
+#discovery-srv:
+
+# For several clusters in one domain: the suffix of the records' service, as in etcd-server-SUFFIX.
+#discovery-srv-name:
+
 # When the majority is lost for good: removes all other members, and keeps all that this member's
 # log holds. Acts once, until the node has started without it.
 #force-new-cluster: false
@@ -94,6 +100,10 @@
 
 # How often the leader compares the members' states. 0: only a member that starts does.
 #corrupt-check-time: 1h
+
+# The gates of etcd. InitialCorruptCheck and LeaseCheckpoint are always on. With CompactHashCheck,
+# a corrupt-check-time of 0 counts as the default. The others change nothing.
+#feature-gates:
 
 # What clients get for their password: simple, or
 # jwt,sign-method=RS256,pub-key=PEM,priv-key=PEM,ttl=5m.

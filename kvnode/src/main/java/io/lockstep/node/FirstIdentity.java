@@ -70,9 +70,13 @@ final class FirstIdentity {
                 Joining.join(config.dataDirectory(), new Joining.Asker(request, others, tls), JOIN_PATIENCE));
     }
 
+    static String founderName(NodeConfig config) {
+        return Founding.nameIn(config.initialCluster(), config.name(), config.advertisePeerUrl());
+    }
+
     static NodeIdentity founder(NodeConfig config) {
         Founding founders = Founding.of(config.initialCluster(), config.clusterToken());
-        Founding.Founder self = founders.member(config.name());
+        Founding.Founder self = founders.member(founderName(config));
         return new NodeIdentity(
                 founders.clusterId(),
                 self.memberId(),

@@ -5,12 +5,14 @@ import io.lockstep.node.config.NodeConfig;
 import io.lockstep.node.config.NodeFlags;
 import io.lockstep.node.config.SettingSources;
 import io.lockstep.node.config.Settings;
+import io.lockstep.node.rpc.ApiLevel;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,30 +48,76 @@ public final class NodeCommand implements Callable<Integer> {
     public static final int EXIT_FATAL = 3;
 
     /** These flags work even if a setting is wrong. */
-    private static final Set<String> HELP = Set.of("-h", "--help", "-V", "--version");
+    private static final Set<String> HELP = Set.of("-h", "-help", "--help", "-V", "-version", "--version");
+
+    /** The launcher {@code bin/etcd} sets this variable to "etcd". */
+    private static final String ENTRY_POINT = "KV_ENTRY_POINT";
+
+    /** etcd's program is also these two proxies. */
+    private static final Set<String> PROXIES = Set.of("gateway", "grpc-proxy");
+
+    private final Map<String, String> environment;
+    private final boolean inPlaceOfEtcd;
 
     @Mixin
-    private final NodeFlags flags = new NodeFlags();
+    private final NodeFlags flags;
 
     private SettingSources sources = SettingSources.none();
     private ImageData imageData = new ImageData(Map.of(), List.of());
 
+    public NodeCommand() {
+        this(Map.of());
+    }
+
+    NodeCommand(Map<String, String> environment) {
+        this.environment = environment;
+        this.inPlaceOfEtcd = "etcd".equals(environment.get(ENTRY_POINT));
+        this.flags = new NodeFlags(inPlaceOfEtcd);
+    }
+
     /** Returns the exit code. A usage error is one line on standard error. */
     public static int run(String... arguments) {
-        NodeCommand command = new NodeCommand();
+        NodeCommand command = new NodeCommand(System.getenv());
         CommandLine line = new CommandLine(command);
         line.setParameterExceptionHandler((e, args) -> refuse(e.getMessage()));
-        if (!HELP.containsAll(List.of(arguments)) || arguments.length == 0) {
-            try {
-                command.imageData = ImageData.of(List.of(arguments), System.getenv());
-                command.sources =
-                        SettingSources.of(List.of(arguments), command.imageData.environment(), Settings.names());
-            } catch (ConfigException e) {
-                return refuse(e.getMessage());
-            }
-            line.setDefaultValueProvider(command.sources);
+        try {
+            return line.execute(command.prepare(line, List.of(arguments)));
+        } catch (ConfigException e) {
+            return refuse(e.getMessage());
         }
-        return line.execute(arguments);
+    }
+
+    /** Reads the variables and the settings file, and returns the arguments that {@code line} is to parse. */
+    String[] prepare(CommandLine line, List<String> arguments) {
+        line.getCommandSpec().version(version());
+        if (!arguments.isEmpty() && PROXIES.contains(arguments.get(0))) {
+            throw new ConfigException("etcd's " + arguments.get(0) + " is not supported: give the clients the members'"
+                    + " addresses, or put a TCP load balancer in front of them");
+        }
+        boolean onlyHelp = !arguments.isEmpty() && HELP.containsAll(arguments);
+        imageData = ImageData.of(arguments, onlyHelp ? Map.of() : environment);
+        sources = SettingSources.of(arguments, imageData.environment(), Settings.names());
+        line.setDefaultValueProvider(sources);
+        return sources.arguments().toArray(String[]::new);
+    }
+
+    /** Installers read the first line of {@code etcd --version}. */
+    private String[] version() {
+        String etcd = "etcd Version: " + ApiLevel.SERVER_VERSION;
+        String own = "Lockstep Version: " + ProductVersion.TEXT;
+        return inPlaceOfEtcd ? new String[] {etcd, own} : new String[] {own, etcd};
+    }
+
+    /** @throws ConfigException if a node can't start with the settings that were parsed */
+    NodeConfig config() {
+        NodeConfig config = flags.toConfig();
+        sources.checkFirstStart(config.dataDirectory());
+        return config;
+    }
+
+    List<String> warnings() {
+        return Stream.concat(sources.warnings().stream(), imageData.warnings().stream())
+                .toList();
     }
 
     private static int refuse(@Nullable String why) {
@@ -83,7 +131,7 @@ public final class NodeCommand implements Callable<Integer> {
         AtomicInteger exitCode = new AtomicInteger();
         KvNode node;
         try {
-            NodeConfig config = flags.toConfig();
+            NodeConfig config = config();
             // Set these properties before creating the first logger, which configures logging.
             flags.logLevel().ifPresent(level -> System.setProperty(LogSetup.LEVEL_PROPERTY, level));
             flags.logFormat().ifPresent(format -> System.setProperty(LogSetup.FORMAT_PROPERTY, format));
@@ -114,8 +162,7 @@ public final class NodeCommand implements Callable<Integer> {
         if (!sources.usedVariables().isEmpty()) {
             logger().info("settings from the environment: {}", String.join(", ", sources.usedVariables()));
         }
-        sources.warnings().forEach(logger()::warn);
-        imageData.warnings().forEach(logger()::warn);
+        warnings().forEach(logger()::warn);
     }
 
     private static void awaitQuietly(CountDownLatch end) {

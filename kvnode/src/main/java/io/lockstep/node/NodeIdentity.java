@@ -85,7 +85,7 @@ record NodeIdentity(long clusterId, long memberId, PeerAddress address, List<Mem
         return Joining.welcome(directory)
                 .map(NodeIdentity::of)
                 .or(() -> Optional.of(config)
-                        .filter(settings -> settings.initialCluster().containsKey(settings.name()))
+                        .filter(settings -> settings.initialCluster().containsKey(FirstIdentity.founderName(settings)))
                         .map(FirstIdentity::founder))
                 .filter(first -> owner.equals(Optional.of(first.owner())))
                 .filter(first -> !RestoreMark.isIn(directory))

@@ -1,12 +1,44 @@
 package io.lockstep.node.config;
 
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
-/** What the settings of etcd mean here that Lockstep does not have under the same name. */
+/**
+ * Every setting of etcd 3.4 to 3.7 that is not in {@link Settings} under the same name, with its {@link Fate}. Flags,
+ * variables and lines of the file all go through this table, and docs/settings.md is made of it.
+ */
 final class EtcdSettings {
-    /** The names of flags for what stands in sections of etcd's file, and for what etcd calls otherwise. */
-    private static final Map<String, String> OTHER_NAMES = Map.ofEntries(
+    /** Settings that share a fate. */
+    record Row(List<String> names, Fate fate) {}
+
+    private static final String EXPERIMENTAL = "experimental-";
+    private static final String DISCOVERY_SECTION = "discovery-config";
+
+    private static final Set<String> NEVER = Set.of();
+    private static final Set<String> OFF = Set.of("0", "f", "F", "false", "FALSE", "False", "no", "off");
+    private static final Set<String> ON = Set.of("1", "t", "T", "true", "TRUE", "True", "yes", "on");
+
+    /** Both are filled while the class loads, and never later. */
+    private static final List<Row> ROWS = new ArrayList<>();
+
+    private static final Map<String, Fate> FATES = new HashMap<>();
+
+    /** The flags that need no value. */
+    private static final Set<String> SWITCHES = Set.of(names("""
+            auto-tls compact-hash-check-enabled debug discovery-insecure-skip-tls-verify discovery-insecure-transport
+            enable-distributed-tracing enable-grpc-gateway enable-lease-checkpoint enable-lease-checkpoint-persist
+            enable-log-rotation enable-pprof enable-v2 force initial-corrupt-check initial-election-tick-advance
+            memory-mlock next-cluster-version-compatible peer-auto-tls peer-skip-client-san-verification pre-vote
+            snapshot socket-reuse-address socket-reuse-port stop-grpc-service-on-defrag strict-reconfig-check
+            txn-mode-write-with-shared-buffer unsafe-no-fsync v vv"""));
+
+    /** The flags for what stands in sections of etcd's file. */
+    private static final Map<String, String> IN_SECTIONS = Map.ofEntries(
             Map.entry("client-transport-security.cert-file", "cert-file"),
             Map.entry("client-transport-security.key-file", "key-file"),
             Map.entry("client-transport-security.trusted-ca-file", "trusted-ca-file"),
@@ -14,6 +46,9 @@ final class EtcdSettings {
             Map.entry("client-transport-security.client-cert-file", "client-cert-file"),
             Map.entry("client-transport-security.client-key-file", "client-key-file"),
             Map.entry("client-transport-security.auto-tls", "auto-tls"),
+            Map.entry("client-transport-security.allowed-cn", "client-cert-allowed-cn"),
+            Map.entry("client-transport-security.allowed-hostname", "client-cert-allowed-hostname"),
+            Map.entry("client-transport-security.skip-client-san-verification", "skip-client-san-verification"),
             Map.entry("peer-transport-security.cert-file", "peer-cert-file"),
             Map.entry("peer-transport-security.key-file", "peer-key-file"),
             Map.entry("peer-transport-security.trusted-ca-file", "peer-trusted-ca-file"),
@@ -23,112 +58,159 @@ final class EtcdSettings {
             Map.entry("peer-transport-security.auto-tls", "peer-auto-tls"),
             Map.entry("peer-transport-security.allowed-cn", "peer-cert-allowed-cn"),
             Map.entry("peer-transport-security.allowed-hostname", "peer-cert-allowed-hostname"),
-            Map.entry("experimental-corrupt-check-time", "corrupt-check-time"),
-            Map.entry("watch-progress-notify-interval", "experimental-watch-progress-notify-interval"),
-            Map.entry("max-learners", "experimental-max-learners"));
+            Map.entry("peer-transport-security.skip-client-san-verification", "peer-skip-client-san-verification"),
+            Map.entry("socket-options.reuse-address", "socket-reuse-address"),
+            Map.entry("socket-options.reuse-port", "socket-reuse-port"),
+            Map.entry(DISCOVERY_SECTION + ".client.endpoints", "discovery-endpoints"));
 
-    private static final String OWN_CA = "give this port a CA of its own, in place of names";
-    private static final String FOUNDERS = "name the members with initial-cluster";
+    static {
+        add("watch-progress-notify-interval", new Fate.Renamed("experimental-watch-progress-notify-interval"));
+        add("max-learners", new Fate.Renamed("experimental-max-learners"));
 
-    /** Who sets one of these relies on it; with what to do in its place. */
-    private static final Map<String, String> MISSED = Map.ofEntries(
-            Map.entry("auto-tls", "make certificates with \"kv certs\", and give cert-file and key-file"),
-            Map.entry(
-                    "peer-auto-tls", "make certificates with \"kv certs\", and give the three peer-...-file settings"),
-            Map.entry("client-crl-file", "revoke certificates by a new CA in trusted-ca-file"),
-            Map.entry("peer-crl-file", "revoke certificates by a new CA in peer-trusted-ca-file"),
-            Map.entry("client-cert-allowed-hostname", OWN_CA),
-            Map.entry("peer-cert-allowed-cn", OWN_CA),
-            Map.entry("peer-cert-allowed-hostname", OWN_CA),
-            Map.entry("host-whitelist", "let a proxy check the host names of HTTP requests"),
-            Map.entry("tls-min-version", "TLS 1.2 is accepted too: remove the line, or switch it off in the JVM"),
-            Map.entry("discovery", FOUNDERS),
-            Map.entry("discovery-srv", FOUNDERS),
-            Map.entry("proxy", "a node is always a member; clients may name several endpoints"));
+        refuseFirstStart(
+                "discovery discovery-endpoints", NEVER, "name the members with initial-cluster or discovery-srv");
+        refuseFirstStart(
+                "enable-v2", OFF, "remove it, and have the clients use the v3 API (in Patroni, the section etcd3)");
+        refuseFirstStart("enable-v2v3", NEVER, "remove it, and have the clients use the v3 API");
+        refuseFirstStart(
+                "enable-grpc-gateway", ON, "remove it; JSON is always served, with the same authentication as gRPC");
+        refuseFirstStart("proxy", OFF, "a node is always a member; clients may name several endpoints");
+        refuseFirstStart("config", NEVER, "name the file with config-file");
 
-    /** Values with which nothing is missed. */
-    private static final Set<String> WITHOUT_EFFECT =
-            Set.of("", "null", "~", "*", "off", "0", "f", "F", "false", "FALSE", "False", "TLS1.0", "TLS1.1", "TLS1.2");
+        refuse("auto-tls", OFF, "make certificates with \"kv certs\", and give cert-file and key-file");
+        refuse("peer-auto-tls", OFF, "make certificates with \"kv certs\", and give the three peer-...-file settings");
+        refuse("client-crl-file", NEVER, "revoke certificates by a new CA in trusted-ca-file");
+        refuse("peer-crl-file", NEVER, "revoke certificates by a new CA in peer-trusted-ca-file");
+        refuse(
+                "client-cert-allowed-cn client-cert-allowed-hostname peer-cert-allowed-cn peer-cert-allowed-hostname",
+                NEVER,
+                "give this port a CA of its own, in place of names");
+        refuse("host-whitelist", Set.of("*"), "let a proxy check the host names of HTTP requests");
+        refuse(
+                "tls-min-version",
+                Set.of("TLS1.0", "TLS1.1", "TLS1.2"),
+                "TLS 1.2 is accepted too: remove the line, or switch it off in the JVM");
+        refuseFirstStart("cors", Set.of("*"), "let a proxy check the origins of HTTP requests");
+        refuseFirstStart(
+                "peer-client-cert-file peer-client-key-file",
+                NEVER,
+                "remove it, and give peer-cert-file a certificate that is good for both servers and clients");
+        refuseFirstStart("listen-metrics-urls listen-client-http-urls", NEVER, "remove it, and use the client port");
+        ignore("cipher-suites tls-max-version self-signed-cert-validity", "the JVM chooses");
 
-    /** No meaning here, and no harm if they are passed over. All that etcd calls experimental is as well. */
-    private static final Set<String> NEEDLESS = Set.of(
-            "backend-batch-interval",
-            "backend-batch-limit",
-            "backend-bbolt-freelist-type",
-            "bootstrap-defrag-threshold-megabytes",
-            "cipher-suites",
-            "client-cert-file",
-            "client-key-file",
-            "compact-hash-check-enabled",
-            "compact-hash-check-time",
-            "compaction-batch-limit",
-            "compaction-sleep-interval",
-            "cors",
-            "debug",
-            "discovery-fallback",
-            "discovery-proxy",
-            "discovery-srv-name",
-            "downgrade-check-time",
-            "enable-grpc-gateway",
-            "enable-log-rotation",
-            "enable-pprof",
-            "enable-v2",
-            "feature-gates",
-            "grpc-keepalive-interval",
-            "grpc-keepalive-min-time",
-            "grpc-keepalive-timeout",
-            "initial-election-tick-advance",
-            "listen-client-http-urls",
-            "listen-metrics-urls",
-            "log-outputs",
-            "log-package-levels",
-            "log-rotation-config-json",
-            "logger",
-            "max-snapshots",
-            "max-wals",
-            "memory-mlock",
-            "metrics",
-            "peer-client-cert-file",
-            "peer-client-key-file",
-            "peer-skip-client-san-verification",
-            "pre-vote",
-            "proxy-dial-timeout",
-            "proxy-failure-wait",
-            "proxy-read-timeout",
-            "proxy-refresh-interval",
-            "proxy-write-timeout",
-            "raft-read-timeout",
-            "raft-write-timeout",
-            "self-signed-cert-validity",
-            "snapshot-catchup-entries",
-            "socket-reuse-address",
-            "socket-reuse-port",
-            "strict-reconfig-check",
-            "tls-max-version",
-            "unsafe-no-fsync",
-            "v2-deprecation",
-            "wal-dir",
-            "warning-apply-duration",
-            "warning-unary-request-duration");
+        ignore("""
+                backend-batch-interval backend-batch-limit backend-bbolt-freelist-type
+                bootstrap-defrag-threshold-megabytes compaction-batch-limit compaction-sleep-interval memory-mlock
+                stop-grpc-service-on-defrag txn-mode-write-with-shared-buffer""", "they tune bbolt; the state is in RocksDB");
+        ignore(
+                "wal-dir max-wals max-snapshots snapshot-catchup-entries snapshot-catch-up-entries",
+                "the log is in data-dir; snapshot-log-bytes and log-margin bound it");
+        ignore("unsafe-no-fsync", "the log is always synced");
+        ignore(
+                "initial-corrupt-check compact-hash-check-enabled compact-hash-check-time",
+                "states are compared when a member starts, and as often as corrupt-check-time says");
+        ignore(
+                "enable-lease-checkpoint enable-lease-checkpoint-persist",
+                "a lease's remaining time always survives a change of the leader");
+        ignore("pre-vote strict-reconfig-check", "always on");
+        ignore("""
+                initial-election-tick-advance grpc-keepalive-interval grpc-keepalive-min-time grpc-keepalive-timeout
+                raft-read-timeout raft-write-timeout socket-reuse-address socket-reuse-port
+                grpc-additional-server-options""", "Lockstep has its own timers and socket options");
+        ignore("client-cert-file client-key-file", "a node never connects to its own client port");
+        ignore(
+                "skip-client-san-verification peer-skip-client-san-verification",
+                "a caller's address is never compared with its certificate");
+        ignore("""
+                logger log-outputs log-output log-package-levels debug enable-log-rotation log-rotation-config-json
+                warning-apply-duration warning-unary-request-duration""", "the log goes to standard error; log-level and log-format apply");
+        ignore("metrics", "all metrics are always served");
+        ignore("""
+                enable-pprof enable-distributed-tracing distributed-tracing-address distributed-tracing-instance-id
+                distributed-tracing-sampling-rate distributed-tracing-service-name""", "the server has neither Go's profiles nor traces");
+        ignore(
+                "v2-deprecation downgrade-check-time next-cluster-version-compatible",
+                "they concern upgrades between versions of etcd");
+        ignore("""
+                discovery-cacert discovery-cert discovery-config discovery-dial-timeout discovery-fallback
+                discovery-insecure-skip-tls-verify discovery-insecure-transport discovery-keepalive-time
+                discovery-keepalive-timeout discovery-key discovery-password discovery-proxy discovery-request-timeout
+                discovery-token discovery-user proxy-dial-timeout proxy-failure-wait proxy-read-timeout
+                proxy-refresh-interval proxy-write-timeout""", "they have no effect without discovery, discovery-endpoints or proxy");
+        ignore("""
+                cluster-active-size cluster-remove-delay cluster-sync-interval force max-result-buffer
+                max-retry-attempts peer-election-timeout peer-heartbeat-interval retry-interval snapshot v vv""", "etcd ignores them too");
+    }
 
     private EtcdSettings() {}
 
-    /** The name of the flag that says the same. */
-    static String flag(String name) {
-        return OTHER_NAMES.getOrDefault(name, name);
+    private static String[] names(String text) {
+        return text.strip().split("\\s+", -1);
+    }
+
+    private static void ignore(String names, String why) {
+        add(names, new Fate.Ignored(why));
+    }
+
+    private static void refuse(String names, Set<String> harmless, String advice) {
+        add(names, new Fate.Refused(advice, harmless, false));
+    }
+
+    private static void refuseFirstStart(String names, Set<String> harmless, String advice) {
+        add(names, new Fate.Refused(advice, harmless, true));
+    }
+
+    private static void add(String names, Fate fate) {
+        Row row = new Row(List.of(names(names)), fate);
+        ROWS.add(row);
+        row.names().forEach(name -> FATES.put(name, fate));
+    }
+
+    static List<Row> rows() {
+        return Collections.unmodifiableList(ROWS);
     }
 
     /**
-     * Whether the setting can be passed over.
-     *
-     * @param flag as {@link #flag} has it
-     * @throws ConfigException if it can't: somebody relies on it
+     * The one name of a setting that has several: that of its flag, and without {@code experimental-} unless Lockstep's
+     * own setting has it.
      */
-    static boolean isNeedless(String flag, String value) {
-        String instead = MISSED.get(flag);
-        if (instead != null && !WITHOUT_EFFECT.contains(value.strip())) {
-            throw new ConfigException("etcd's " + flag + " (\"" + value + "\") is not supported: " + instead);
+    static String flag(String name) {
+        if (Settings.named(name).isPresent()) {
+            return name;
         }
-        return instead != null || NEEDLESS.contains(flag) || flag.startsWith("experimental-");
+        if (name.indexOf('.') >= 0) {
+            return IN_SECTIONS.getOrDefault(name, isInDiscovery(name) ? DISCOVERY_SECTION : name);
+        }
+        String plain = name.startsWith(EXPERIMENTAL) ? name.substring(EXPERIMENTAL.length()) : name;
+        if (FATES.get(plain) instanceof Fate.Renamed renamed) {
+            return renamed.setting();
+        }
+        return FATES.containsKey(plain) || Settings.named(plain).isPresent() ? plain : name;
+    }
+
+    /** Whether the name is within the one section of the file that has sections of its own. */
+    static boolean isInDiscovery(String name) {
+        return name.startsWith(DISCOVERY_SECTION + ".");
+    }
+
+    /**
+     * Empty: etcd has no such setting, or it is one of {@link Settings}.
+     *
+     * @param flag as {@link #flag} returns it
+     */
+    static Optional<Fate> fate(String flag) {
+        if (Settings.named(flag).isPresent()) {
+            return Optional.empty();
+        }
+        // Patch releases and forks of etcd have further experiments.
+        Fate otherwise = flag.startsWith(EXPERIMENTAL) ? new Fate.Ignored("it is an experiment") : null;
+        return Optional.ofNullable(FATES.getOrDefault(flag, otherwise));
+    }
+
+    /** Whether the flag, one of Lockstep's or of etcd's, needs no value. */
+    static boolean isSwitch(String flag) {
+        return Settings.named(flag)
+                .map(setting -> setting.kind().isSwitch())
+                .orElse(SWITCHES.contains(flag) || flag.startsWith(EXPERIMENTAL));
     }
 }

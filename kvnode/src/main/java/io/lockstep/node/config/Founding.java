@@ -2,6 +2,8 @@ package io.lockstep.node.config;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.List;
@@ -56,7 +58,7 @@ public record Founding(long clusterId, List<Founder> members) {
      * @throws ConfigException if they do not fit together
      */
     public static void check(String name, HostPort advertisePeerUrl, Map<String, HostPort> initialCluster) {
-        HostPort own = initialCluster.get(name);
+        HostPort own = initialCluster.get(nameIn(initialCluster, name, advertisePeerUrl));
         if (own == null) {
             throw ConfigException.of(
                     "initial-cluster",
@@ -85,6 +87,20 @@ public record Founding(long clusterId, List<Founder> members) {
         if (initialCluster.values().stream().distinct().count() != initialCluster.size()) {
             throw ConfigException.of("initial-cluster", initialCluster, "names one address twice");
         }
+    }
+
+    /**
+     * The name under which a node stands among the first members. That is its own, or its address if they were found in
+     * DNS, which has no names.
+     */
+    public static String nameIn(Map<String, HostPort> initialCluster, String name, HostPort advertisePeerUrl) {
+        String address = advertisePeerUrl.authority();
+        return !initialCluster.containsKey(name) && initialCluster.containsKey(address) ? address : name;
+    }
+
+    /** Whether the directory has a state, so that the settings for a first start no longer count. */
+    static boolean isOver(Path dataDirectory) {
+        return Files.exists(dataDirectory.resolve("state/CURRENT"));
     }
 
     public Founder member(String name) {

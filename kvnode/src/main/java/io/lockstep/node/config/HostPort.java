@@ -73,9 +73,10 @@ public record HostPort(String host, int port, boolean tls) {
 
     /** Parses a comma separated list of at least one URL. */
     public static List<HostPort> parseList(String setting, String urls) {
-        return List.of(urls.split(",", -1)).stream()
-                .map(url -> parse(setting, url))
-                .toList();
+        List<String> parts = ValueKind.parts(urls);
+        return parts.isEmpty()
+                ? List.of(parse(setting, urls))
+                : parts.stream().map(url -> parse(setting, url)).distinct().toList();
     }
 
     public String url() {

@@ -1,6 +1,5 @@
 package io.lockstep.node.config;
 
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -54,7 +53,7 @@ public record NodeConfig(
         }
         EtcdData.refuse(dataDirectory);
         // A node that has data takes its identity from there. It checks again if the data turns out to be empty.
-        if (!Files.exists(dataDirectory.resolve("state/CURRENT"))) {
+        if (!Founding.isOver(dataDirectory)) {
             Founding.check(name, advertisePeerUrl, initialCluster);
         }
         long heartbeatMillis = heartbeatInterval.toMillis();

@@ -18,6 +18,23 @@ public final class NodeFlags {
     @Mixin
     private final SettingFlags flags = new SettingFlags(Settings.all());
 
+    private final boolean inPlaceOfEtcd;
+    private final SrvDiscovery.Records dns;
+
+    public NodeFlags() {
+        this(false);
+    }
+
+    /** @param inPlaceOfEtcd whether the program was started as {@code etcd}, and so has etcd's defaults */
+    public NodeFlags(boolean inPlaceOfEtcd) {
+        this(inPlaceOfEtcd, DnsRecords.SYSTEM);
+    }
+
+    NodeFlags(boolean inPlaceOfEtcd, SrvDiscovery.Records dns) {
+        this.inPlaceOfEtcd = inPlaceOfEtcd;
+        this.dns = dns;
+    }
+
     /** @throws ConfigException naming the first setting that is wrong */
     public NodeConfig toConfig() {
         if (flags.value(Settings.PEER_CLIENT_CERT_AUTH)
@@ -27,17 +44,18 @@ public final class NodeFlags {
         }
         String name = flags.value(Settings.NAME);
         HostPort listenPeer = flags.value(Settings.LISTEN_PEER_URLS);
-        HostPort advertisePeer =
-                flags.given(Settings.INITIAL_ADVERTISE_PEER_URLS).orElse(listenPeer);
+        Path directory = flags.given(Settings.DATA_DIR)
+                .orElseGet(() -> inPlaceOfEtcd ? Path.of(name + ".etcd") : Settings.standardDataDirectory(name));
+        FirstMembers first = firstMembers(name, directory, advertisePeer(name, listenPeer));
         List<HostPort> listenClients = flags.value(Settings.LISTEN_CLIENT_URLS);
         return new NodeConfig(
                 name,
-                flags.given(Settings.DATA_DIR).orElseGet(() -> Settings.standardDataDirectory(name)),
+                directory,
                 listenClients,
                 flags.given(Settings.ADVERTISE_CLIENT_URLS).orElse(listenClients),
                 listenPeer,
-                advertisePeer,
-                flags.given(Settings.INITIAL_CLUSTER).orElseGet(() -> Map.of(name, advertisePeer)),
+                first.own(),
+                first.members(),
                 flags.value(Settings.INITIAL_CLUSTER_STATE).equals("new"),
                 flags.value(Settings.INITIAL_CLUSTER_TOKEN),
                 Duration.ofMillis(flags.value(Settings.HEARTBEAT_INTERVAL)),
@@ -62,6 +80,40 @@ public final class NodeFlags {
                 new Recovery(flags.value(Settings.FORCE_NEW_CLUSTER), flags.value(Settings.REPLACE_LOST_MEMBERS)));
     }
 
+    private HostPort advertisePeer(String name, HostPort listenPeer) {
+        Optional<HostPort> given = flags.given(Settings.INITIAL_ADVERTISE_PEER_URLS);
+        if (given.isPresent() || !inPlaceOfEtcd) {
+            return given.orElse(listenPeer);
+        }
+        return flags.given(Settings.INITIAL_CLUSTER)
+                .map(members -> members.get(name))
+                .orElse(
+                        listenPeer.isAnyAddress()
+                                ? new HostPort("localhost", listenPeer.port(), listenPeer.tls())
+                                : listenPeer);
+    }
+
+    private FirstMembers firstMembers(String name, Path directory, HostPort advertised) {
+        Optional<Map<String, HostPort>> listed = flags.given(Settings.INITIAL_CLUSTER);
+        Optional<String> domain = flags.given(Settings.DISCOVERY_SRV);
+        if (domain.isEmpty()) {
+            return new FirstMembers(listed.orElseGet(() -> Map.of(name, advertised)), advertised);
+        }
+        if (listed.isPresent()) {
+            throw new ConfigException("--initial-cluster and --discovery-srv both name the members: remove one");
+        }
+        try {
+            return SrvDiscovery.find(
+                    domain.get(), flags.given(Settings.DISCOVERY_SRV_NAME).orElse(""), advertised, dns);
+        } catch (ConfigException e) {
+            if (!Founding.isOver(directory)) {
+                throw e;
+            }
+            // A member that has data does not need DNS. Without members, it can't bootstrap by mistake either.
+            return new FirstMembers(Map.of(), advertised);
+        }
+    }
+
     private NodeLimits limits() {
         return new NodeLimits(
                 number(Settings.MAX_REQUEST_BYTES),
@@ -84,7 +136,15 @@ public final class NodeFlags {
                 flags.given(Settings.MIN_FREE_BYTES).map(OptionalLong::of).orElse(OptionalLong.empty()),
                 CompactionRule.of(
                         flags.value(Settings.AUTO_COMPACTION_MODE), flags.value(Settings.AUTO_COMPACTION_RETENTION)),
-                flags.value(Settings.CORRUPT_CHECK_TIME));
+                corruptCheckInterval());
+    }
+
+    private Duration corruptCheckInterval() {
+        Duration given = flags.value(Settings.CORRUPT_CHECK_TIME);
+        boolean needed = flags.given(Settings.FEATURE_GATES)
+                .filter(FeatureGates::asksForComparisons)
+                .isPresent();
+        return given.isZero() && needed ? Settings.CORRUPT_CHECK_TIME.standard() : given;
     }
 
     private Optional<TlsFiles> tls(

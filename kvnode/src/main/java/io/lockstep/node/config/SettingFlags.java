@@ -38,7 +38,7 @@ public final class SettingFlags {
                 .paramLabel(setting.kind().label())
                 // picocli takes percent signs for its own formats.
                 .description((setting.description() + standard).replace("%", "%%"));
-        if (setting.kind().label().equals(ValueKind.yesOrNo().label())) {
+        if (setting.kind().isSwitch()) {
             option.arity("0..1").fallbackValue("true");
         }
         return option.build();

@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.IDefaultValueProvider;
 import picocli.CommandLine.Model.ArgSpec;
@@ -18,7 +19,8 @@ import picocli.CommandLine.Model.OptionSpec;
 
 /**
  * Where a setting comes from that is not on the command line: the environment, then the settings file, then etcd's
- * variables, then its default.
+ * variables, then its default. In all these places and on the command line, etcd's settings meet the fate that
+ * {@link EtcdSettings} gives them.
  */
 public final class SettingSources implements IDefaultValueProvider {
     private static final String OWN = "LOCKSTEP_";
@@ -33,13 +35,14 @@ public final class SettingSources implements IDefaultValueProvider {
     private static final Pattern OF_PLATFORM =
             Pattern.compile("(.*_)?(SERVICE_HOST|SERVICE_PORT(_.*)?|PORT(_\\d+_(TCP|UDP|SCTP)(_(PROTO|PORT|ADDR))?)?)");
 
-    /** @param place where it stands, for people */
-    private record Given(String value, String place) {}
-
     private final Set<String> known;
+
+    /** Lockstep's settings and etcd's, each from the first place that gives it. */
     private final Map<String, Given> given = new LinkedHashMap<>();
+
+    private final List<String> arguments = new ArrayList<>();
     private final Set<String> usedVariables = new LinkedHashSet<>();
-    private final Set<String> needless = new LinkedHashSet<>();
+    private final PassedOver passedOver = new PassedOver();
     private final List<String> warnings = new ArrayList<>();
 
     private SettingSources(Set<String> known) {
@@ -53,48 +56,60 @@ public final class SettingSources implements IDefaultValueProvider {
 
     /**
      * @param known long names of all flags, without dashes: a line of the file with another name is an error
-     * @throws ConfigException if the file can't be read or has a line that is not a setting
+     * @throws ConfigException if the file can't be read or has a line that is not a setting, or if a setting of etcd is
+     *     refused
      */
     public static SettingSources of(List<String> arguments, Map<String, String> environment, Set<String> known) {
         SettingSources sources = new SettingSources(known);
         Map<String, String> variables = new TreeMap<>(environment);
         variables.values().removeIf(String::isEmpty); // as etcd has it
+        GoFlags flags = GoFlags.of(arguments, sources::isSetting);
+        flags.values().forEach((setting, flag) -> sources.given.put(setting, new Given(flag.text(), flag.written())));
         sources.takeOwn(variables);
-        Optional<String> file = fileArgument(arguments)
-                .or(() -> Optional.ofNullable(variables.get(OWN + "CONFIG_FILE")))
-                .or(() -> Optional.ofNullable(variables.get(ETCD + "CONFIG_FILE")));
-        file.ifPresent(path -> sources.takeFile(Path.of(path)));
+        Optional.ofNullable(sources.given.get(FILE))
+                .map(Given::value)
+                .or(() -> Optional.ofNullable(variables.get(ETCD + "CONFIG_FILE")))
+                .filter(path -> !path.isEmpty())
+                .ifPresent(path -> sources.takeFile(Settings.CONFIG_FILE.parse(path)));
         sources.takeEtcds(variables);
-        sources.forget(arguments);
-        if (!sources.needless.isEmpty()) {
-            sources.warnings.add(
-                    "settings of etcd that have no meaning here are ignored: " + String.join(", ", sources.needless));
-        }
+        sources.applyFates();
+        sources.handOver(flags);
         return sources;
     }
 
-    private static Optional<String> fileArgument(List<String> arguments) {
-        String flag = "--" + FILE;
-        for (int i = 0; i < arguments.size(); i++) {
-            String argument = arguments.get(i);
-            if (argument.startsWith(flag + "=")) {
-                return Optional.of(argument.substring(flag.length() + 1));
-            }
-            if (argument.equals(flag) && i + 1 < arguments.size()) {
-                return Optional.of(arguments.get(i + 1));
-            }
-        }
-        return Optional.empty();
+    private boolean isSetting(String name) {
+        return known.contains(name) || EtcdSettings.fate(name).isPresent();
     }
 
-    /** Nobody needs to know of a value that a flag replaces. */
-    private void forget(List<String> arguments) {
-        for (String argument : arguments) {
-            Given replaced = given.remove(argument.replaceFirst("^--", "").replaceFirst("=.*", ""));
-            if (replaced != null) {
-                usedVariables.remove(replaced.place());
+    private void applyFates() {
+        given.forEach(
+                (setting, value) -> EtcdSettings.fate(setting).ifPresent(fate -> passedOver.add(setting, fate, value)));
+        Given gates = given.get(Settings.FEATURE_GATES.name());
+        if (gates != null) {
+            try {
+                passedOver.add(Settings.FEATURE_GATES.parse(gates.value()), gates.place());
+            } catch (ConfigException e) {
+                throw new ConfigException(e.getMessage() + " (" + gates.place() + ")");
             }
         }
+    }
+
+    /** Leaves the flags to picocli. Nobody needs to know of a value that a flag replaces. */
+    private void handOver(GoFlags flags) {
+        flags.values().forEach((setting, flag) -> {
+            given.remove(setting);
+            if (known.contains(setting) && !(flag.text().isEmpty() && isUnsetIfEmpty(setting))) {
+                arguments.add("--" + setting + "=" + flag.text());
+            }
+        });
+        arguments.addAll(flags.others());
+    }
+
+    /** Templates write {@code --cert-file=} where there is no certificate. */
+    private static boolean isUnsetIfEmpty(String name) {
+        return Settings.named(name)
+                .filter(setting -> setting.standardText() == null && !setting.equals(Settings.DATA_DIR))
+                .isPresent();
     }
 
     private void takeOwn(Map<String, String> variables) {
@@ -103,8 +118,8 @@ public final class SettingSources implements IDefaultValueProvider {
                 return;
             }
             String rest = variable.substring(OWN.length());
-            String setting = settingOf(rest);
-            if (known.contains(setting)) {
+            String setting = EtcdSettings.flag(settingOf(rest));
+            if (isSetting(setting)) {
                 take(setting, value, variable);
             } else if (!OF_OTHERS.matcher(rest).matches()
                     && !OF_PLATFORM.matcher(rest).matches()) {
@@ -120,13 +135,12 @@ public final class SettingSources implements IDefaultValueProvider {
             }
             String rest = variable.substring(ETCD.length());
             String setting = EtcdSettings.flag(settingOf(rest));
-            if (known.contains(setting)) {
+            Optional<Fate> ofScript = BitnamiVariables.fate(setting);
+            if (isSetting(setting)) {
                 take(setting, value, variable);
-            } else if (OF_PLATFORM.matcher(rest).matches()) {
-                return;
-            } else if (isNeedless(setting, value, variable)) {
-                needless.add(variable);
-            } else if (nearest(setting).isPresent()) {
+            } else if (ofScript.isPresent()) {
+                passedOver.add(setting, ofScript.get(), new Given(value, variable));
+            } else if (!OF_PLATFORM.matcher(rest).matches() && nearest(setting).isPresent()) {
                 warnings.add(variable + " is no setting and has no effect" + suggestion(setting, ETCD));
             }
         });
@@ -134,7 +148,7 @@ public final class SettingSources implements IDefaultValueProvider {
 
     /** The first place that gives a setting counts. */
     private void take(String setting, String value, String variable) {
-        if (given.putIfAbsent(setting, new Given(value, variable)) == null) {
+        if (given.putIfAbsent(setting, new Given(value, variable)) == null && known.contains(setting)) {
             usedVariables.add(variable);
         }
     }
@@ -145,14 +159,6 @@ public final class SettingSources implements IDefaultValueProvider {
 
     private static String variable(String prefix, String setting) {
         return prefix + setting.toUpperCase(Locale.ROOT).replace('-', '_');
-    }
-
-    private boolean isNeedless(String setting, String value, String place) {
-        try {
-            return EtcdSettings.isNeedless(setting, value);
-        } catch (ConfigException e) {
-            throw new ConfigException(place + ": " + e.getMessage());
-        }
     }
 
     private void takeFile(Path path) {
@@ -170,16 +176,15 @@ public final class SettingSources implements IDefaultValueProvider {
     private void takeLine(Path path, SettingsFile.Line line, Map<String, Given> lines) {
         String place = (line.number() == 0 ? "" : "line " + line.number() + " of ") + path;
         String setting = EtcdSettings.flag(line.name());
-        if (line.value().isEmpty()) {
+        String value = FileValues.asFlag(setting, line.value());
+        if (value.isEmpty()) {
             return; // as in etcd's file, where every setting stands
         }
-        if (known.contains(setting) && !setting.equals(FILE)) {
-            Given before = lines.put(setting, new Given(line.value(), place));
-            if (before != null) {
+        if (isSetting(setting) && !setting.equals(FILE)) {
+            Given before = lines.put(setting, new Given(value, line.name(), place));
+            if (before != null && known.contains(setting)) {
                 warnings.add(setting + " stands in " + before.place() + " and in " + place + ": the last one counts");
             }
-        } else if (isNeedless(setting, line.value(), place)) {
-            needless.add(line.name());
         } else {
             throw ConfigException.of(
                     FILE,
@@ -236,7 +241,24 @@ public final class SettingSources implements IDefaultValueProvider {
 
     /** What is worth a look: lines for the log. */
     public List<String> warnings() {
-        return List.copyOf(warnings);
+        return Stream.concat(warnings.stream(), passedOver.warnings().stream()).toList();
+    }
+
+    /** The command line in the form that picocli reads: each setting once, and without those that are passed over. */
+    public List<String> arguments() {
+        return List.copyOf(arguments);
+    }
+
+    /**
+     * Refuses the first start of a member with a setting that somebody relies on and that has no effect here. A member
+     * that has data only gets {@link #warnings}.
+     *
+     * @throws ConfigException with each such setting, and what to do
+     */
+    public void checkFirstStart(Path dataDirectory) {
+        if (!Founding.isOver(dataDirectory)) {
+            passedOver.refuseFirstStart();
+        }
     }
 
     /** Where a wrong value stands: {@code " (LOCKSTEP_NAME)"}; empty if not here. */

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -70,6 +71,18 @@ public final class Settings {
             ValueKind.text("TOKEN"),
             "lockstep-cluster",
             "Tells apart clusters that are bootstrapped with the same addresses.");
+
+    public static final Setting<String> DISCOVERY_SRV = addWithout(
+            "discovery-srv",
+            ValueKind.text("DOMAIN"),
+            null,
+            "In place of --initial-cluster: the domain whose SRV records name the members.");
+
+    public static final Setting<String> DISCOVERY_SRV_NAME = addWithout(
+            "discovery-srv-name",
+            ValueKind.text("SUFFIX"),
+            null,
+            "For several clusters in one domain: the suffix of the records' service, as in etcd-server-SUFFIX.");
 
     public static final Setting<Boolean> FORCE_NEW_CLUSTER = add(
             "force-new-cluster",
@@ -185,6 +198,13 @@ public final class Settings {
             ValueKind.time(),
             "1h",
             "How often the leader compares the members' states. 0: only a member that starts does.");
+
+    static final Setting<FeatureGates> FEATURE_GATES = addWithout(
+            "feature-gates",
+            ValueKind.of("NAME=true|false[,...]", FeatureGates::parse),
+            null,
+            "The gates of etcd. InitialCorruptCheck and LeaseCheckpoint are always on. With CompactHashCheck, a"
+                    + " --corrupt-check-time of 0 counts as the default. The others change nothing.");
 
     public static final Setting<TokenSettings> AUTH_TOKEN = add(
             "auth-token",
@@ -305,6 +325,10 @@ public final class Settings {
 
     public static List<Setting<?>> all() {
         return Collections.unmodifiableList(TABLE);
+    }
+
+    static Optional<Setting<?>> named(String name) {
+        return TABLE.stream().filter(setting -> setting.name().equals(name)).findAny();
     }
 
     /** Of all settings, without dashes. */

@@ -1,5 +1,7 @@
 package io.lockstep.node.config;
 
+import java.math.BigDecimal;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -12,6 +14,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * How the value of a setting is written, and which values are allowed.
@@ -30,7 +33,13 @@ record ValueKind<T>(
 
     private static final Set<String> FALSE = Set.of("0", "f", "F", "false", "FALSE", "False");
 
-    private static final Pattern DURATION_PART = Pattern.compile("(\\d{1,9}(?:\\.\\d{1,9})?)(h|ms|m|s)");
+    private static final String SWITCH = "true|false";
+
+    private static final Pattern DURATION_PART =
+            Pattern.compile("(\\d{1,19}(?:\\.\\d{0,9})?|\\.\\d{1,9})(h|ms|m|s|[uµμ]s|ns)");
+
+    /** Templates of YAML, such as Helm's, write large numbers like 8.589934592e+09. */
+    private static final Pattern WITH_EXPONENT = Pattern.compile("-?\\d{1,19}(\\.\\d{1,19})?[eE]\\+?\\d{1,2}");
 
     /** Any value that {@code reader} gives, which checks all by itself. */
     static <T> ValueKind<T> of(String label, BiFunction<String, String, T> reader) {
@@ -42,7 +51,13 @@ record ValueKind<T>(
     }
 
     static ValueKind<Path> file(String label) {
-        return of(label, (setting, text) -> Path.of(text));
+        return of(label, (setting, text) -> {
+            try {
+                return Path.of(text);
+            } catch (InvalidPathException e) {
+                throw ConfigException.of(setting, text, "is not a path: " + e.getReason());
+            }
+        });
     }
 
     /** One address. */
@@ -67,7 +82,7 @@ record ValueKind<T>(
 
     private static Map<String, HostPort> members(String setting, String text) {
         Map<String, HostPort> members = new LinkedHashMap<>();
-        for (String part : text.split(",", -1)) {
+        for (String part : parts(text)) {
             int equals = part.indexOf('=');
             if (equals < 1) {
                 throw ConfigException.of(setting, part, "is not NAME=URL; write it like n1=http://127.0.0.1:2380");
@@ -77,7 +92,15 @@ record ValueKind<T>(
                 throw ConfigException.of(setting, member, "is named twice; a member has one peer address");
             }
         }
+        if (members.isEmpty()) {
+            throw ConfigException.of(setting, text, "is not NAME=URL; write it like n1=http://127.0.0.1:2380");
+        }
         return members;
+    }
+
+    /** The parts of a list. Templates leave a comma at its end. */
+    static List<String> parts(String list) {
+        return Stream.of(list.split(",", -1)).filter(part -> !part.isBlank()).toList();
     }
 
     /** Not outside of {@code from} and {@code to}, which may be left out of {@code allowed} where nobody gets near them. */
@@ -96,9 +119,13 @@ record ValueKind<T>(
     }
 
     static long whole(String setting, String text) {
+        String number = text.strip().replaceAll("(?<=\\d)_(?=\\d)", "");
         try {
-            return Long.parseLong(text.strip());
-        } catch (NumberFormatException e) {
+            if (WITH_EXPONENT.matcher(number).matches()) {
+                return new BigDecimal(number).longValueExact();
+            }
+            return number.startsWith("0x") ? Long.decode(number) : Long.parseLong(number);
+        } catch (NumberFormatException | ArithmeticException e) {
             throw ConfigException.of(setting, text, "is not a whole number");
         }
     }
@@ -138,25 +165,28 @@ record ValueKind<T>(
     /** As Go writes them: 1h30m, 10s, 250ms. */
     static Duration duration(String setting, String given) {
         String text = given.strip();
-        Duration sum = Duration.ZERO;
+        double millis = 0;
         Matcher part = DURATION_PART.matcher(text);
         int end = 0;
         while (part.lookingAt()) {
-            long unitMillis = switch (part.group(2)) {
+            double unitMillis = switch (part.group(2)) {
                 case "h" -> 3_600_000;
                 case "m" -> 60_000;
                 case "s" -> 1_000;
-                default -> 1;
+                case "ms" -> 1;
+                case "ns" -> 1e-6;
+                default -> 1e-3;
             };
-            sum = sum.plusMillis(Math.round(Double.parseDouble(part.group(1)) * unitMillis));
+            millis += Double.parseDouble(part.group(1)) * unitMillis;
             end = part.end();
             part.region(end, text.length());
         }
         boolean parsed = text.equals("0") || (end > 0 && end == text.length());
-        if (!parsed) {
+        // Go counts nanoseconds in 64 bits, as our timers do.
+        if (!parsed || millis * 1e6 > Long.MAX_VALUE) {
             throw ConfigException.of(setting, given, "is not a time such as 30m or 1h30m");
         }
-        return sum;
+        return Duration.ofMillis(Math.round(millis));
     }
 
     static ValueKind<String> oneOf(String... words) {
@@ -170,7 +200,7 @@ record ValueKind<T>(
     }
 
     static ValueKind<Boolean> yesOrNo() {
-        return of("true|false", ValueKind::truth);
+        return of(SWITCH, ValueKind::truth);
     }
 
     static boolean truth(String setting, String text) {
@@ -179,6 +209,11 @@ record ValueKind<T>(
             throw ConfigException.of(setting, text, "is neither \"true\" nor \"false\"");
         }
         return TRUE.contains(word);
+    }
+
+    /** Whether its flag needs no value. */
+    boolean isSwitch() {
+        return label.equals(SWITCH);
     }
 
     T read(String setting, String text) {

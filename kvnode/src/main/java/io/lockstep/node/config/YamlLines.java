@@ -4,9 +4,11 @@ import io.lockstep.node.config.SettingsFile.UnreadableException;
 import java.io.IOException;
 import java.io.StringReader;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
@@ -41,7 +43,24 @@ final class YamlLines {
     private static final Pattern ESCAPED =
             Pattern.compile("(?:[^\\\\\\n]|\\\\(?:[\\\\ :=#!tnrf]|u[0-9a-fA-F]{4}|\\n))*");
 
+    /** The section of discovery has the most: discovery-config.client.secure.cert. */
+    private static final int MAX_DEPTH = 4;
+
+    /** Far more than there are settings; aliases could make millions of a short file. */
+    private static final int MAX_LINES = 10_000;
+
+    private static final int MAX_NAME_CHARS = 200;
+
+    /**
+     * What an anchor stands for.
+     *
+     * @param name under which it was read
+     * @param lines one for a value or a list, any number for a mapping
+     */
+    private record Anchored(String name, List<SettingsFile.Line> lines) {}
+
     private final String text;
+    private final Map<String, Anchored> anchored = new HashMap<>();
     private final Iterator<Event> events;
     private final Set<String> anchors = new HashSet<>();
     private final List<SettingsFile.Line> lines = new ArrayList<>();
@@ -94,27 +113,70 @@ final class YamlLines {
 
     /** @param section the name that this mapping stands under; empty: none */
     private void mapping(String section) throws UnreadableException {
+        int start = lines.size();
         for (Event event = next(); event.getEventId() != Event.ID.MappingEnd; event = next()) {
             requirePlainNode(event);
             if (!(event instanceof ScalarEvent key)) {
                 throw wrong(event, "has a list or a mapping where a setting's name belongs");
             }
             String name = section.isEmpty() ? key.getValue() : section + "." + key.getValue();
-            value(name, key, next());
+            Event value = next();
+            Anchored earlier = value instanceof AliasEvent alias
+                    ? anchored.get(alias.getAlias().getValue())
+                    : null;
+            if (earlier == null) {
+                value(name, key, value);
+            } else if (key.getValue().equals("<<") && !section.isEmpty()) {
+                // What a mapping says itself counts for more than what is merged into it, so that comes first.
+                lines.addAll(start, renamed(earlier, section, key));
+            } else {
+                lines.addAll(renamed(earlier, name, key));
+            }
+            if (lines.size() > MAX_LINES) {
+                throw wrong(key, "makes more than " + MAX_LINES + " settings: is it the right file?");
+            }
+        }
+    }
+
+    private static List<SettingsFile.Line> renamed(Anchored earlier, String name, ScalarEvent key)
+            throws UnreadableException {
+        List<SettingsFile.Line> copies = new ArrayList<>();
+        for (SettingsFile.Line line : earlier.lines()) {
+            String copy = name + line.name().substring(earlier.name().length());
+            requireShortName(copy, key);
+            copies.add(new SettingsFile.Line(copy, line.value(), line(key.getStartMark())));
+        }
+        return copies;
+    }
+
+    private static void requireShortName(String name, ScalarEvent key) throws UnreadableException {
+        if (name.length() > MAX_NAME_CHARS) {
+            throw wrong(key, "has a name of " + name.length() + " characters, which is no setting");
         }
     }
 
     private void value(String name, ScalarEvent key, Event value) throws UnreadableException {
         requirePlainNode(value);
+        requireShortName(name, key);
+        int start = lines.size();
         if (value instanceof ScalarEvent scalar) {
             add(name, key, text(scalar));
-        } else if (value instanceof MappingStartEvent && !name.contains(".")) {
+        } else if (value instanceof MappingStartEvent && isSection(name)) {
             mapping(name);
         } else if (value.getEventId() == Event.ID.SequenceStart) {
             add(name, key, list(name));
         } else {
             throw wrong(value, "is nested too deeply: \"" + name + "\" takes a value, or a list of them");
         }
+        Optional<Anchor> anchor = ((NodeEvent) value).getAnchor();
+        if (anchor.isPresent()) {
+            anchored.put(anchor.get().getValue(), new Anchored(name, List.copyOf(lines.subList(start, lines.size()))));
+        }
+    }
+
+    private static boolean isSection(String name) {
+        int depth = name.split("\\.", -1).length;
+        return depth == 1 || (depth < MAX_DEPTH && EtcdSettings.isInDiscovery(name));
     }
 
     private void add(String name, ScalarEvent key, String value) {

@@ -136,8 +136,7 @@ class SettingSourcesTest {
                 "client-transport-security: {auto-tls: 1}",
                 "peer-transport-security: {allowed-cn: member}",
                 "client-crl-file: /x.crl",
-                "tls-min-version: TLS1.3",
-                "discovery: https://discovery.example/1"
+                "tls-min-version: TLS1.3"
             })
     void settingOfEtcd_thatSomebodyReliesOn_isRefusedWithWhatToDo(String line) {
         assertThatThrownBy(() -> file("name: n1", line))

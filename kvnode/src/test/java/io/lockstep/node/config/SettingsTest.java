@@ -18,7 +18,6 @@ import picocli.CommandLine;
 class SettingsTest {
     private static final String TABLE_HEAD = "| setting | default | what |\n|---|---|---|\n";
 
-    /** The table of docs/settings.md is made by this: to renew it, paste what a failure prints. */
     @Test
     void docs_haveTheTableOfSettings() throws IOException {
         String page = Files.readString(Path.of("../docs/settings.md"));
@@ -26,8 +25,9 @@ class SettingsTest {
         assertThat(start).as("a table that begins with " + TABLE_HEAD).isNotNegative();
         String table = page.substring(start, page.indexOf("\n\n", start) + 1);
         String right = Settings.all().stream().map(SettingsTest::row).collect(Collectors.joining("", TABLE_HEAD, ""));
+        Files.writeString(Path.of("target/settings.md"), right);
         assertThat(table)
-                .as("the table in docs/settings.md; it should be:%n%s%n", right)
+                .as("the table in docs/settings.md; the right one is now in kvnode/target/settings.md")
                 .isEqualTo(right);
     }
 

@@ -1,0 +1,62 @@
+package io.lockstep.node.config;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * The value of etcd's {@code --feature-gates}.
+ *
+ * @param gates whether each gate that was named is on
+ */
+record FeatureGates(Map<String, Boolean> gates) {
+    private static final String COMPACT_HASH_CHECK = "CompactHashCheck";
+
+    /** What these turn on, Lockstep does. It can't be turned off. */
+    private static final Set<String> ALWAYS_ON = Set.of("InitialCorruptCheck", COMPACT_HASH_CHECK, "LeaseCheckpoint");
+
+    /** The other gates of etcd 3.6 and 3.7. Nothing here corresponds to them. */
+    private static final Set<String> WITHOUT_MEANING = Set.of(
+            "AllAlpha",
+            "AllBeta",
+            "FastLeaseKeepAlive",
+            "LeaseCheckpointPersist",
+            "PriorityRequest",
+            "SetMemberLocalAddr",
+            "StopGRPCServiceOnDefrag",
+            "TxnModeWriteWithSharedBuffer");
+
+    static FeatureGates parse(String setting, String text) {
+        Map<String, Boolean> gates = new LinkedHashMap<>();
+        for (String part : ValueKind.parts(text)) {
+            int equals = part.indexOf('=');
+            if (equals < 1) {
+                throw ConfigException.of(setting, part, "is not NAME=true or NAME=false");
+            }
+            gates.put(part.substring(0, equals).strip(), ValueKind.truth(setting, part.substring(equals + 1)));
+        }
+        return new FeatureGates(gates);
+    }
+
+    /** Whether the leader has to compare the members' states regularly. */
+    boolean asksForComparisons() {
+        return gates.getOrDefault(COMPACT_HASH_CHECK, gates.getOrDefault("AllAlpha", false));
+    }
+
+    /** Gates that etcd does not have either. */
+    List<String> unknown() {
+        return gates.keySet().stream()
+                .filter(gate -> !ALWAYS_ON.contains(gate) && !WITHOUT_MEANING.contains(gate))
+                .toList();
+    }
+
+    /** Gates of etcd whose value changes nothing. */
+    List<String> ignored() {
+        return gates.entrySet().stream()
+                .filter(gate -> WITHOUT_MEANING.contains(gate.getKey())
+                        || (ALWAYS_ON.contains(gate.getKey()) && !gate.getValue()))
+                .map(gate -> gate.getKey() + "=" + gate.getValue())
+                .toList();
+    }
+}

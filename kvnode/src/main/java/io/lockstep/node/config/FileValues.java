@@ -1,0 +1,38 @@
+package io.lockstep.node.config;
+
+import java.util.Locale;
+import java.util.Set;
+
+/** Values that mean something else in etcd's file than on a command line, because etcd reads the file as typed YAML. */
+final class FileValues {
+    private static final Set<String> NULL = Set.of("null", "Null", "NULL", "~");
+
+    /** A member's identity depends on these, so they stay as they were typed. */
+    private static final Set<String> LITERAL =
+            Set.of(Settings.NAME.name(), Settings.DATA_DIR.name(), Settings.INITIAL_CLUSTER_TOKEN.name());
+
+    /** Go's programs write these as a number of nanoseconds. */
+    private static final Set<String> TIMES =
+            Set.of(Settings.CORRUPT_CHECK_TIME.name(), Settings.WATCH_PROGRESS_INTERVAL.name());
+
+    private FileValues() {}
+
+    /** Returns the value as a flag would have it; empty: the line gives none. */
+    static String asFlag(String setting, String value) {
+        if (NULL.contains(value) && !LITERAL.contains(setting)) {
+            return "";
+        }
+        // A number below a millisecond is rather a time whose unit was forgotten, and is refused as such.
+        if (TIMES.contains(setting) && value.matches("\\d{7,19}|\\d(\\.\\d{1,18})?e\\+?(0?[6-9]|1[0-7])")) {
+            return ValueKind.whole(setting, value) + "ns";
+        }
+        if (!EtcdSettings.isSwitch(setting)) {
+            return value;
+        }
+        return switch (value.toLowerCase(Locale.ROOT)) {
+            case "yes", "y", "on" -> "true";
+            case "no", "n", "off" -> "false";
+            default -> value;
+        };
+    }
+}

@@ -1,0 +1,289 @@
+package io.lockstep.node.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine;
+
+/** etcd's settings, written as etcd takes them. */
+class EtcdSettingsTest {
+    private static final String TABLE_HEAD = "| etcd's setting | fate | why, or what to do |\n|---|---|---|\n";
+
+    @TempDir
+    Path directory;
+
+    private SettingSources sources;
+    private boolean inPlaceOfEtcd;
+
+    private NodeConfig parse(Map<String, String> environment, String... arguments) {
+        NodeFlags flags = new NodeFlags(inPlaceOfEtcd);
+        sources = SettingSources.of(List.of(arguments), environment, Settings.names());
+        new CommandLine(flags)
+                .setDefaultValueProvider(sources)
+                .parseArgs(sources.arguments().toArray(String[]::new));
+        NodeConfig config = flags.toConfig();
+        sources.checkFirstStart(directory);
+        return config;
+    }
+
+    private NodeConfig flags(String line) {
+        return parse(Map.of(), line.split(" ", -1));
+    }
+
+    private NodeConfig file(String... lines) throws IOException {
+        return parse(
+                Map.of(),
+                "-config-file",
+                Files.write(directory.resolve("etcd.yml"), List.of(lines)).toString());
+    }
+
+    private void giveData() throws IOException {
+        Files.createFile(Files.createDirectory(directory.resolve("state")).resolve("CURRENT"));
+    }
+
+    @Test
+    void everySettingInTheSourcesOfEtcd_hasAFate() throws IOException {
+        List<List<String>> lines = Files.readAllLines(Path.of("src/test/resources/etcd/settings.txt")).stream()
+                .filter(line -> !line.startsWith("#"))
+                .map(line -> List.of(line.split(" ", -1)))
+                .toList();
+        assertThat(lines).hasSizeGreaterThan(50);
+        for (List<String> line : lines) {
+            for (String name : line.subList(2, line.size())) {
+                String flag = EtcdSettings.flag(name);
+                assertThat(Settings.names().contains(flag) || rowNames().anyMatch(flag::equals))
+                        .as("%s of etcd %s is in a table", name, line.get(0))
+                        .isTrue();
+                if (!line.get(1).equals("line")) {
+                    assertThat(EtcdSettings.isSwitch(flag))
+                            .as(name)
+                            .isEqualTo(line.get(1).equals("switch"));
+                }
+            }
+        }
+    }
+
+    private static Stream<String> rowNames() {
+        return EtcdSettings.rows().stream().flatMap(row -> row.names().stream());
+    }
+
+    @Test
+    void noSetting_hasTwoFates() {
+        assertThat(Stream.concat(rowNames(), Settings.names().stream())).doesNotHaveDuplicates();
+    }
+
+    @Test
+    void docs_haveTheTableOfFates() throws IOException {
+        String right = EtcdSettings.rows().stream()
+                .map(EtcdSettingsTest::row)
+                .collect(Collectors.joining("", TABLE_HEAD, "\n"));
+        Files.writeString(Path.of("target/etcd-settings.md"), right);
+        assertThat(Files.readString(Path.of("../docs/settings.md")))
+                .as("docs/settings.md; the right table is now in kvnode/target/etcd-settings.md")
+                .contains(right);
+    }
+
+    private static String row(EtcdSettings.Row row) {
+        String fate;
+        if (row.fate() instanceof Fate.Renamed renamed) {
+            fate = "works | the same as `--" + renamed.setting() + "`";
+        } else if (row.fate() instanceof Fate.Refused refused) {
+            fate = (refused.firstStartOnly() ? "refused at the first start | " : "refused | ") + refused.advice();
+        } else {
+            fate = "ignored | " + ((Fate.Ignored) row.fate()).why();
+        }
+        return row.names().stream().collect(Collectors.joining("`, `", "| `", "` | ")) + fate + " |\n";
+    }
+
+    @Test
+    void everyRow_asFlagVariableAndLine_meetsTheSameFate() {
+        for (EtcdSettings.Row row : EtcdSettings.rows()) {
+            for (String name : row.names()) {
+                String variable = "ETCD_" + name.toUpperCase(Locale.ROOT).replace('-', '_');
+                check(row.fate(), "--" + name, () -> flags("--" + name + "=x"));
+                check(row.fate(), variable, () -> parse(Map.of(variable, "x")));
+                check(row.fate(), name, () -> file(name + ": x"));
+            }
+        }
+    }
+
+    private void check(Fate fate, String written, ThrowingCallable start) {
+        if (fate instanceof Fate.Renamed renamed) {
+            assertThatThrownBy(start).hasMessageStartingWith("--" + renamed.setting() + ": \"x\" is not");
+        } else if (fate instanceof Fate.Refused refused) {
+            assertThatThrownBy(start)
+                    .hasMessageContaining(written.replace("--", ""))
+                    .hasMessageEndingWith(refused.advice());
+        } else {
+            assertThatCode(start).doesNotThrowAnyException();
+            assertThat(sources.warnings()).singleElement().asString().endsWith("are ignored: " + written);
+        }
+    }
+
+    @Test
+    void commandLine_asGoReadsIt_isUnderstood() {
+        NodeConfig config =
+                flags("-name a --name=b -enable-pprof -listen-client-urls=http://127.0.0.1:1,http://127.0.0.1:1,"
+                        + " --logger zap -quota-backend-bytes -1 --initial-cluster b=http://127.0.0.1:2380, --cert-file="
+                        + " --experimental-max-learners=2 --max-learners 3 --enable-v2=false --max-txn-ops=0x1_0"
+                        + " --experimental-corrupt-check-time=.5m1500000us --client-cert-auth false");
+        assertThat(config.name()).isEqualTo("b");
+        assertThat(config.listenClientUrls()).extracting(HostPort::port).containsExactly(1);
+        assertThat(config.upkeep().quotaBytes()).isZero();
+        assertThat(config.upkeep().corruptCheckInterval()).isEqualTo(Duration.ofMillis(31_500));
+        assertThat(config.limits().maxLearners()).isEqualTo(3);
+        assertThat(config.limits().maxTxnOps()).isEqualTo(16);
+        assertThat(config.clientTls()).isEmpty();
+        assertThat(sources.warnings()).singleElement().asString().endsWith(": --enable-pprof, --logger, --enable-v2");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "--logger | --logger needs a value",
+                "--name --data-dir x | --name needs a value",
+                "--nmae x | --nmae",
+                "--client-cert-auth= | is neither",
+                "--listen-client-urls=, | must begin with http://",
+                "--initial-cluster=, | is not NAME=URL",
+                "--corrupt-check-time=9999999999h | is not a time",
+                "--max-txn-ops=1.5e0 | is not a whole number",
+                "--feature-gates=InitialCorruptCheck | is not NAME=true or NAME=false",
+                "--feature-gates=InitialCorruptCheck=yes | is neither",
+                "--feature-gates=InitialCoruptCheck=true | \"InitialCoruptCheck\" is no feature gate",
+            })
+    void commandLine_thatIsWrong_isRefused(String line, String message) {
+        assertThatThrownBy(() -> flags(line)).hasMessageContaining(message);
+    }
+
+    @Test
+    void refusedValue_thatAFlagReplaces_doesNotCount() {
+        parse(Map.of("ETCD_ENABLE_V2", "true"), "--enable-v2=false");
+        assertThat(sources.warnings()).singleElement().asString().endsWith("are ignored: --enable-v2");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "ETCD_DISCOVERY", "ETCD_DISCOVERY_ENDPOINTS", "ETCD_ROOT_PASSWORD", "ETCD_ROOT_PASSWORD_FILE",
+                "ETCD_START_FROM_SNAPSHOT", "ETCD_DISASTER_RECOVERY", "ETCD_CLIENT_CERT_AUTH_FILE", "ETCD_CONF_FILE"
+            })
+    void variable_thatOthersRelyOn_refusesTheFirstStartAndWarnsWithData(String variable) throws IOException {
+        assertThatThrownBy(() -> parse(Map.of(variable, "yes")))
+                .isInstanceOf(ConfigException.class)
+                .hasMessageMatching(variable + ": .* is not supported: .{10,}");
+        giveData();
+        parse(Map.of(variable, "yes"));
+        assertThat(sources.warnings())
+                .singleElement()
+                .asString()
+                .startsWith("NOT IN EFFECT")
+                .contains(variable);
+    }
+
+    @Test
+    void secrets_areInNoMessage() throws IOException {
+        Map<String, String> secrets = Map.of(
+                "ETCD_ROOT_PASSWORD", "hunter2",
+                "ETCD_DISCOVERY", "https://discovery.example/hunter2",
+                "ETCD_DISCOVERY_PASSWORD", "hunter2");
+        assertThatThrownBy(() -> parse(secrets)).hasMessageNotContaining("hunter2");
+        giveData();
+        parse(secrets);
+        assertThat(sources.warnings()).hasSize(3).noneMatch(line -> line.contains("hunter2"));
+    }
+
+    @Test
+    void variablesOfBitnami_thatAskForNothing_areIgnored() {
+        parse(Map.of("ETCD_ON_K8S", "yes", "ETCD_START_FROM_SNAPSHOT", "no", "ALLOW_NONE_AUTHENTICATION", "yes"));
+        assertThat(sources.warnings()).singleElement().asString().endsWith(": ETCD_ON_K8S, ETCD_START_FROM_SNAPSHOT");
+    }
+
+    @Test
+    void featureGates_workOrAreNamed() {
+        assertThat(flags("--corrupt-check-time=0 --feature-gates=InitialCorruptCheck=true,CompactHashCheck=true,")
+                        .upkeep()
+                        .corruptCheckInterval())
+                .isEqualTo(Duration.ofHours(1));
+        assertThat(sources.warnings()).isEmpty();
+        assertThat(flags("--corrupt-check-time=0 --feature-gates=LeaseCheckpoint=false,PriorityRequest=true")
+                        .upkeep()
+                        .corruptCheckInterval())
+                .isZero();
+        assertThat(sources.warnings())
+                .singleElement()
+                .asString()
+                .endsWith(": LeaseCheckpoint=false, PriorityRequest=true");
+    }
+
+    @Test
+    void file_asGoAndHelmWriteIt_meansWhatItMeansToEtcd() throws IOException {
+        NodeConfig config = file(
+                "experimental-watch-progress-notify-interval: 5000000000",
+                "corrupt-check-time: 6e+10",
+                "quota-backend-bytes: 2.147483648e+09",
+                "force-new-cluster: no",
+                "cert-file: null",
+                "heartbeat-interval: ~",
+                "socket-options: {reuse-address: true, reuse-port: yes}",
+                "discovery-config: {token: '', client: {endpoints: [], secure: {insecure-transport: true}}}");
+        assertThat(config.limits().watchProgressInterval()).isEqualTo(Duration.ofSeconds(5));
+        assertThat(config.upkeep().corruptCheckInterval()).isEqualTo(Duration.ofMinutes(1));
+        assertThat(config.upkeep().quotaBytes()).isEqualTo(2L << 30);
+        assertThatThrownBy(() -> file("corrupt-check-time: 10")).hasMessageContaining("is not a time");
+        assertThatThrownBy(() -> file("discovery-config: {client: {endpoints: [a:1]}}"))
+                .hasMessageContaining("discovery-endpoints (\"a:1\") is not supported");
+    }
+
+    @Test
+    void aliases_standForValuesAndSections() throws IOException {
+        Path a = Files.writeString(directory.resolve("a.pem"), "x");
+        Path b = Files.writeString(directory.resolve("b.pem"), "x");
+        NodeConfig config = file(
+                "listen-client-urls: &urls [https://127.0.0.1:1]",
+                "advertise-client-urls: *urls",
+                "listen-peer-urls: https://127.0.0.1:2",
+                "client-transport-security: &tls {cert-file: &a " + a + ", key-file: *a, trusted-ca-file: *a}",
+                "peer-transport-security: {cert-file: " + b + ", <<: *tls}");
+        assertThat(config.advertiseClientUrls()).extracting(HostPort::port).containsExactly(1);
+        assertThat(config.peerTls().orElseThrow().certificate()).isEqualTo(b);
+        assertThat(config.peerTls().orElseThrow().key()).isEqualTo(a);
+    }
+
+    @Test
+    void aliases_thatDoubleInEachLine_areRefused() {
+        String[] lines = new String[40];
+        lines[0] = "a0: &a0 {x: 1}";
+        for (int i = 1; i < lines.length; i++) {
+            lines[i] = "a" + i + ": &a" + i + " {x: *a" + (i - 1) + ", y: *a" + (i - 1) + "}";
+        }
+        assertThatThrownBy(() -> file(lines)).hasMessageContaining("makes more than 10000 settings");
+    }
+
+    @Test
+    void defaults_inPlaceOfEtcd_areEtcds() {
+        inPlaceOfEtcd = true;
+        NodeConfig config = flags("--name a --listen-peer-urls http://0.0.0.0:2380");
+        assertThat(config.dataDirectory()).hasToString("a.etcd");
+        assertThat(config.advertisePeerUrl()).hasToString("http://localhost:2380");
+        assertThat(flags("--initial-cluster default=http://localhost:2380").advertisePeerUrl())
+                .hasToString("http://localhost:2380");
+    }
+}
