@@ -1,6 +1,6 @@
 package io.lockstep.node;
 
-import io.lockstep.node.backup.BackupReader;
+import io.lockstep.node.backup.ReadListener;
 import io.lockstep.node.config.ConfigException;
 import io.lockstep.node.config.HostPort;
 import io.lockstep.node.config.SettingFlags;
@@ -11,7 +11,6 @@ import io.lockstep.proto.backup.BackupManifest;
 import io.lockstep.proto.failure.Reason;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -24,6 +23,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParentCommand;
 
 /** {@code kv snapshot status|restore}: the commands for backups that need no server. Names and output are etcdctl's. */
 @Command(
@@ -34,15 +34,25 @@ import picocli.CommandLine.Parameters;
 public final class BackupCommand {
     private static final int FAILED = 1;
     private static final int USAGE = 2;
+    private static final String SOURCES = "A backup, a snapshot file of etcd, or the data directory of a stopped etcd.";
+
+    private ReadListener display = ReadListener.NONE;
 
     /** Returns the exit code. An error is one line on standard error. */
     public static int run(String... arguments) {
-        CommandLine line = new CommandLine(new BackupCommand()).setCommandName("kv snapshot");
+        return run(ReadListener.NONE, arguments);
+    }
+
+    /** The same for {@code kv}, which shows the progress. */
+    public static int run(ReadListener display, String... arguments) {
+        BackupCommand command = new BackupCommand();
+        command.display = display;
+        CommandLine line = new CommandLine(command).setCommandName("kv snapshot");
         line.setParameterExceptionHandler((e, args) -> {
             System.err.println("kv snapshot: " + OneLine.of(String.valueOf(e.getMessage())));
             return USAGE;
         });
-        line.setExecutionExceptionHandler((e, command, parsed) -> {
+        line.setExecutionExceptionHandler((e, failed, parsed) -> {
             System.err.println("kv snapshot: " + OneLine.of(Reason.of(e)));
             return e instanceof ConfigException ? USAGE : FAILED;
         });
@@ -60,20 +70,32 @@ public final class BackupCommand {
                 .execute(arguments);
     }
 
-    private static void warnIfUnconfirmed(BackupManifest manifest) {
-        if (manifest.getUnconfirmed()) {
-            System.err.println("kv snapshot: this backup " + Backups.UNCONFIRMED);
-        }
+    private ReadListener listener() {
+        return new ReadListener() {
+            @Override
+            public void progress(String step, long doneBytes, long totalBytes) {
+                display.progress(step, doneBytes, totalBytes);
+            }
+
+            @Override
+            public void warning(String line) {
+                System.err.println("kv snapshot: " + OneLine.of(line));
+            }
+        };
     }
 
     @Command(
             name = "status",
             mixinStandardHelpOptions = true,
-            description = "Reads all of a backup and says what it is: hash, revision, keys, size.")
+            description =
+                    "Reads all of a backup, or of etcd's snapshot file or data directory, and says what it is: hash, revision, keys, size.")
     static final class Status implements Callable<Integer> {
         private static final List<String> HEADINGS = List.of("HASH", "REVISION", "TOTAL KEYS", "TOTAL SIZE");
 
-        @Parameters(index = "0", paramLabel = "FILE")
+        @ParentCommand
+        private @Nullable BackupCommand parent;
+
+        @Parameters(index = "0", paramLabel = "FILE", description = SOURCES)
         private @Nullable Path file;
 
         @Option(
@@ -84,25 +106,24 @@ public final class BackupCommand {
 
         @Override
         public Integer call() throws IOException {
-            BackupReader.Backup backup = BackupReader.check(Objects.requireNonNull(file), false);
-            BackupManifest manifest = backup.manifest();
-            warnIfUnconfirmed(manifest);
-            int hash = ByteBuffer.wrap(backup.digest()).getInt();
+            BackupSummary backup = BackupSummary.of(
+                    Objects.requireNonNull(file), Objects.requireNonNull(parent).listener());
+            int hash = backup.hash();
             List<String> cells = List.of(
                     Integer.toHexString(hash),
-                    Long.toString(manifest.getRevision()),
-                    Long.toString(manifest.getKeys()),
+                    Long.toString(backup.revision()),
+                    Long.toString(backup.keys()),
                     size(backup.sizeBytes()));
             System.out.println(
                     switch (format) {
                         case "simple" -> String.join(", ", cells);
                         case "json" ->
-                            "{\"hash\":" + Integer.toUnsignedLong(hash) + ",\"revision\":" + manifest.getRevision()
-                                    + ",\"totalKey\":" + manifest.getKeys() + ",\"totalSize\":" + backup.sizeBytes()
+                            "{\"hash\":" + Integer.toUnsignedLong(hash) + ",\"revision\":" + backup.revision()
+                                    + ",\"totalKey\":" + backup.keys() + ",\"totalSize\":" + backup.sizeBytes()
                                     + "}";
                         case "fields" ->
-                            "\"Hash\" : " + Integer.toUnsignedLong(hash) + "\n\"Revision\" : " + manifest.getRevision()
-                                    + "\n\"Keys\" : " + manifest.getKeys() + "\n\"Size\" : " + backup.sizeBytes();
+                            "\"Hash\" : " + Integer.toUnsignedLong(hash) + "\n\"Revision\" : " + backup.revision()
+                                    + "\n\"Keys\" : " + backup.keys() + "\n\"Size\" : " + backup.sizeBytes();
                         case "table" -> table(cells);
                         default ->
                             throw new ConfigException("-w: \"" + format + "\" is none of simple, json, table, fields");
@@ -154,7 +175,10 @@ public final class BackupCommand {
                             + " or empty. Restore each founder from the same file and with the same options, then start"
                             + " them. Reads the same variables and settings file as a node.")
     static final class Restored implements Callable<Integer> {
-        @Parameters(index = "0", paramLabel = "FILE")
+        @ParentCommand
+        private @Nullable BackupCommand parent;
+
+        @Parameters(index = "0", paramLabel = "FILE", description = SOURCES)
         private @Nullable Path file;
 
         @Mixin
@@ -179,7 +203,9 @@ public final class BackupCommand {
                 description = "Tell watches from before that they missed something; belongs to --bump-revision.")
         private boolean markCompacted;
 
-        @Option(names = "--skip-hash-check", description = "Take a file whose SHA-256 does not match.")
+        @Option(
+                names = "--skip-hash-check",
+                description = "Take a file whose SHA-256 does not match, or a database of etcd without its log.")
         private boolean skipDigest;
 
         @Option(
@@ -206,8 +232,9 @@ public final class BackupCommand {
                     skipDigest,
                     source.stream().map(Restored::clientAddress).toList());
             try {
-                BackupManifest manifest = restore.from(Objects.requireNonNull(file));
-                warnIfUnconfirmed(manifest);
+                BackupManifest manifest = restore.from(
+                        Objects.requireNonNull(file),
+                        Objects.requireNonNull(parent).listener());
                 System.out.println("restored revision " + (manifest.getRevision() + bump) + " with "
                         + manifest.getKeys() + " keys for member " + name + " in " + target
                         + (source.isEmpty() ? "" : ", to follow " + String.join(",", source)));

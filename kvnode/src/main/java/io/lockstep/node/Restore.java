@@ -5,6 +5,8 @@ import io.lockstep.node.apply.RestoredState;
 import io.lockstep.node.apply.StateOpenException;
 import io.lockstep.node.backup.BackupException;
 import io.lockstep.node.backup.BackupReader;
+import io.lockstep.node.backup.EtcdStore;
+import io.lockstep.node.backup.ReadListener;
 import io.lockstep.node.config.ConfigException;
 import io.lockstep.node.config.Founding;
 import io.lockstep.node.config.HostPort;
@@ -72,37 +74,69 @@ public record Restore(
     }
 
     /**
-     * Restores the backup. Reads the file twice: first to verify it, then to unpack it. On failure, everything that was
-     * written into the data directory is deleted.
+     * Restores a backup, a snapshot file of etcd, or the data directory of a stopped etcd. Reads a file twice: first to
+     * verify it, then to unpack it. On failure, everything that was written into the data directory is deleted.
      *
      * @throws IOException with a one-line message for a person
      */
     public BackupManifest from(Path file) throws IOException {
+        return from(file, ReadListener.NONE);
+    }
+
+    BackupManifest from(Path file, ReadListener listener) throws IOException {
         List<Path> before = requireEmpty();
-        BackupReader.Backup backup = BackupReader.check(file, skipDigest);
+        if (EtcdStore.isAt(file)) {
+            EtcdStore.Digest digest = skipDigest ? EtcdStore.Digest.IGNORED : EtcdStore.Digest.REQUIRED;
+            try (EtcdStore store = EtcdStore.open(file, digest, listener)) {
+                return write(before, () -> convert(store, listener));
+            }
+        }
+        BackupReader.Backup backup = BackupSummary.check(file, skipDigest, listener);
         try {
             ReplicatedState.requireFormat(backup.manifest().getStateFormat(), "the state in " + file);
         } catch (StateOpenException e) {
             throw new BackupException(String.valueOf(e.getMessage()));
         }
+        return write(before, () -> {
+            found(backup.digest(), database -> BackupReader.unpack(file, database, skipDigest, listener));
+            return backup.manifest();
+        });
+    }
+
+    private BackupManifest convert(EtcdStore store, ReadListener listener) throws IOException {
+        Path scratch = directory.resolve("backup");
+        EtcdImport converted = EtcdImport.of(store, scratch, listener);
+        found(converted.digest(), converted::moveInto);
+        DurableFiles.delete(scratch);
+        return converted.manifest();
+    }
+
+    /** Makes the state that of a founder of the new cluster. */
+    private void found(byte[] digest, RestoredState.Unpacking unpacking) throws IOException {
         List<String> sourceUrls = source.stream().map(HostPort::url).toList();
-        String origin = HexFormat.of().formatHex(backup.digest()) + "+" + bumpRevisions
+        String origin = HexFormat.of().formatHex(digest) + "+" + bumpRevisions
                 + (source.isEmpty() ? "" : "+" + String.join(",", sourceUrls));
         // With the origin in its id, the new cluster refuses sessions of the old one, and founders with other data.
         Founding founders = Founding.of(cluster, clusterToken, origin);
+        RestoredState.make(
+                directory.resolve(DataDirectory.STATE),
+                unpacking,
+                new RestoredState.Changes(
+                        founders.clusterId(), Wiring.recordsOf(founders), bumpRevisions, markCompacted, sourceUrls));
+        RestoreMark.write(directory, origin);
+    }
+
+    @FunctionalInterface
+    private interface Writing {
+        BackupManifest run() throws IOException;
+    }
+
+    /** Creates the data directory and fills it, completely or not at all. */
+    private BackupManifest write(List<Path> before, Writing writing) throws IOException {
         DataDirectory.create(directory);
         try {
             NativeCode.load(directory);
-            RestoredState.make(
-                    directory.resolve(DataDirectory.STATE),
-                    database -> BackupReader.unpack(file, database, skipDigest),
-                    new RestoredState.Changes(
-                            founders.clusterId(),
-                            Wiring.recordsOf(founders),
-                            bumpRevisions,
-                            markCompacted,
-                            sourceUrls));
-            RestoreMark.write(directory, origin);
+            return writing.run();
         } catch (StateOpenException e) {
             undo(before, e);
             throw new IOException(e.getMessage(), e);
@@ -110,7 +144,6 @@ public record Restore(
             undo(before, e);
             throw e;
         }
-        return backup.manifest();
     }
 
     /** Deletes the files of a failed restore. Keeps the directory itself, which may be a link or a mount point. */

@@ -2,13 +2,12 @@ package io.lockstep.node;
 
 import io.lockstep.node.apply.ApplyException;
 import io.lockstep.node.apply.ApplyListener;
-import io.lockstep.node.apply.CommandResult;
 import io.lockstep.node.apply.ReplicatedState;
 import io.lockstep.node.apply.StateConfig;
 import io.lockstep.node.apply.StateLimits;
 import io.lockstep.node.apply.StateOpenException;
 import io.lockstep.node.apply.StoredState;
-import io.lockstep.node.auth.AuthEvent;
+import io.lockstep.node.backup.EtcdStore;
 import io.lockstep.node.mvcc.ReadView;
 import io.lockstep.node.raft.DurableFiles;
 import io.lockstep.node.raft.Identity;
@@ -33,20 +32,6 @@ import java.util.Optional;
  * {@code kv snapshot save --data-dir}. Only the thread that opens it may use it.
  */
 public final class StoppedMember implements AutoCloseable {
-    private static final ApplyListener NOBODY = new ApplyListener() {
-        @Override
-        public void onViewPublished(ReadView view) {}
-
-        @Override
-        public void onAuthEvents(List<AuthEvent> events) {}
-
-        @Override
-        public void onResults(List<CommandResult> results) {}
-
-        @Override
-        public void onStateReplaced(long appliedIndex) {}
-    };
-
     private final Path scratch;
     private final long clusterId;
     private final long memberId;
@@ -58,8 +43,8 @@ public final class StoppedMember implements AutoCloseable {
         this.clusterId = clusterId;
         this.memberId = memberId;
         Path copy = scratch.resolve(DataDirectory.STATE);
-        this.state =
-                ReplicatedState.open(new StateConfig(copy, clusterId, 0, 0, List.of(), StateLimits.defaults()), NOBODY);
+        this.state = ReplicatedState.open(
+                new StateConfig(copy, clusterId, 0, 0, List.of(), StateLimits.defaults()), ApplyListener.NOBODY);
     }
 
     /**
@@ -69,6 +54,10 @@ public final class StoppedMember implements AutoCloseable {
      * @throws IOException with a one-line message for a person
      */
     public static StoppedMember read(Path directory, Path parent) throws IOException {
+        if (Files.isDirectory(directory) && EtcdStore.isAt(directory)) {
+            throw new IOException(directory + " holds data of etcd, which \"kv snapshot restore " + directory
+                    + "\" takes as it is (docs/backups.md)");
+        }
         Closeable lock = DataDirectory.lockToRead(directory);
         try (lock) {
             Path scratch = Files.createTempDirectory(parent, "kv-backup");

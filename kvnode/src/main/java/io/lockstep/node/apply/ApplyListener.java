@@ -7,6 +7,21 @@ import java.util.List;
 
 /** Called by the apply thread after each batch is visible, in the order of these methods. Must not block and must not throw. */
 public interface ApplyListener {
+    /** For a state that no node runs on. */
+    ApplyListener NOBODY = new ApplyListener() {
+        @Override
+        public void onViewPublished(ReadView view) {}
+
+        @Override
+        public void onAuthEvents(List<AuthEvent> events) {}
+
+        @Override
+        public void onResults(List<CommandResult> results) {}
+
+        @Override
+        public void onStateReplaced(long appliedIndex) {}
+    };
+
     /**
      * Reports the view that readers get from now on. It is valid only during the call, unless the listener acquires it.
      */

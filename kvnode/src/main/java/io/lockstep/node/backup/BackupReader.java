@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.security.MessageDigest;
 import java.util.Arrays;
+import java.util.function.LongConsumer;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -36,9 +37,12 @@ public final class BackupReader {
     private final InputStream in;
     private final MessageDigest digest = Digests.sha256();
     private final byte[] buffer = new byte[BUFFER_BYTES];
+    private final LongConsumer progress;
     private long left;
 
-    private BackupReader(Path file, InputStream in, long contentBytes) {
+    /** @param progress gets the number of bytes that are left */
+    private BackupReader(Path file, InputStream in, long contentBytes, LongConsumer progress) {
+        this.progress = progress;
         this.file = file;
         this.in = in;
         this.left = contentBytes;
@@ -46,26 +50,39 @@ public final class BackupReader {
 
     /** Reads all of it and keeps nothing. */
     public static Backup check(Path file, boolean digestMayBeWrong) throws IOException {
-        return read(file, null, digestMayBeWrong);
+        return check(file, digestMayBeWrong, ReadListener.NONE);
+    }
+
+    public static Backup check(Path file, boolean digestMayBeWrong, ReadListener listener) throws IOException {
+        return read(file, null, digestMayBeWrong, listener);
     }
 
     /** Reads all of it and puts its files into this directory, on disk on return; a file that is wrong may leave some there. */
-    public static Backup unpack(Path file, Path directory, boolean digestMayBeWrong) throws IOException {
-        return read(file, directory, digestMayBeWrong);
+    public static Backup unpack(Path file, Path directory, boolean digestMayBeWrong, ReadListener listener)
+            throws IOException {
+        return read(file, directory, digestMayBeWrong, listener);
     }
 
-    private static Backup read(Path file, @Nullable Path directory, boolean digestMayBeWrong) throws IOException {
+    private static Backup read(Path file, @Nullable Path directory, boolean digestMayBeWrong, ReadListener listener)
+            throws IOException {
         long size;
         try {
             size = Files.size(file);
         } catch (NoSuchFileException e) {
             throw new BackupException(file + " does not exist");
         }
+        if (Files.isDirectory(file)) {
+            throw new BackupException(
+                    file + " is a directory without data of etcd: if it is a member's of Lockstep, make"
+                            + " a backup of it with \"kv snapshot save backup.db --data-dir " + file + "\"");
+        }
         if (!Files.isRegularFile(file)) {
             throw new BackupException(file + " is no regular file: a backup is read twice, so save it to one first");
         }
         try (InputStream in = new BufferedInputStream(Files.newInputStream(file), BUFFER_BYTES)) {
-            BackupReader reader = new BackupReader(file, in, size - Layout.DIGEST_BYTES);
+            String step = directory == null ? "checking the file" : "unpacking the file";
+            BackupReader reader = new BackupReader(
+                    file, in, size - Layout.DIGEST_BYTES, left -> listener.progress(step, size - left, size));
             BackupManifest manifest = reader.head();
             for (BackupFile each : manifest.getFilesList()) {
                 reader.content(each, directory);
@@ -84,7 +101,9 @@ public final class BackupReader {
         crc.update(fixed);
         ByteBuffer numbers = ByteBuffer.wrap(fixed).position(Layout.MAGIC.length);
         if (!Arrays.equals(fixed, 0, Layout.MAGIC.length, Layout.MAGIC, 0, Layout.MAGIC.length)) {
-            throw new BackupException(file + " is no backup of Lockstep: it does not begin like one");
+            boolean isPacked = (fixed[0] == 0x1F && fixed[1] == (byte) 0x8B) || (fixed[0] == 'P' && fixed[1] == 'K');
+            throw new BackupException(file + " is no backup of Lockstep and no snapshot of etcd: "
+                    + (isPacked ? "it is compressed, so unpack it first" : "it does not begin like one"));
         }
         int version = numbers.getInt();
         if (version != Layout.VERSION) {
@@ -179,6 +198,7 @@ public final class BackupReader {
         }
         digest.update(taken, 0, count);
         left -= count;
+        progress.accept(left);
     }
 
     private void require(long bytes) throws IOException {

@@ -1,6 +1,7 @@
 /**
  * Writes a checkpoint as a backup, and reads it back: a manifest, then the files, each with its checksum. The package does not know what is
- * in the files. One thread at a time uses a backup; the root package calls it.
+ * in those files. It also reads etcd's snapshot files and data directories ({@link io.lockstep.node.backup.EtcdStore}). One thread at a
+ * time uses a backup; the root package calls it.
  */
 @NullMarked
 package io.lockstep.node.backup;

@@ -14,8 +14,19 @@ final class EtcdData {
             throw ConfigException.of(
                     Settings.DATA_DIR.name(),
                     directory,
-                    "holds data of etcd, in etcd's own format, and stays as it is: name a new directory, and have the"
-                            + " new cluster follow the running etcd with \"kv site follow\" (docs/from-etcd.md)");
+                    "holds data of etcd, in etcd's own format, and stays as it is: " + advice(directory));
         }
+    }
+
+    /** Names a directory within etcd's, since that one is on the right volume and has the right owner. */
+    private static String advice(Path directory) {
+        Path own = directory.resolve("lockstep");
+        if (Files.exists(own.resolve("RESTORED"))) {
+            return "it is restored in " + own + ", so make that the --data-dir";
+        }
+        return "stop etcd, run \"kv snapshot restore " + directory + " --data-dir " + own
+                + "\" (for several members, add"
+                + " --name and --initial-cluster), and start with that --data-dir. Or have a new cluster follow the running"
+                + " etcd with \"kv site follow\" (docs/from-etcd.md)";
     }
 }

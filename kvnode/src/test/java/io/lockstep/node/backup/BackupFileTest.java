@@ -74,7 +74,7 @@ class BackupFileTest {
     void unpack_whole_givesEveryFileBack() throws IOException {
         Path target = Files.createDirectory(temp.resolve("target"));
 
-        BackupReader.Backup backup = BackupReader.unpack(file, target, false);
+        BackupReader.Backup backup = BackupReader.unpack(file, target, false, ReadListener.NONE);
 
         assertThat(backup.manifest().getRevision()).isEqualTo(9);
         assertThat(backup.sizeBytes()).isEqualTo(whole.length);

@@ -1,0 +1,244 @@
+package io.lockstep.node.backup;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.lockstep.api.AlarmMember;
+import io.lockstep.api.LeaseGrantRequest;
+import io.lockstep.api.auth.Role;
+import io.lockstep.api.auth.User;
+import io.lockstep.api.mvcc.Event;
+import io.lockstep.api.mvcc.KeyValue;
+import io.lockstep.proto.site.SiteUsers;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.util.Arrays;
+import java.util.function.Consumer;
+import java.util.zip.CRC32C;
+
+/**
+ * What the buckets of etcd's database mean, from etcd 3.4 to 3.7. A snapshot file is such a database, followed by its SHA-256.
+ *
+ * <pre>
+ * key                   revision (8 bytes, big-endian), "_", place in the revision (8), "t" for a deletion: a KeyValue
+ * meta                  consistent_index: the last applied entry of the log; scheduledCompactRev, finishedCompactRev
+ * lease                 id: id and TTL
+ * auth                  authEnabled, authRevision
+ * authUsers, authRoles  name: a User, a Role
+ * alarm                 an AlarmMember: nothing
+ * members               id: a description
+ * </pre>
+ */
+public final class EtcdDatabase implements Closeable {
+    private static final ByteString KEYS = ByteString.copyFromUtf8("key");
+    private static final int REVISION_BYTES = 2 * Long.BYTES + 1;
+    private static final int BUFFER_BYTES = 64 << 10;
+
+    /** Gets the changes of keys in the order in which they happened. */
+    @FunctionalInterface
+    public interface Changes {
+        /**
+         * @param event its pair has the revision, also for a deletion
+         * @param place within the revision, from 0
+         * @throws IllegalArgumentException the change does not fit to those before it
+         */
+        void accept(Event event, int place);
+    }
+
+    /** The numbers that {@code etcdutl snapshot status} of etcd 3.5 prints. It counts the rows of all buckets. */
+    public record Summary(int hash, long revision, long rows) {}
+
+    private final FileChannel file;
+    private final BoltFile bolt;
+
+    private EtcdDatabase(Path path, FileChannel file) throws IOException {
+        this.file = file;
+        this.bolt = new BoltFile(path, file);
+        if (!bolt.buckets().contains(KEYS) || !bolt.buckets().contains(ByteString.copyFromUtf8("meta"))) {
+            throw new BackupException(path + " is a bbolt database, but not etcd's: it lacks the bucket key or meta");
+        }
+    }
+
+    static EtcdDatabase open(Path path) throws IOException {
+        FileChannel file = FileChannel.open(path);
+        try {
+            return new EtcdDatabase(path, file);
+        } catch (IOException | RuntimeException e) {
+            file.close();
+            throw e;
+        }
+    }
+
+    boolean hasDigest() throws IOException {
+        return file.size() % Layout.BLOCK_BYTES == Layout.DIGEST_BYTES;
+    }
+
+    void checkDigest(ReadListener listener) throws IOException {
+        MessageDigest digest = Digests.sha256();
+        ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES);
+        long end = file.size() - Layout.DIGEST_BYTES;
+        long at = 0;
+        while (at < end && file.read(buffer.clear().limit((int) Math.min(BUFFER_BYTES, end - at)), at) > 0) {
+            at += buffer.position();
+            digest.update(buffer.flip());
+            listener.progress("checking the file", at, end);
+        }
+        ByteBuffer stored = ByteBuffer.allocate(Layout.DIGEST_BYTES);
+        file.read(stored, end);
+        if (!Arrays.equals(stored.array(), digest.digest())) {
+            throw bolt.damaged("its SHA-256 does not match");
+        }
+    }
+
+    /** The index of the last entry of the log that the database contains. */
+    long appliedIndex() throws IOException {
+        return number("meta", "consistent_index", 0);
+    }
+
+    /** -1 before the first compaction. One that etcd has only begun counts, as it does for etcd's clients. */
+    public long compactRevision() throws IOException {
+        return Math.max(number("meta", "scheduledCompactRev", -1), number("meta", "finishedCompactRev", -1));
+    }
+
+    public long authRevision() throws IOException {
+        return number("auth", "authRevision", 0);
+    }
+
+    public void changes(Changes changes, ReadListener listener) throws IOException {
+        long compact = compactRevision();
+        rows("key", (key, value) -> {
+            long revision = revisionIn(key);
+            // "etcdutl snapshot restore --bump-revision" leaves an empty row at the revision that it compacts to.
+            if (!value.isEmpty() || revision > compact) {
+                try {
+                    changes.accept(event(key, value), (int)
+                            key.substring(Long.BYTES + 1).asReadOnlyByteBuffer().getLong());
+                } catch (IllegalArgumentException misfit) {
+                    throw bolt.damaged(String.valueOf(misfit.getMessage()));
+                }
+            }
+            listener.progress("reading keys", bolt.readBytes(), bolt.sizeBytes());
+        });
+    }
+
+    private Event event(ByteString key, ByteString value) throws IOException {
+        long revision = revisionIn(key);
+        KeyValue kv = KeyValue.parseFrom(value);
+        boolean deletion = key.size() > REVISION_BYTES;
+        if (kv.getKey().isEmpty() || (!deletion && kv.getModRevision() != revision)) {
+            throw bolt.damaged("the row of revision " + revision + " holds something else");
+        }
+        return deletion
+                ? Event.newBuilder()
+                        .setType(Event.EventType.DELETE)
+                        .setKv(KeyValue.newBuilder().setKey(kv.getKey()).setModRevision(revision))
+                        .build()
+                : Event.newBuilder().setKv(kv).build();
+    }
+
+    private long revisionIn(ByteString key) throws BackupException {
+        boolean deletion = key.size() == REVISION_BYTES + 1 && key.byteAt(REVISION_BYTES) == 't';
+        if ((key.size() != REVISION_BYTES && !deletion) || key.byteAt(Long.BYTES) != '_' || key.byteAt(0) < 0) {
+            throw bolt.damaged("a row of its keys has no revision");
+        }
+        return key.asReadOnlyByteBuffer().getLong();
+    }
+
+    /** Passes on each lease with the TTL that it was granted. */
+    public void leases(Consumer<LeaseGrantRequest> leases) throws IOException {
+        rows("lease", (key, value) -> {
+            Fields lease = Fields.of(value);
+            long id = lease.number(1);
+            if (id == 0
+                    || key.size() != Long.BYTES
+                    || key.asReadOnlyByteBuffer().getLong() != id) {
+                throw bolt.damaged("the row of a lease holds something else");
+            }
+            leases.accept(LeaseGrantRequest.newBuilder()
+                    .setID(id)
+                    .setTTL(lease.number(2))
+                    .build());
+        });
+    }
+
+    /** All users, with the hashes of their passwords, and all roles. */
+    public SiteUsers users() throws IOException {
+        ByteString enabled = value("auth", "authEnabled");
+        SiteUsers.Builder all = SiteUsers.newBuilder().setEnabled(!enabled.isEmpty() && enabled.byteAt(0) != 0);
+        rows("authUsers", (name, user) -> all.addUsers(User.parseFrom(user)));
+        rows("authRoles", (name, role) -> all.addRoles(Role.parseFrom(role)));
+        return all.build();
+    }
+
+    public void alarms(Consumer<AlarmMember> alarms) throws IOException {
+        rows("alarm", (alarm, nothing) -> alarms.accept(AlarmMember.parseFrom(alarm)));
+    }
+
+    int members() throws IOException {
+        int[] members = new int[1];
+        rows("members", (id, description) -> members[0]++);
+        return members[0];
+    }
+
+    /** Reads all rows. */
+    public Summary summary(ReadListener listener) throws IOException {
+        CRC32C hash = new CRC32C();
+        long[] rows = new long[1];
+        long[] revision = {Math.max(1, compactRevision())};
+        changes(
+                (event, place) ->
+                        revision[0] = Math.max(revision[0], event.getKv().getModRevision()),
+                listener);
+        for (ByteString bucket : bolt.buckets()) {
+            hash.update(bucket.toByteArray());
+            bolt.forEach(bucket, (key, value) -> {
+                hash.update(key.toByteArray());
+                hash.update(value.toByteArray());
+                rows[0]++;
+            });
+        }
+        return new Summary((int) hash.getValue(), revision[0], rows[0]);
+    }
+
+    public long sizeBytes() {
+        return bolt.sizeBytes();
+    }
+
+    private long number(String bucket, String name, long ifAbsent) throws IOException {
+        ByteString value = value(bucket, name);
+        if (value.isEmpty()) {
+            return ifAbsent;
+        }
+        if (value.size() < Long.BYTES || value.byteAt(0) < 0) {
+            throw bolt.damaged("its " + name + " is no number");
+        }
+        return value.asReadOnlyByteBuffer().getLong();
+    }
+
+    /** Empty if the row is absent. */
+    private ByteString value(String bucket, String name) throws IOException {
+        ByteString[] found = {ByteString.EMPTY};
+        rows(bucket, (key, value) -> {
+            if (key.equals(ByteString.copyFromUtf8(name))) {
+                found[0] = value;
+            }
+        });
+        return found[0];
+    }
+
+    private void rows(String bucket, BoltFile.Rows rows) throws IOException {
+        try {
+            bolt.forEach(ByteString.copyFromUtf8(bucket), rows);
+        } catch (InvalidProtocolBufferException e) {
+            throw bolt.damaged("a row of its bucket " + bucket + " does not parse");
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        file.close();
+    }
+}

@@ -1,0 +1,170 @@
+package io.lockstep.node.backup;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.lockstep.proto.log.Command;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The data of an etcd: a snapshot file, or the data directory of a stopped member, which has a database and a log. Nothing is written
+ * there. Whatever is wrong or missing ends in a {@link BackupException} with one line.
+ */
+public final class EtcdStore implements Closeable {
+    private static final int HEAD_BYTES = 32;
+
+    /** How to treat the SHA-256 of a file. A database from a data directory has none. */
+    public enum Digest {
+        REQUIRED,
+        CHECKED_IF_PRESENT,
+        IGNORED
+    }
+
+    private final Path path;
+    private final EtcdDatabase database;
+    private @Nullable EtcdLog log;
+
+    private EtcdStore(Path path, EtcdDatabase database) {
+        this.path = path;
+        this.database = database;
+    }
+
+    /** Whether the file or directory is meant to be etcd's, whole or not. */
+    public static boolean isAt(Path path) throws IOException {
+        if (Files.isDirectory(path)) {
+            Path member = memberIn(path);
+            if (!Files.isExecutable(member)) {
+                throw new AccessDeniedException(member.toString());
+            }
+            return Files.exists(member.resolve("snap")) || Files.exists(member.resolve("wal"));
+        }
+        if (!Files.isRegularFile(path)) {
+            return false;
+        }
+        try (InputStream in = Files.newInputStream(path)) {
+            return BoltFile.begins(in.readNBytes(HEAD_BYTES));
+        }
+    }
+
+    /** The operator may name the data directory, or the directory "member" in it. */
+    private static Path memberIn(Path directory) {
+        return Files.isDirectory(directory.resolve("member")) ? directory.resolve("member") : directory;
+    }
+
+    /** Opens the data, and checks the SHA-256 of a file or the log of a directory. */
+    public static EtcdStore open(Path path, Digest digest, ReadListener listener) throws IOException {
+        boolean isDirectory = Files.isDirectory(path);
+        EtcdStore store = new EtcdStore(path, isDirectory ? databaseIn(memberIn(path)) : EtcdDatabase.open(path));
+        try {
+            if (isDirectory) {
+                store.openLog(listener);
+            } else {
+                store.checkFile(digest, listener);
+            }
+            return store;
+        } catch (IOException | RuntimeException e) {
+            store.close();
+            throw e;
+        }
+    }
+
+    private static EtcdDatabase databaseIn(Path member) throws IOException {
+        Path file = member.resolve("snap").resolve("db");
+        if (Files.notExists(file)) {
+            throw new BackupException(
+                    "etcd's database " + file + " is missing: copy the whole data directory, or use another member's");
+        }
+        List<Path> log = EtcdLog.filesIn(member.resolve("wal"));
+        if (log.isEmpty()) {
+            throw new BackupException("etcd's log is missing in " + member.resolve("wal")
+                    + ", and the newest writes may be only there: copy or link it there (see etcd's --wal-dir). To do"
+                    + " without them, restore " + file + " with --skip-hash-check");
+        }
+        if (EtcdLog.isLocked(log.get(log.size() - 1))) {
+            throw new BackupException(
+                    member + " is in use by a running etcd: stop it, or restore a file from \"etcdctl snapshot save\"");
+        }
+        return EtcdDatabase.open(newest(file));
+    }
+
+    /** A member may have stopped between receiving the leader's database and putting it in place. Its name is its index. */
+    private static Path newest(Path file) throws IOException {
+        try (EtcdDatabase own = EtcdDatabase.open(file);
+                Stream<Path> all = Files.list(file.resolveSibling(""))) {
+            Path applied = file.resolveSibling("%016x.snap.db".formatted(own.appliedIndex()));
+            return all.filter(other -> other.getFileName().toString().matches("[0-9a-f]{16}\\.snap\\.db"))
+                    .filter(received -> received.compareTo(applied) > 0)
+                    .max(Comparator.naturalOrder())
+                    .orElse(file);
+        }
+    }
+
+    private void openLog(ReadListener listener) throws IOException {
+        listener.progress("checking the log", 0, 0);
+        log = new EtcdLog(memberIn(path).resolve("wal"), database.appliedIndex());
+        int members = database.members();
+        if (members > 1) {
+            listener.warning(path + " is of one of " + members + " members of etcd, and lacks what the others accepted"
+                    + " without it: restore all new members from the directory with the highest revision, and name them"
+                    + " all in --initial-cluster");
+        }
+    }
+
+    private void checkFile(Digest digest, ReadListener listener) throws IOException {
+        if (database.hasDigest()) {
+            if (digest != Digest.IGNORED) {
+                database.checkDigest(listener);
+            }
+            return;
+        }
+        String bare =
+                path + " is a database of etcd without a SHA-256, as in a data directory, and lacks the writes that"
+                        + " are only in etcd's log";
+        if (digest == Digest.REQUIRED) {
+            throw new BackupException(
+                    bare + ": name the data directory instead, or restore it without them with --skip-hash-check");
+        }
+        listener.warning(bare);
+    }
+
+    public EtcdDatabase database() {
+        return database;
+    }
+
+    /** 0 for a file, which does not name its cluster. */
+    public long clusterId() {
+        return log == null ? 0 : log.clusterId();
+    }
+
+    /**
+     * Passes on what the log adds to the database.
+     *
+     * @param commands throws an {@link IllegalArgumentException} if it can't execute one as etcd did
+     */
+    public void replay(Consumer<Command> commands) throws IOException {
+        if (log == null) {
+            return;
+        }
+        log.replay((index, request) -> {
+            try {
+                EtcdRequests.command(request, clusterId() + "/" + index).ifPresent(commands);
+            } catch (IllegalArgumentException | InvalidProtocolBufferException e) {
+                throw new BackupException("entry " + index + " of etcd's log in " + path
+                        + " can only be applied by etcd (" + e.getMessage() + "): " + EtcdLog.ASK_ETCD);
+            }
+        });
+    }
+
+    @Override
+    public void close() throws IOException {
+        database.close();
+    }
+}

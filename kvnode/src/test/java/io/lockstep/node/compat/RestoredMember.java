@@ -1,0 +1,35 @@
+package io.lockstep.node.compat;
+
+import static org.awaitility.Awaitility.await;
+
+import io.lockstep.node.KvNode;
+import io.lockstep.node.Restore;
+import io.lockstep.node.config.HostPort;
+import io.lockstep.node.config.NodeConfig;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+
+/** Restores a cluster of one, and starts it in this JVM. */
+final class RestoredMember {
+    private RestoredMember() {}
+
+    static Restore into(Path directory, boolean skipDigest, HostPort... source) {
+        Map<String, HostPort> cluster = Map.of("default", new HostPort("127.0.0.1", 2380, false));
+        return new Restore("default", directory, cluster, "token", 0, false, skipDigest, List.of(source));
+    }
+
+    static KvNode from(Path data, Path directory, HostPort... source) throws IOException {
+        into(directory, false, source).from(data);
+        return start(directory);
+    }
+
+    /** The member moves to a free port. */
+    static KvNode start(Path directory) {
+        KvNode node = KvNode.start(NodeConfig.embedded(directory).clientUrls().build());
+        await().atMost(Duration.ofMinutes(1)).until(() -> node.leaderId() != 0);
+        return node;
+    }
+}
