@@ -5,6 +5,7 @@ import io.lockstep.api.DeleteRangeRequest;
 import io.lockstep.api.PutRequest;
 import io.lockstep.api.RangeRequest;
 import io.lockstep.api.RangeResponse;
+import io.lockstep.api.ResponseHeader;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -65,6 +66,31 @@ public final class Keyspace {
         RangeRequest request = options.toRequest(ByteString.copyFromUtf8(key));
         RangeResponse answer = await(calls.range().apply(prefix.added(request)));
         return Found.of(answer, answer.getHeader(), prefix);
+    }
+
+    /** Passes all keys with this prefix to the action, linearizably: see {@link #scan(String, GetOptions, Consumer)}. */
+    public void scan(String start, Consumer<KeyValue> action) {
+        scan(start, GetOptions.DEFAULT.withPrefix(), action);
+    }
+
+    /**
+     * Passes the keys that the options select to the action, in their order and all as of one revision. Neither this process nor the server
+     * holds the whole list in memory, unless the options sort it otherwise or filter it by revisions. The action runs on the caller's thread
+     * and may take its time; what it throws ends the scan.
+     *
+     * <p>The client's timeout applies to each chunk. If a member is lost, the scan continues at another one. If it fails, the action has
+     * seen only the first keys. It fails with {@code OUT_OF_RANGE} if its revision is compacted before the server has sent the rest.
+     *
+     * @return how the read was served; a watch that misses nothing starts at the revision after this one's
+     */
+    public Served scan(String key, GetOptions options, Consumer<KeyValue> action) {
+        RangeRequest request = prefix.added(options.toRequest(ByteString.copyFromUtf8(key)));
+        ResponseHeader.Builder header = ResponseHeader.newBuilder();
+        RangeScan.run(client, calls.range(), request, chunk -> {
+            header.mergeFrom(chunk.getHeader());
+            chunk.getKvsList().forEach(each -> action.accept(KeyValue.of(each, prefix)));
+        });
+        return Served.of(header.build());
     }
 
     /** Writes the key. */

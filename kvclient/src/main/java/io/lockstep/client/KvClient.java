@@ -356,6 +356,10 @@ public final class KvClient implements AutoCloseable {
         return transport.channels();
     }
 
+    Duration timeout() {
+        return timeout;
+    }
+
     Marks marks() {
         return transport.marks();
     }
@@ -385,8 +389,12 @@ public final class KvClient implements AutoCloseable {
     }
 
     CompletableFuture<RangeResponse> rangeInner(RangeRequest request) {
-        boolean near = request.getSerializable() || request.hasMaxStalenessMillis() || request.getMinRevision() > 0;
-        return call(KVGrpc.getRangeMethod(), request, near ? Call.Kind.NEAR_READ : Call.Kind.READ);
+        return call(KVGrpc.getRangeMethod(), request, isNear(request) ? Call.Kind.NEAR_READ : Call.Kind.READ);
+    }
+
+    /** Whether any member may answer by itself, so that the nearest one is asked. */
+    static boolean isNear(RangeRequest request) {
+        return request.getSerializable() || request.hasMaxStalenessMillis() || request.getMinRevision() > 0;
     }
 
     CompletableFuture<RangeResponse> rangeInner(Endpoint member, RangeRequest request) {

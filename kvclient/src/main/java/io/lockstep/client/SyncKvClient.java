@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.function.Consumer;
 
 /**
  * Blocking calls of a {@link KvClient}; see there. Each throws a {@link DefiniteFailure} or an {@link UnknownOutcome}. An
@@ -87,6 +88,19 @@ public final class SyncKvClient {
     /** The request as it goes over the wire. */
     public RangeResponse range(RangeRequest request) {
         return await(client.rangeInner(request));
+    }
+
+    /** Passes all keys with this prefix to the action, however many they are: see {@link Keyspace#scan(String, GetOptions, Consumer)}. */
+    public void scan(String prefix, Consumer<io.lockstep.client.KeyValue> action) {
+        client.withPrefix("").scan(prefix, action);
+    }
+
+    /**
+     * Reads a range of any length in chunks, as {@link Keyspace#scan(String, GetOptions, Consumer)} does. There is at least one chunk.
+     * Each has the header, the count and {@code more} of the whole answer, and the next of its keys.
+     */
+    public void scan(RangeRequest request, Consumer<RangeResponse> chunks) {
+        RangeScan.run(client, client::rangeInner, request, chunks);
     }
 
     /** A read that this member must answer itself. Tried once. */

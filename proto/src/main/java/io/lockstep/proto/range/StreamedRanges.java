@@ -33,7 +33,7 @@ public final class StreamedRanges {
     /**
      * Returns the request for the keys after a chunk.
      *
-     * @param chunk has at least one key, and fewer than the request's limit
+     * @param chunk has at least one key. If it has as many as the request's limit, the new limit is 0, and nothing is left to ask for
      */
     public static RangeRequest after(RangeRequest request, RangeResponse chunk) {
         int keys = chunk.getKvsCount();
