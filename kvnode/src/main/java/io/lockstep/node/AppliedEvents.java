@@ -28,6 +28,7 @@ final class AppliedEvents implements ApplyListener {
     private final LeaseEvents leases;
     private final Tokens tokens;
     private final WatchHub watches;
+    private final StateMetrics metrics;
 
     /** Written once, before the apply thread starts. */
     private @Nullable Calls connected;
@@ -35,10 +36,11 @@ final class AppliedEvents implements ApplyListener {
     /** The term of the last published view. Used only by the apply thread. */
     private long term;
 
-    AppliedEvents(LeaseEvents leases, Tokens tokens, WatchHub watches) {
+    AppliedEvents(LeaseEvents leases, Tokens tokens, WatchHub watches, StateMetrics metrics) {
         this.leases = leases;
         this.tokens = tokens;
         this.watches = watches;
+        this.metrics = metrics;
     }
 
     void connect(Calls calls) {
@@ -63,6 +65,11 @@ final class AppliedEvents implements ApplyListener {
     }
 
     @Override
+    public void onWritten(long nanos) {
+        metrics.written(nanos);
+    }
+
+    @Override
     public void onAuthEvents(List<AuthEvent> events) {
         events.forEach(tokens::onEvent);
     }
@@ -70,6 +77,7 @@ final class AppliedEvents implements ApplyListener {
     @Override
     public void onChanges(AppliedChanges changes) {
         watches.onChanges(changes);
+        metrics.changed(changes);
     }
 
     @Override

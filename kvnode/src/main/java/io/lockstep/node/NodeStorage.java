@@ -7,6 +7,7 @@ import io.lockstep.node.config.NodeConfig;
 import io.lockstep.node.expiry.LeaseClock;
 import io.lockstep.node.mvcc.ReadView;
 import io.lockstep.node.raft.RaftStartException;
+import io.lockstep.node.rpc.LiveMetrics;
 import io.lockstep.node.rpc.auth.JwtTokens;
 import io.lockstep.node.rpc.auth.LogIns;
 import io.lockstep.node.watch.WatchHub;
@@ -43,9 +44,10 @@ final class NodeStorage {
         logIns = Wiring.logIns(config, new JwtTokens.Issuers(identity.clusterId(), this::hasFirstRelease));
         parts.opened(logIns.passwords());
         watches = new WatchHub(Wiring.watches(config), this::view);
-        events = new AppliedEvents(leaseClock, logIns.tokens(), watches);
+        events = new AppliedEvents(leaseClock, logIns.tokens(), watches, new StateMetrics(setup.metrics()));
         state = parts.opened(ReplicatedState.open(Wiring.state(identity, bootId, directory), events));
         parts.opened(watches);
+        StateMetrics.registerKeys(new LiveMetrics(setup.metrics()), this::view);
     }
 
     private boolean hasFirstRelease() {

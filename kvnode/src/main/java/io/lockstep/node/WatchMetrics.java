@@ -12,6 +12,10 @@ final class WatchMetrics {
                 "Streams of watches that are open.",
                 () -> hub.stats().streams());
         metrics.gauge("lockstep_watchers", "Watchers.", () -> hub.stats().watchers());
+        metrics.gaugeNamedTotal(
+                "etcd_debugging_mvcc_watcher_total",
+                "Watchers.",
+                () -> hub.stats().watchers());
         metrics.gauge(
                 "lockstep_watchers_behind",
                 "Watchers that are behind and read history, or wait for their client to take what it was sent.",

@@ -147,12 +147,14 @@ final class Applier {
         long bytes = state.batchBytes();
         int commands = commandsInBatch;
         Revisions before = published;
+        long beginNanos = setup.nanoTime().getAsLong();
         List<KeyChange> changes = views.writeAndPublish(reached);
+        long writeNanos = setup.nanoTime().getAsLong() - beginNanos;
         published = state.revisions();
         hasUnpublished = false;
         batchIsClosed = false;
         commandsInBatch = 0;
-        report(new AppliedChanges(before.current(), published.current(), changes));
+        report(new AppliedChanges(before.current(), published.current(), changes), writeNanos);
         housekeeping.written(bytes, commands);
         if (published.compact() > before.compact()) {
             housekeeping.compactTo(state, published.compact());
@@ -163,9 +165,10 @@ final class Applier {
      * Notifies the listener. The order matters: auth events refer to users in the new view, and the result of a log-in
      * needs the token from its auth event.
      */
-    private void report(AppliedChanges changes) {
+    private void report(AppliedChanges changes, long writeNanos) {
         ApplyListener listener = setup.listener();
         listener.onViewPublished(views.newest());
+        listener.onWritten(writeNanos);
         List<AuthEvent> authEvents = state.takeAuthEvents();
         if (!authEvents.isEmpty()) {
             listener.onAuthEvents(authEvents);

@@ -27,6 +27,9 @@ public interface ApplyListener {
      */
     void onViewPublished(ReadView view);
 
+    /** Reports how long it took to write the batch to the database. */
+    default void onWritten(long nanos) {}
+
     /** What the batch changed about users and log-ins, in log order. Not called if it changed nothing. */
     void onAuthEvents(List<AuthEvent> events);
 

@@ -22,4 +22,9 @@ public record LiveMetrics(PrometheusRegistry registry) {
                 .callback(point -> point.call(value.getAsDouble()))
                 .register(registry);
     }
+
+    /** For gauges of etcd whose names end in {@code _total}. The library allows that ending only for counters, so they have that type. */
+    public void gaugeNamedTotal(String name, String help, DoubleSupplier value) {
+        counter(name, help, value);
+    }
 }

@@ -6,6 +6,7 @@ import io.lockstep.api.AlarmMember;
 import io.lockstep.api.AlarmType;
 import io.lockstep.node.mvcc.ReadView;
 import io.lockstep.node.rpc.ErrorMapping;
+import io.lockstep.node.rpc.LiveMetrics;
 import io.lockstep.node.rpc.NodeServices;
 import io.lockstep.node.rpc.RpcCall;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Stream;
 
 /** {@code /health}, {@code /livez} and {@code /readyz}: bodies and codes are etcd's, since probes compare them. */
@@ -24,8 +26,17 @@ final class HealthPages {
 
     private final NodeServices services;
 
+    /** Raised by any thread that answers, read by scrapes. */
+    private final LongAdder failures = new LongAdder();
+
     HealthPages(NodeServices services) {
         this.services = services;
+        // A gauge, since the library would append _total to the name of a counter.
+        new LiveMetrics(services.metrics())
+                .gauge(
+                        "etcd_server_health_failures",
+                        "Requests to /health that were answered with false.",
+                        failures::sum);
     }
 
     /** 200 if this member can serve: no alarm, a leader, and a linearizable read (any read with ?serializable=true). */
@@ -48,10 +59,10 @@ final class HealthPages {
         if (serializable) {
             return serializableRead().thenApply(failure -> outcome(failure, false));
         }
-        return linearizableRead(call).thenCombine(SitePages.refusesSource(services), HealthPages::outcome);
+        return linearizableRead(call).thenCombine(SitePages.refusesSource(services), this::outcome);
     }
 
-    private static HttpAnswer outcome(String readFailure, boolean refusesSource) {
+    private HttpAnswer outcome(String readFailure, boolean refusesSource) {
         if (!readFailure.isEmpty()) {
             return unhealthy("RANGE ERROR:" + readFailure);
         }
@@ -60,7 +71,8 @@ final class HealthPages {
                 : health("true", "");
     }
 
-    private static HttpAnswer unhealthy(String reason) {
+    private HttpAnswer unhealthy(String reason) {
+        failures.increment();
         return health("false", reason);
     }
 

@@ -1,0 +1,62 @@
+package io.lockstep.node;
+
+import com.google.protobuf.ByteString;
+import io.lockstep.api.RangeRequest;
+import io.lockstep.node.apply.AppliedChanges;
+import io.lockstep.node.mvcc.KeyChange;
+import io.lockstep.node.mvcc.ReadView;
+import io.lockstep.node.rpc.LiveMetrics;
+import io.lockstep.node.rpc.Views;
+import io.prometheus.metrics.core.metrics.Counter;
+import io.prometheus.metrics.core.metrics.Histogram;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import io.prometheus.metrics.model.snapshots.Unit;
+
+/** Metrics of the replicated state, with etcd's names. The apply thread reports, any thread scrapes. */
+final class StateMetrics {
+    private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
+    private static final RangeRequest COUNT_ALL = RangeRequest.newBuilder()
+            .setKey(ZERO)
+            .setRangeEnd(ZERO)
+            .setCountOnly(true)
+            .build();
+
+    private final Histogram commits;
+    private final Counter puts;
+
+    StateMetrics(PrometheusRegistry registry) {
+        commits = Histogram.builder()
+                .name("etcd_disk_backend_commit_duration_seconds")
+                .help("Writes of a batch to the state. They wait for the disk only if flushes fall behind.")
+                .classicOnly()
+                .classicExponentialUpperBounds(0.000_25, 2, 15)
+                .withoutExemplars()
+                .register(registry);
+        puts = Counter.builder()
+                .name("etcd_mvcc_put_total")
+                .help("Keys written on this member since it started.")
+                .withoutExemplars()
+                .register(registry);
+    }
+
+    /** The count comes from the sums that the state keeps, not from a scan. */
+    static void registerKeys(LiveMetrics metrics, Views views) {
+        metrics.gaugeNamedTotal("etcd_debugging_mvcc_keys_total", "Keys at the newest revision.", () -> {
+            try (ReadView view = views.acquire()) {
+                return view.range(COUNT_ALL).count();
+            }
+        });
+    }
+
+    void written(long nanos) {
+        commits.observe(Unit.nanosToSeconds(nanos));
+    }
+
+    void changed(AppliedChanges applied) {
+        long written = 0;
+        for (KeyChange change : applied.changes()) {
+            written += change.put() == null ? 0 : 1;
+        }
+        puts.inc(written);
+    }
+}
