@@ -19,6 +19,7 @@ import picocli.CommandLine.Spec;
             WatchCommand.class,
             LeasesCommand.class,
             GrowthCommand.class,
+            ListCommand.class,
             UpkeepCommand.class,
             FailoverCommand.class,
             HungDiskCommand.class,
@@ -37,7 +38,7 @@ public final class BenchCommand implements Runnable {
     public void run() {
         throw new ParameterException(
                 command.commandLine(),
-                "which? load, compare, overload, watch, leases, growth, upkeep, failover, hung-disk, restarts, standby, profile, micro or null-server");
+                "which? load, compare, overload, watch, leases, growth, list, upkeep, failover, hung-disk, restarts, standby, profile, micro or null-server");
     }
 
     /** For running the benchmarks without the rest of the command line. */

@@ -27,6 +27,14 @@ class ClusterCommandTest {
     private final StringWriter err = new StringWriter();
 
     @Test
+    void list_ofAFewChunks_equalsTheSingleAnswer() {
+        assertThat(execute("list --megabytes 2")).as(err.toString()).isZero();
+        assertThat(out.toString())
+                .contains("200 keys of 10,000 bytes written", "merged, the chunks equal the single answer")
+                .containsPattern("RangeStream, keys only +\\d");
+    }
+
+    @Test
     void growth_ofFewKeys_printsAllItsTables() {
         int exit = execute(
                 "growth --system null --keys 5000 --few 100 --pairs 1 --seconds 1 --first-warmup 0 --clients 4");

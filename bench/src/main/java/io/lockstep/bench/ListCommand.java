@@ -1,0 +1,171 @@
+package io.lockstep.bench;
+
+import com.google.common.collect.Iterators;
+import com.google.protobuf.ByteString;
+import io.lockstep.api.KVGrpc;
+import io.lockstep.api.RangeRequest;
+import io.lockstep.api.RangeResponse;
+import io.lockstep.api.RangeStreamResponse;
+import io.lockstep.api.TxnRequest;
+import io.lockstep.api.mvcc.KeyValue;
+import io.lockstep.bench.load.Connections;
+import io.lockstep.bench.load.LoadFailedException;
+import io.lockstep.bench.load.LoadSpec;
+import io.lockstep.jepsen.cluster.ProcessUsage;
+import io.lockstep.text.TextTable;
+import java.io.IOException;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** Reads one long list by RangeStream and by Range, and checks that both bring the same. */
+@Command(
+        name = "list",
+        description = {
+            "Read one long list as a stream and as a single answer.",
+            "",
+            "Shows the time to the first key and to the last, and the member's memory. Fails if the two differ.",
+            "This process needs a heap of three times the list."
+        },
+        mixinStandardHelpOptions = true,
+        sortOptions = false)
+final class ListCommand extends ClusterCommand {
+    private static final int KEYS_A_TXN = 100;
+    private static final int TXN_BYTES = 1 << 20;
+    private static final long SAMPLE_MILLIS = 20;
+    private static final RangeRequest ALL = RangeRequest.newBuilder()
+            .setKey(ByteString.copyFromUtf8("list/"))
+            .setRangeEnd(ByteString.copyFromUtf8("list0"))
+            .build();
+
+    @Option(
+            names = "--megabytes",
+            defaultValue = "500",
+            paramLabel = "N",
+            description = "size of the list (default: ${DEFAULT-VALUE})")
+    int megabytes;
+
+    @Option(
+            names = "--value-size",
+            defaultValue = "10000",
+            paramLabel = "BYTES",
+            description = "size of the values (default: ${DEFAULT-VALUE})")
+    int valueBytes;
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        within("--megabytes", megabytes, 1, 1_500);
+        within("--value-size", valueBytes, 100, 1_000_000);
+        return measure(cluster -> {
+            try (Connections connections =
+                    new Connections(LoadSpec.Target.of(cluster.endpoints().subList(0, 1), 1))) {
+                KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(connections.channel(0));
+                fill(kv);
+                cluster.settle();
+                return compare(kv, cluster.processes().get(0));
+            }
+        });
+    }
+
+    /** With random values, which the store can't compress. */
+    private void fill(KVGrpc.KVBlockingStub kv) {
+        Random random = new Random(1);
+        long keys = megabytes * 1_000_000L / valueBytes;
+        int keysATxn = Math.min(KEYS_A_TXN, TXN_BYTES / valueBytes);
+        byte[] value = new byte[valueBytes];
+        for (long key = 0; key < keys; ) {
+            TxnRequest.Builder txn = TxnRequest.newBuilder();
+            for (; key < keys && txn.getSuccessCount() < keysATxn; key++) {
+                random.nextBytes(value);
+                txn.addSuccessBuilder()
+                        .getRequestPutBuilder()
+                        .setKey(ByteString.copyFromUtf8(String.format(Locale.ROOT, "list/%09d", key)))
+                        .setValue(ByteString.copyFrom(value));
+            }
+            var unused = kv.txn(txn.build());
+        }
+        say("%,d keys of %,d bytes written", keys, valueBytes);
+    }
+
+    private boolean compare(KVGrpc.KVBlockingStub kv, ProcessHandle member) throws IOException, InterruptedException {
+        TextTable table = new TextTable("", "first key, ms", "last key, ms", "member before, MiB", "at most, MiB");
+        boolean same = true;
+        for (RangeRequest request :
+                List.of(ALL, ALL.toBuilder().setKeysOnly(true).build())) {
+            String what = request.getKeysOnly() ? ", keys only" : "";
+            Digest streamed = read(
+                    table,
+                    "RangeStream" + what,
+                    member,
+                    () -> Iterators.transform(kv.rangeStream(request), RangeStreamResponse::getRangeResponse));
+            Digest whole = read(
+                    table,
+                    "Range" + what,
+                    member,
+                    () -> List.of(kv.range(request)).iterator());
+            same &= streamed.equals(whole);
+        }
+        say(table);
+        say(same ? "merged, the chunks equal the single answer" : "THE CHUNKS DIFFER FROM THE SINGLE ANSWER");
+        return same;
+    }
+
+    /** What a merged answer is compared by. */
+    private record Digest(long keys, long checksum, RangeResponse withoutKeys) {}
+
+    private static Digest read(
+            TextTable table, String what, ProcessHandle member, Supplier<Iterator<RangeResponse>> answers)
+            throws IOException, InterruptedException {
+        long before = ProcessUsage.of(member).residentMiB();
+        long most = before;
+        Reading reading = new Reading();
+        Thread reader = new Thread(() -> reading.take(answers), "bench-list");
+        reader.start();
+        while (reader.isAlive()) {
+            most = Math.max(most, ProcessUsage.of(member).residentMiB());
+            reader.join(SAMPLE_MILLIS);
+        }
+        Digest digest = reading.digest();
+        table.row(what, figure(reading.firstMillis), figure(reading.lastMillis), figure(before), figure(most));
+        return digest;
+    }
+
+    /** Written by the reading thread, and looked at once that has ended. */
+    private static final class Reading {
+        private final CRC32C checksum = new CRC32C();
+        private final RangeResponse.Builder withoutKeys = RangeResponse.newBuilder();
+        private long keys;
+        private long firstMillis;
+        private long lastMillis;
+        private @Nullable Throwable failure;
+
+        void take(Supplier<Iterator<RangeResponse>> answers) {
+            long beginNanos = System.nanoTime();
+            try {
+                answers.get().forEachRemaining(chunk -> {
+                    lastMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beginNanos);
+                    firstMillis = keys == 0 ? lastMillis : firstMillis;
+                    keys += chunk.getKvsCount();
+                    chunk.getKvsList().stream().map(KeyValue::toByteArray).forEach(checksum::update);
+                    withoutKeys.mergeFrom(chunk.toBuilder().clearKvs().build());
+                });
+            } catch (RuntimeException | OutOfMemoryError e) {
+                failure = e;
+            }
+        }
+
+        Digest digest() {
+            if (failure != null) {
+                throw new LoadFailedException("the list could not be read: " + failure);
+            }
+            return new Digest(keys, checksum.getValue(), withoutKeys.build());
+        }
+    }
+}
