@@ -123,7 +123,7 @@ final class GetCommand extends ClientCommand {
 
     @Override
     int run(KvClient client, Text out) {
-        RangeResponse answer = client.sync().range(request());
+        RangeResponse answer = read(client);
         if (countOnly && output.format == Format.simple) {
             // etcdctl refuses this and wants -w fields.
             out.line(Long.toString(answer.getCount()));
@@ -134,6 +134,22 @@ final class GetCommand extends ClientCommand {
             console().note(Asides.staleness(answer.getHeader()));
         }
         return CommandFailed.DONE;
+    }
+
+    /** Returns the answer without the keys that are printed already. Only the simple format can start before the list is complete. */
+    private RangeResponse read(KvClient client) {
+        RangeResponse.Builder answer = RangeResponse.newBuilder();
+        client.sync().scan(request(), chunk -> {
+            if (output.format == Format.simple) {
+                Text keys = console().text();
+                output.format.printer(output.hex, valueOnly).get(keys, chunk);
+                print(keys);
+                answer.mergeFrom(chunk).clearKvs();
+            } else {
+                answer.mergeFrom(chunk);
+            }
+        });
+        return answer.build();
     }
 
     RangeRequest request() {
