@@ -9,13 +9,19 @@
 # Where the node keeps everything. Default: NAME.lockstep.
 #data-dir:
 
-# Where clients are served.
+# Where clients are served: http://, https://, or a socket as unix:///PATH or unixs:///PATH.
 #listen-client-urls: http://127.0.0.1:2379
 
 # How clients reach this node; the cluster passes it on to them. Default: listen-client-urls.
 #advertise-client-urls:
 
-# Where the other members are served; one URL.
+# Where the pages and the JSON gateway are served; listen-client-urls then serves only gRPC.
+#listen-client-http-urls:
+
+# Where else /metrics and the health checks are served, and nothing more.
+#listen-metrics-urls:
+
+# Where the other members are served.
 #listen-peer-urls: http://127.0.0.1:2380
 
 # How the other members reach this node; one URL. After the first start, only a cluster of one can
@@ -128,6 +134,18 @@
 # Clients must show a certificate signed by a CA in this file, which may hold several.
 #trusted-ca-file:
 
+# Without cert-file, the client port generates a self-signed certificate in the data directory.
+#auto-tls: false
+
+# Revoked certificates of clients, as PEM or DER.
+#client-crl-file:
+
+# A client's certificate must have one of these common names.
+#client-cert-allowed-cn:
+
+# A client's certificate must be valid for one of these hosts.
+#client-cert-allowed-hostname:
+
 # Certificate of the peer port, both ways. Without it anyone who reaches the peer port is believed.
 #peer-cert-file:
 
@@ -139,6 +157,47 @@
 
 # Insists on peer-trusted-ca-file, with which members are always asked for a certificate.
 #peer-client-cert-auth: false
+
+# Shown in place of peer-cert-file when this member connects to another. Give it to all members or
+# none.
+#peer-client-cert-file:
+
+# Private key of peer-client-cert-file.
+#peer-client-key-file:
+
+# Without peer-cert-file, the peer port generates a self-signed certificate. This encrypts, and
+# checks nobody.
+#peer-auto-tls: false
+
+# Revoked certificates of members, as PEM or DER.
+#peer-crl-file:
+
+# A member's certificate must have one of these common names.
+#peer-cert-allowed-cn:
+
+# A member's certificate must be valid for one of these hosts.
+#peer-cert-allowed-hostname:
+
+# How long a generated certificate is valid. 0: the default. 0 to 1000 years.
+#self-signed-cert-validity: 1
+
+# The oldest TLS that both ports accept; they never accept one before 1.2.
+#tls-min-version: TLS1.2
+
+# The newest TLS that both ports accept.
+#tls-max-version: TLS1.3
+
+# Limits the suites of TLS 1.2 on both ports, by names like TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256.
+#cipher-suites:
+
+# Only web pages of these origins may read answers over HTTP. Without it, all may.
+#cors:
+
+# HTTP without TLS is answered only under these host names. Without it, under all.
+#host-whitelist:
+
+# Whether the API is also served as JSON.
+#enable-grpc-gateway: true
 
 # Who signed the certificates of the site that this one follows. Without it those that Java trusts.
 #site-cacert:

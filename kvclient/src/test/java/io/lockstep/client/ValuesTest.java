@@ -53,13 +53,18 @@ final class ValuesTest {
         "https://db.example/, db.example, 2379, true",
         "[::1]:5000, ::1, 5000, false",
         "::1, ::1, 2379, false",
+        "unix:///run/kv.sock, /run/kv.sock, -1, false",
+        "unixs://localhost:2379, localhost:2379, -1, true",
+        "unix:kv.sock, kv.sock, -1, false",
+        "unix:2379, unix, 2379, false",
     })
     void endpoint_validText_isParsed(String text, String host, int port, boolean tls) {
         assertThat(Endpoint.parse(text)).isEqualTo(new Endpoint(host, port, tls));
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "a:b", "a:0", "a:65536", "ftp://a:1", ":1", "a b:1", "http://a:1/x", "db_2:2379"})
+    @ValueSource(
+            strings = {"", "a:b", "a:0", "a:65536", "ftp://a:1", "unix://", ":1", "a b:1", "http://a:1/x", "db_2:2379"})
     void endpoint_invalidText_isRefusedWithTheTextAndWhatIsAllowed(String text) {
         assertThatThrownBy(() -> Endpoint.parse(text))
                 .isInstanceOf(IllegalArgumentException.class)

@@ -1,11 +1,13 @@
 package io.lockstep.node;
 
 import io.lockstep.node.config.NodeConfig;
-import io.lockstep.node.config.TlsFiles;
+import io.lockstep.node.rpc.port.ClientTls;
 import io.lockstep.node.tls.CertificateFile;
+import io.lockstep.node.tls.PemFiles;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.Optional;
 
 /**
@@ -16,7 +18,10 @@ final class CertificateMetrics {
     private CertificateMetrics() {}
 
     static void register(PrometheusRegistry registry, NodeConfig config) {
-        if (config.clientTls().isEmpty() && config.peerTls().isEmpty()) {
+        NodeTls tls = new NodeTls(config);
+        Optional<Path> client = tls.client().map(ClientTls::certificate);
+        Optional<Path> peer = tls.peer().map(each -> each.member().files().certificate());
+        if (client.isEmpty() && peer.isEmpty()) {
             return;
         }
         GaugeWithCallback.builder()
@@ -24,18 +29,22 @@ final class CertificateMetrics {
                 .help("When the certificate of the port ends, in seconds since 1970.")
                 .labelNames("port")
                 .callback(point -> {
-                    report(point, "client", config.clientTls());
-                    report(point, "peer", config.peerTls());
+                    report(point, "client", client);
+                    report(point, "peer", peer);
+                    report(
+                            point,
+                            "peer-client",
+                            tls.peer().flatMap(each -> each.member().outgoing()).map(PemFiles::certificate));
                 })
                 .register(registry);
     }
 
-    private static void report(GaugeWithCallback.Callback point, String port, Optional<TlsFiles> files) {
-        if (files.isEmpty()) {
+    private static void report(GaugeWithCallback.Callback point, String port, Optional<Path> file) {
+        if (file.isEmpty()) {
             return;
         }
         try {
-            point.call(CertificateFile.end(files.get().certificate()).getEpochSecond(), port);
+            point.call(CertificateFile.end(file.get()).getEpochSecond(), port);
         } catch (IOException e) {
             // Report an unreadable certificate as expired, because the node could not restart with it.
             point.call(0, port);

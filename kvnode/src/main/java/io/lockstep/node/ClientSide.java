@@ -29,7 +29,7 @@ final class ClientSide {
         parts.opened(MemberPublisher.start(
                 config,
                 storage.identity.memberId(),
-                Wiring.clientUrls(config, port.addresses()),
+                new Listeners(config).advertised(port.addresses()),
                 replication.proposer,
                 background.clock));
     }

@@ -119,8 +119,7 @@ final class ClusterOfOne {
                 .filter(member -> !NodeIdentity.isAt(member, config.advertisePeerUrl()))
                 .map(NodeIdentity::address)
                 .toList();
-        Optional<PeerAddress> serving =
-                new Probes(others, config.peerTls().map(Wiring::peerTls)).withMajority(old.clusterId());
+        Optional<PeerAddress> serving = new Probes(others, new NodeTls(config).peer()).withMajority(old.clusterId());
         if (serving.isPresent()) {
             throw new RaftStartException("--force-new-cluster is refused, since the cluster has a majority (says "
                     + serving.get().hostPort()

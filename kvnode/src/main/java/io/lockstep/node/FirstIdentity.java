@@ -54,7 +54,7 @@ final class FirstIdentity {
                 .filter(url -> !url.equals(config.advertisePeerUrl()))
                 .map(url -> NodeIdentity.address(url, 0))
                 .toList();
-        Optional<PeerTls> tls = config.peerTls().map(Wiring::peerTls);
+        Optional<PeerTls> tls = new NodeTls(config).peer();
         boolean replace = config.recovery().replaceLostMembers();
         if (config.newCluster() && !(replace && new Probes(others, tls).runsWithout(config.dataDirectory()))) {
             return founder(config);

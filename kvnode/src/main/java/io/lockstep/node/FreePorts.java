@@ -1,12 +1,21 @@
 package io.lockstep.node;
 
-import io.lockstep.node.config.HostPort;
+import io.lockstep.node.Listeners.Listener;
 import io.lockstep.node.config.NodeConfig;
+import java.io.Closeable;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
 import java.net.ServerSocket;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -17,37 +26,93 @@ import java.util.List;
 final class FreePorts {
     private static final int LOWEST_FOR_EVERYBODY = 1024;
 
+    /** The bits of a file's mode that tell its type, and their value for a socket. */
+    private static final int FILE_TYPE = 0170000;
+
+    private static final int SOCKET = 0140000;
+
     private FreePorts() {}
 
     /**
-     * Checks that the client and peer addresses can all be bound.
+     * Checks that the addresses can all be bound.
      *
      * @throws IOException with a one-line message that names the address, the reason, and what to do
      */
     static void require(NodeConfig config) throws IOException {
-        List<ServerSocket> held = new ArrayList<>(); // keep all bound, to detect two settings that name one port
+        List<Closeable> held = new ArrayList<>(); // keep all bound, to detect two settings that name one port
+        List<Listener> listeners = new Listeners(config).all();
         try {
-            for (HostPort url : config.listenClientUrls()) {
-                held.add(bind("clients", url, Wiring.resolved("listen-client-urls", url)));
+            for (Listener listener : listeners) {
+                try {
+                    requireOwnAddress(listener, listeners.subList(0, held.size()));
+                    held.add(
+                            listener.address() instanceof UnixDomainSocketAddress unix
+                                    ? bind(unix)
+                                    : bind(listener.resolved()));
+                } catch (IOException e) {
+                    throw new IOException(
+                            "can't listen for " + listener.whom() + " on "
+                                    + listener.url().authority() + ": " + e.getMessage(),
+                            e);
+                }
             }
-            HostPort peers = config.listenPeerUrl();
-            held.add(bind("the other members", peers, Wiring.resolved("listen-peer-urls", peers)));
         } finally {
-            for (ServerSocket socket : held) {
+            for (Closeable socket : held) {
                 socket.close();
             }
         }
     }
 
-    private static ServerSocket bind(String whom, HostPort url, InetSocketAddress address) throws IOException {
+    private static void requireOwnAddress(Listener listener, List<Listener> earlier) throws IOException {
+        for (Listener other : earlier) {
+            if (listener.url().port() != 0 && other.address().equals(listener.address())) {
+                throw new IOException("--" + other.setting() + " has it already, as " + other.url()
+                        + "; give each URL an address of its own");
+            }
+        }
+    }
+
+    private static Closeable bind(InetSocketAddress address) throws IOException {
         ServerSocket socket = new ServerSocket();
         try {
             socket.bind(address);
             return socket;
         } catch (IOException e) {
             socket.close();
-            throw new IOException("can't listen for " + whom + " on " + url.authority() + ": " + why(address, e), e);
+            throw new IOException(why(address, e), e);
         }
+    }
+
+    /** Removes the socket that a stopped node left behind, and nothing else. */
+    private static Closeable bind(UnixDomainSocketAddress address) throws IOException {
+        Path file = address.getPath();
+        if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
+            requireAbandoned(address);
+            Files.delete(file);
+        }
+        try (ServerSocketChannel socket = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
+            socket.bind(address);
+        } catch (IOException e) {
+            throw new IOException(
+                    e.getMessage() + "; give a path of at most 100 bytes, in a directory that this user may write to",
+                    e);
+        }
+        return () -> Files.delete(file);
+    }
+
+    private static void requireAbandoned(UnixDomainSocketAddress address) throws IOException {
+        int mode = (int) Files.getAttribute(address.getPath(), "unix:mode", LinkOption.NOFOLLOW_LINKS);
+        if ((mode & FILE_TYPE) != SOCKET) {
+            throw new IOException("it is a file and no socket; remove it, or choose another path");
+        }
+        try (SocketChannel probe = SocketChannel.open(StandardProtocolFamily.UNIX)) {
+            probe.configureBlocking(false);
+            probe.connect(address);
+        } catch (ConnectException nobodyListens) {
+            return;
+        }
+        throw new IOException(
+                "another program has the socket (\"ss -lxp\" shows which); stop it, or choose another path");
     }
 
     private static String why(InetSocketAddress address, IOException e) throws IOException {

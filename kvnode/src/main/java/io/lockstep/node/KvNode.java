@@ -3,6 +3,7 @@ package io.lockstep.node;
 import io.grpc.Channel;
 import io.lockstep.node.apply.StateOpenException;
 import io.lockstep.node.config.ConfigException;
+import io.lockstep.node.config.HostPort;
 import io.lockstep.node.config.NodeConfig;
 import io.lockstep.node.loops.DaemonThreads;
 import io.lockstep.node.raft.DiskLost;
@@ -21,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -75,14 +77,16 @@ public final class KvNode implements AutoCloseable {
         NodeReplication replication = new NodeReplication(setup, storage);
         NodeBackground background = new NodeBackground(setup, storage, replication);
         ClientSide clients = new ClientSide(setup, storage, replication, background);
-        Wiring.openPeerPort(config).ifPresent(LOG::warn);
-        Wiring.sharedAuthority(config).ifPresent(LOG::warn);
+        PortWarnings.of(config).forEach(LOG::warn);
         LOG.info(
                 "member {} ({}) of cluster {} serves clients on {}",
                 config.name(),
                 Long.toHexString(storage.identity.memberId()),
                 Long.toHexString(storage.identity.clusterId()),
-                clients.port.addresses());
+                Stream.concat(
+                                clients.port.addresses().stream(),
+                                config.listenClientUrls().stream().filter(HostPort::isUnixSocket))
+                        .toList());
         return new Running(storage, replication, background, clients);
     }
 
@@ -154,7 +158,7 @@ public final class KvNode implements AutoCloseable {
         }
     }
 
-    /** The addresses that serve clients, with the actual port where port 0 was set. */
+    /** The TCP addresses that serve clients, with the actual port where port 0 was set. */
     public List<InetSocketAddress> clientAddresses() {
         return running.clients().port.addresses();
     }

@@ -39,6 +39,7 @@ final class NodeStorage {
         FreePorts.require(config);
         NativeCode.load(directory);
         PeerTlsChange.check(config);
+        new NodeTls(config).prepare();
         identity = NodeIdentity.of(config);
         answers = parts.opened(new AnswerThreads());
         logIns = Wiring.logIns(config, new JwtTokens.Issuers(identity.clusterId(), this::hasFirstRelease));

@@ -36,15 +36,15 @@ class PeerPortWarningTest {
     @Test
     void openPeerPort_thatOthersReach_isToldLoudlyAndOnce() {
         // Any address of this machine that is not the loopback; the name is not asked for more than that.
-        assertThat(Wiring.openPeerPort(listeningOn("192.0.2.1", 2380)))
+        assertThat(PortWarnings.openPeerPort(listeningOn("192.0.2.1", 2380)))
                 .hasValueSatisfying(
                         line -> assertThat(line).contains("IS OPEN", "192.0.2.1:2380", "--peer-cert-file", "kv certs"));
     }
 
     @Test
     void openPeerPort_onTheLoopbackAlone_isNothingToTell() {
-        assertThat(Wiring.openPeerPort(listeningOn("127.0.0.1", 2380))).isEmpty();
-        assertThat(Wiring.openPeerPort(listeningOn("localhost", 2380))).isEmpty();
+        assertThat(PortWarnings.openPeerPort(listeningOn("127.0.0.1", 2380))).isEmpty();
+        assertThat(PortWarnings.openPeerPort(listeningOn("localhost", 2380))).isEmpty();
     }
 
     private TlsFiles files(String port, TestCa ca) throws Exception {
@@ -67,10 +67,10 @@ class PeerPortWarningTest {
     @Test
     void oneAuthorityForBothPorts_isToldByName() throws Exception {
         TestCa everybody = new TestCa("everybody");
-        assertThat(Wiring.sharedAuthority(trusting(everybody, everybody)))
+        assertThat(PortWarnings.sharedAuthority(trusting(everybody, everybody)))
                 .hasValueSatisfying(
                         line -> assertThat(line).contains("same CA, \"CN=everybody\"", "taken for a member"));
-        assertThat(Wiring.sharedAuthority(trusting(everybody, new TestCa("members"))))
+        assertThat(PortWarnings.sharedAuthority(trusting(everybody, new TestCa("members"))))
                 .isEmpty();
     }
 

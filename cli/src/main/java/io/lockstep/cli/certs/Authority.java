@@ -1,25 +1,19 @@
 package io.lockstep.cli.certs;
 
+import io.lockstep.proto.pem.CertifiedKey;
 import java.io.IOException;
-import java.io.InputStream;
 import java.math.BigInteger;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyFactory;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.SecureRandom;
-import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.security.spec.ECGenParameterSpec;
-import java.security.spec.PKCS8EncodedKeySpec;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Base64;
 import java.util.Date;
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x500.X500NameBuilder;
@@ -81,20 +75,16 @@ public final class Authority {
      * @throws IOException if a file is missing or is not such a one's
      */
     public static Authority load(Path certificateFile, Path keyFile) throws IOException {
-        String key = Files.readString(keyFile, StandardCharsets.US_ASCII).replaceAll("-----[A-Z ]+-----|\\s", "");
-        try (InputStream in = Files.newInputStream(certificateFile)) {
-            X509Certificate certificate =
-                    (X509Certificate) CertificateFactory.getInstance("X.509").generateCertificate(in);
-            PrivateKey own = KeyFactory.getInstance("EC")
-                    .generatePrivate(new PKCS8EncodedKeySpec(Base64.getDecoder().decode(key)));
-            if (certificate.getBasicConstraints() < 0) {
-                throw new IOException("\"" + certificateFile + "\" is not an authority's");
-            }
-            return new Authority(new Signed(certificate, own));
-        } catch (GeneralSecurityException | IllegalArgumentException e) {
-            throw new IOException(
-                    "\"" + certificateFile + "\" and \"" + keyFile + "\" are not those of a CA by \"kv certs\"", e);
+        CertifiedKey own = CertifiedKey.read(certificateFile, keyFile);
+        X509Certificate certificate = own.chain().get(0);
+        if (certificate.getBasicConstraints() < 0) {
+            throw new IOException("\"" + certificateFile + "\" is not an authority's");
         }
+        if (!own.key().getAlgorithm().equals("EC")) {
+            throw new IOException(
+                    "\"" + certificateFile + "\" and \"" + keyFile + "\" are not those of a CA by \"kv certs\"");
+        }
+        return new Authority(new Signed(certificate, own.key()));
     }
 
     public Signed own() {

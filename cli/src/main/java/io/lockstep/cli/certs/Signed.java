@@ -1,5 +1,6 @@
 package io.lockstep.cli.certs;
 
+import io.lockstep.proto.pem.Pem;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SeekableByteChannel;
@@ -12,21 +13,18 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.security.PrivateKey;
 import java.security.cert.CertificateEncodingException;
 import java.security.cert.X509Certificate;
-import java.util.Base64;
 import java.util.Set;
 
 /** A certificate and its key. */
 public record Signed(X509Certificate certificate, PrivateKey key) {
-    private static final int LINE = 64;
-
     /** Writes both as PEM, into files that must not be there yet; nobody but their owner may read the key, at any moment. */
     public void write(Path certificateFile, Path keyFile) throws IOException {
         try {
-            write(certificateFile, pem("CERTIFICATE", certificate.getEncoded()), "rw-r--r--");
+            write(certificateFile, Pem.format("CERTIFICATE", certificate.getEncoded()), "rw-r--r--");
         } catch (CertificateEncodingException e) {
             throw new IOException(e);
         }
-        write(keyFile, pem("PRIVATE KEY", key.getEncoded()), "rw-------");
+        write(keyFile, Pem.format("PRIVATE KEY", key.getEncoded()), "rw-------");
     }
 
     private static void write(Path file, String text, String permissions) throws IOException {
@@ -43,11 +41,5 @@ public record Signed(X509Certificate certificate, PrivateKey key) {
                 out.write(bytes);
             }
         }
-    }
-
-    private static String pem(String type, byte[] der) {
-        return "-----BEGIN " + type + "-----\n"
-                + Base64.getMimeEncoder(LINE, new byte[] {'\n'}).encodeToString(der)
-                + "\n-----END " + type + "-----\n";
     }
 }

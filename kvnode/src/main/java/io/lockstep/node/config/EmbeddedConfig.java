@@ -37,6 +37,7 @@ public final class EmbeddedConfig {
     private Optional<TlsFiles> peerTls = Optional.empty();
     private SiteAccess site = SiteAccess.NONE;
     private Recovery recovery = Recovery.NONE;
+    private Ports ports = Ports.DEFAULT;
 
     EmbeddedConfig(Path dataDirectory) {
         this.dataDirectory = dataDirectory;
@@ -100,7 +101,7 @@ public final class EmbeddedConfig {
         return this;
     }
 
-    /** Certificate of the client port; client URLs must then begin with https. */
+    /** Certificate of the client port; a client URL must then begin with https. */
     public EmbeddedConfig clientTls(TlsFiles files) {
         this.clientTls = Optional.of(files);
         return this;
@@ -109,6 +110,12 @@ public final class EmbeddedConfig {
     /** Certificate of the peer port, both ways; peer URLs must then begin with https. */
     public EmbeddedConfig peerTls(TlsFiles files) {
         this.peerTls = Optional.of(files);
+        return this;
+    }
+
+    /** Further listeners, and what the ports demand. */
+    public EmbeddedConfig ports(Ports ports) {
+        this.ports = ports;
         return this;
     }
 
@@ -150,7 +157,8 @@ public final class EmbeddedConfig {
                 clientTls,
                 peerTls,
                 site,
-                recovery);
+                recovery,
+                ports);
     }
 
     /**

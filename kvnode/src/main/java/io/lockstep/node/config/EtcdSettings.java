@@ -21,7 +21,6 @@ final class EtcdSettings {
 
     private static final Set<String> NEVER = Set.of();
     private static final Set<String> OFF = Set.of("0", "f", "F", "false", "FALSE", "False", "no", "off");
-    private static final Set<String> ON = Set.of("1", "t", "T", "true", "TRUE", "True", "yes", "on");
 
     /** Both are filled while the class loads, and never later. */
     private static final List<Row> ROWS = new ArrayList<>();
@@ -30,10 +29,10 @@ final class EtcdSettings {
 
     /** The flags that need no value. */
     private static final Set<String> SWITCHES = Set.of(names("""
-            auto-tls compact-hash-check-enabled debug discovery-insecure-skip-tls-verify discovery-insecure-transport
-            enable-distributed-tracing enable-grpc-gateway enable-lease-checkpoint enable-lease-checkpoint-persist
+            compact-hash-check-enabled debug discovery-insecure-skip-tls-verify discovery-insecure-transport
+            enable-distributed-tracing enable-lease-checkpoint enable-lease-checkpoint-persist
             enable-log-rotation enable-pprof enable-v2 force initial-corrupt-check initial-election-tick-advance
-            memory-mlock next-cluster-version-compatible peer-auto-tls peer-skip-client-san-verification pre-vote
+            memory-mlock next-cluster-version-compatible peer-skip-client-san-verification pre-vote
             snapshot socket-reuse-address socket-reuse-port stop-grpc-service-on-defrag strict-reconfig-check
             txn-mode-write-with-shared-buffer unsafe-no-fsync v vv"""));
 
@@ -72,31 +71,8 @@ final class EtcdSettings {
         refuseFirstStart(
                 "enable-v2", OFF, "remove it, and have the clients use the v3 API (in Patroni, the section etcd3)");
         refuseFirstStart("enable-v2v3", NEVER, "remove it, and have the clients use the v3 API");
-        refuseFirstStart(
-                "enable-grpc-gateway", ON, "remove it; JSON is always served, with the same authentication as gRPC");
         refuseFirstStart("proxy", OFF, "a node is always a member; clients may name several endpoints");
         refuseFirstStart("config", NEVER, "name the file with config-file");
-
-        refuse("auto-tls", OFF, "make certificates with \"kv certs\", and give cert-file and key-file");
-        refuse("peer-auto-tls", OFF, "make certificates with \"kv certs\", and give the three peer-...-file settings");
-        refuse("client-crl-file", NEVER, "revoke certificates by a new CA in trusted-ca-file");
-        refuse("peer-crl-file", NEVER, "revoke certificates by a new CA in peer-trusted-ca-file");
-        refuse(
-                "client-cert-allowed-cn client-cert-allowed-hostname peer-cert-allowed-cn peer-cert-allowed-hostname",
-                NEVER,
-                "give this port a CA of its own, in place of names");
-        refuse("host-whitelist", Set.of("*"), "let a proxy check the host names of HTTP requests");
-        refuse(
-                "tls-min-version",
-                Set.of("TLS1.0", "TLS1.1", "TLS1.2"),
-                "TLS 1.2 is accepted too: remove the line, or switch it off in the JVM");
-        refuseFirstStart("cors", Set.of("*"), "let a proxy check the origins of HTTP requests");
-        refuseFirstStart(
-                "peer-client-cert-file peer-client-key-file",
-                NEVER,
-                "remove it, and give peer-cert-file a certificate that is good for both servers and clients");
-        refuseFirstStart("listen-metrics-urls listen-client-http-urls", NEVER, "remove it, and use the client port");
-        ignore("cipher-suites tls-max-version self-signed-cert-validity", "the JVM chooses");
 
         ignore("""
                 backend-batch-interval backend-batch-limit backend-bbolt-freelist-type
@@ -150,10 +126,6 @@ final class EtcdSettings {
 
     private static void ignore(String names, String why) {
         add(names, new Fate.Ignored(why));
-    }
-
-    private static void refuse(String names, Set<String> harmless, String advice) {
-        add(names, new Fate.Refused(advice, harmless, false));
     }
 
     private static void refuseFirstStart(String names, Set<String> harmless, String advice) {

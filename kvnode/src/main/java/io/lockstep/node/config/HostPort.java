@@ -2,17 +2,23 @@ package io.lockstep.node.config;
 
 import com.google.common.net.InetAddresses;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
  * The address in a URL of a setting.
  *
- * @param tls whether the scheme is https
+ * @param host of a unix socket: its path
+ * @param port of a unix socket: -1
+ * @param tls whether the scheme is https or unixs
  */
 public record HostPort(String host, int port, boolean tls) {
     private static final Pattern URL =
             Pattern.compile("(?<scheme>(?i:https?))://(?<host>\\[[^\\]/]*]|[^:/\\[\\]]*)(?<rest>.*)");
+
+    private static final Pattern UNIX_URL = Pattern.compile("unix(?<tls>s?)://(?<path>[^\\x00]+)");
+    private static final int UNIX_SOCKET = -1;
 
     /** Underscores are no part of a DNS name by the book, and of many that Docker Compose makes. */
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_][A-Za-z0-9_.-]*");
@@ -22,13 +28,40 @@ public record HostPort(String host, int port, boolean tls) {
         return parse(setting, url, 1);
     }
 
-    /** The same where a node listens: port 0 takes a free one. */
+    /** The same where a node listens: port 0 takes a free one, and clients may be served on a unix socket. */
     public static HostPort parseListening(String setting, String url) {
-        return parse(setting, url, 0);
+        return unixSocket(url).orElseGet(() -> parse(setting, url, 0));
+    }
+
+    /** A list of URLs for clients, who may also be served on unix sockets. */
+    static List<HostPort> parseForClients(String setting, String urls) {
+        List<String> parts = ValueKind.parts(urls);
+        return (parts.isEmpty() ? List.of(urls) : parts)
+                .stream()
+                        .map(url -> unixSocket(url).orElseGet(() -> parse(setting, url)))
+                        .distinct()
+                        .toList();
+    }
+
+    private static Optional<HostPort> unixSocket(String url) {
+        Matcher parts = UNIX_URL.matcher(url.strip());
+        return parts.matches()
+                ? Optional.of(new HostPort(
+                        parts.group("path"), UNIX_SOCKET, !parts.group("tls").isEmpty()))
+                : Optional.empty();
+    }
+
+    /** Whether {@link #host} is the path of a unix socket. */
+    public boolean isUnixSocket() {
+        return port == UNIX_SOCKET;
     }
 
     private static HostPort parse(String setting, String url, int lowestPort) {
         Matcher parts = URL.matcher(url.strip());
+        if (unixSocket(url).isPresent()) {
+            throw ConfigException.of(
+                    setting, url, "is a unix socket, which only serves clients; give a URL like http://127.0.0.1:2380");
+        }
         if (!parts.matches()) {
             throw ConfigException.of(setting, url, "must begin with http:// or https://, like http://127.0.0.1:2379");
         }
@@ -80,11 +113,15 @@ public record HostPort(String host, int port, boolean tls) {
     }
 
     public String url() {
-        return (tls ? "https://" : "http://") + authority();
+        return scheme() + authority();
+    }
+
+    String scheme() {
+        return (isUnixSocket() ? "unix" : "http") + (tls ? "s://" : "://");
     }
 
     public String authority() {
-        return (host.contains(":") ? "[" + host + "]" : host) + ":" + port;
+        return isUnixSocket() ? host : (host.contains(":") ? "[" + host + "]" : host) + ":" + port;
     }
 
     @Override

@@ -23,6 +23,7 @@ import java.util.Optional;
  * @param peerTls certificates of the peer port, both ways; empty: the peer port is open to anyone who reaches it
  * @param site how this node proves to another site who it is
  * @param recovery what this node may do after disks were lost
+ * @param ports further listeners, and what the ports demand
  */
 public record NodeConfig(
         String name,
@@ -43,7 +44,8 @@ public record NodeConfig(
         Optional<TlsFiles> clientTls,
         Optional<TlsFiles> peerTls,
         SiteAccess site,
-        Recovery recovery) {
+        Recovery recovery,
+        Ports ports) {
     public NodeConfig {
         listenClientUrls = List.copyOf(listenClientUrls);
         advertiseClientUrls = List.copyOf(advertiseClientUrls);
@@ -68,27 +70,57 @@ public record NodeConfig(
         }
         Settings.ELECTION_TIMEOUT.check(electionMillis);
         Settings.MAX_CLOCK_DRIFT.check(100 * maxClockDrift);
-        if (listenPeerUrl.tls() && peerTls.isEmpty()) {
-            throw ConfigException.of(
-                    "listen-peer-urls",
-                    listenPeerUrl,
-                    "is https:// and needs --peer-cert-file, --peer-key-file and --peer-trusted-ca-file");
-        }
+        ports.checkPeers(listenPeerUrl, advertisePeerUrl, peerTls);
         if (auth.clientCertAuth() && clientTls.flatMap(TlsFiles::trustedCa).isEmpty()) {
             throw new ConfigException(
                     "--client-cert-auth needs --cert-file, --key-file and --trusted-ca-file: who signed the clients'"
                             + " certificates");
         }
-        for (HostPort url : listenClientUrls) {
-            if (url.tls() != clientTls.isPresent()) {
-                throw ConfigException.of(
-                        "listen-client-urls",
-                        url,
-                        clientTls.isPresent()
-                                ? "must be https:// as --cert-file is given"
-                                : "is https:// and needs --cert-file and --key-file");
-            }
-        }
+        ports.checkClients(listenClientUrls, clientTls);
+    }
+
+    /** A node with no further listeners, and no limits on TLS. */
+    public NodeConfig(
+            String name,
+            Path dataDirectory,
+            List<HostPort> listenClientUrls,
+            List<HostPort> advertiseClientUrls,
+            HostPort listenPeerUrl,
+            HostPort advertisePeerUrl,
+            Map<String, HostPort> initialCluster,
+            boolean newCluster,
+            String clusterToken,
+            Duration heartbeatInterval,
+            Duration electionTimeout,
+            double maxClockDrift,
+            NodeLimits limits,
+            Upkeep upkeep,
+            AuthSettings auth,
+            Optional<TlsFiles> clientTls,
+            Optional<TlsFiles> peerTls,
+            SiteAccess site,
+            Recovery recovery) {
+        this(
+                name,
+                dataDirectory,
+                listenClientUrls,
+                advertiseClientUrls,
+                listenPeerUrl,
+                advertisePeerUrl,
+                initialCluster,
+                newCluster,
+                clusterToken,
+                heartbeatInterval,
+                electionTimeout,
+                maxClockDrift,
+                limits,
+                upkeep,
+                auth,
+                clientTls,
+                peerTls,
+                site,
+                recovery,
+                Ports.DEFAULT);
     }
 
     /** A node that leaves recovery to the operator. */

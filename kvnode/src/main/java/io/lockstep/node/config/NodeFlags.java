@@ -43,7 +43,8 @@ public final class NodeFlags {
                     + " --peer-trusted-ca-file: who signed the members' certificates");
         }
         String name = flags.value(Settings.NAME);
-        HostPort listenPeer = flags.value(Settings.LISTEN_PEER_URLS);
+        PortFlags ports = new PortFlags(flags);
+        HostPort listenPeer = ports.peerUrl();
         Path directory = flags.given(Settings.DATA_DIR)
                 .orElseGet(() -> inPlaceOfEtcd ? Path.of(name + ".etcd") : Settings.standardDataDirectory(name));
         FirstMembers first = firstMembers(name, directory, advertisePeer(name, listenPeer));
@@ -77,7 +78,8 @@ public final class NodeFlags {
                         flags.given(Settings.SITE_USER),
                         flags.given(Settings.SITE_PASSWORD_FILE),
                         flags.given(Settings.SITE_LEASE).orElse(Duration.ZERO)),
-                new Recovery(flags.value(Settings.FORCE_NEW_CLUSTER), flags.value(Settings.REPLACE_LOST_MEMBERS)));
+                new Recovery(flags.value(Settings.FORCE_NEW_CLUSTER), flags.value(Settings.REPLACE_LOST_MEMBERS)),
+                ports.ports());
     }
 
     private HostPort advertisePeer(String name, HostPort listenPeer) {
@@ -154,6 +156,10 @@ public final class NodeFlags {
         Optional<Path> ca = flags.given(authority);
         if (cert.isEmpty() && secret.isEmpty() && ca.isEmpty()) {
             return Optional.empty();
+        }
+        if (cert.isEmpty() && secret.isEmpty() && flags.value(caNeeded ? Settings.PEER_AUTO_TLS : Settings.AUTO_TLS)) {
+            throw new ConfigException("--" + prefix + "auto-tls checks no certificates, so --" + authority.name()
+                    + " would protect nothing: remove it, or give --" + certificate.name() + " and --" + key.name());
         }
         if (cert.isEmpty() || secret.isEmpty() || (caNeeded && ca.isEmpty())) {
             throw new ConfigException("--" + prefix + "cert-file, --" + prefix + "key-file"

@@ -32,8 +32,11 @@ public final class Settings {
     public static final Setting<Path> DATA_DIR =
             addWithout("data-dir", ValueKind.file("DIR"), "NAME.lockstep", "Where the node keeps everything.");
 
-    public static final Setting<List<HostPort>> LISTEN_CLIENT_URLS =
-            add("listen-client-urls", ValueKind.urls(), "http://127.0.0.1:2379", "Where clients are served.");
+    public static final Setting<List<HostPort>> LISTEN_CLIENT_URLS = add(
+            "listen-client-urls",
+            ValueKind.urls(),
+            "http://127.0.0.1:2379",
+            "Where clients are served: http://, https://, or a socket as unix:///PATH or unixs:///PATH.");
 
     public static final Setting<List<HostPort>> ADVERTISE_CLIENT_URLS = addWithout(
             "advertise-client-urls",
@@ -41,11 +44,31 @@ public final class Settings {
             "--listen-client-urls",
             "How clients reach this node; the cluster passes it on to them.");
 
-    public static final Setting<HostPort> LISTEN_PEER_URLS = add(
+    static final Setting<List<HostPort>> LISTEN_CLIENT_HTTP_URLS = addWithout(
+            "listen-client-http-urls",
+            ValueKind.urls(),
+            null,
+            "Where the pages and the JSON gateway are served; --listen-client-urls then serves only gRPC.");
+
+    static final Setting<List<HostPort>> LISTEN_METRICS_URLS = addWithout(
+            "listen-metrics-urls",
+            ValueKind.urls(),
+            null,
+            "Where else /metrics and the health checks are served, and nothing more.");
+
+    static final Setting<List<HostPort>> PEER_LISTENERS = add(
             "listen-peer-urls",
-            ValueKind.url(),
+            ValueKind.of("URL[,URL]", HostPort::parseList),
             "http://127.0.0.1:2380",
-            "Where the other members are served; one URL.");
+            "Where the other members are served.");
+
+    /** The same setting, for those who need one URL: the first with TLS, or else the first. */
+    public static final Setting<HostPort> LISTEN_PEER_URLS = new Setting<>(
+            PEER_LISTENERS.name(),
+            ValueKind.of("URL[,URL]", (setting, text) -> PortFlags.main(PEER_LISTENERS.parse(text))),
+            PEER_LISTENERS.standardText(),
+            null,
+            PEER_LISTENERS.help());
 
     public static final Setting<HostPort> INITIAL_ADVERTISE_PEER_URLS = addWithout(
             "initial-advertise-peer-urls",
@@ -238,6 +261,21 @@ public final class Settings {
     public static final Setting<Path> TRUSTED_CA_FILE = addFile(
             "trusted-ca-file", "Clients must show a certificate signed by a CA in this file, which may hold several.");
 
+    static final Setting<Boolean> AUTO_TLS = add(
+            "auto-tls",
+            ValueKind.yesOrNo(),
+            "false",
+            "Without --cert-file, the client port generates a self-signed certificate in the data directory.");
+
+    static final Setting<Path> CLIENT_CRL_FILE = addWithout(
+            "client-crl-file", ValueKind.file("FILE"), null, "Revoked certificates of clients, as PEM or DER.");
+
+    static final Setting<List<String>> CLIENT_CERT_ALLOWED_CN =
+            addList("client-cert-allowed-cn", "NAME", "A client's certificate must have one of these common names.");
+
+    static final Setting<List<String>> CLIENT_CERT_ALLOWED_HOSTNAME = addList(
+            "client-cert-allowed-hostname", "HOST", "A client's certificate must be valid for one of these hosts.");
+
     public static final Setting<Path> PEER_CERT_FILE = addFile(
             "peer-cert-file",
             "Certificate of the peer port, both ways. Without it anyone who reaches the peer port is believed.");
@@ -252,6 +290,60 @@ public final class Settings {
             ValueKind.yesOrNo(),
             "false",
             "Insists on --peer-trusted-ca-file, with which members are always asked for a certificate.");
+
+    static final Setting<Path> PEER_CLIENT_CERT_FILE = addFile(
+            "peer-client-cert-file",
+            "Shown in place of --peer-cert-file when this member connects to another. Give it to all members or none.");
+
+    static final Setting<Path> PEER_CLIENT_KEY_FILE =
+            addFile("peer-client-key-file", "Private key of --peer-client-cert-file.");
+
+    static final Setting<Boolean> PEER_AUTO_TLS = add(
+            "peer-auto-tls",
+            ValueKind.yesOrNo(),
+            "false",
+            "Without --peer-cert-file, the peer port generates a self-signed certificate. This encrypts, and checks"
+                    + " nobody.");
+
+    static final Setting<Path> PEER_CRL_FILE = addWithout(
+            "peer-crl-file", ValueKind.file("FILE"), null, "Revoked certificates of members, as PEM or DER.");
+
+    static final Setting<List<String>> PEER_CERT_ALLOWED_CN =
+            addList("peer-cert-allowed-cn", "NAME", "A member's certificate must have one of these common names.");
+
+    static final Setting<List<String>> PEER_CERT_ALLOWED_HOSTNAME = addList(
+            "peer-cert-allowed-hostname", "HOST", "A member's certificate must be valid for one of these hosts.");
+
+    static final Setting<Long> SELF_SIGNED_CERT_VALIDITY = add(
+            "self-signed-cert-validity",
+            ValueKind.number("years", 0, 1_000),
+            "1",
+            "How long a generated certificate is valid. 0: the default.");
+
+    static final Setting<String> TLS_MIN_VERSION = add(
+            "tls-min-version",
+            ValueKind.oneOf("TLS1.0", "TLS1.1", "TLS1.2", "TLS1.3"),
+            "TLS1.2",
+            "The oldest TLS that both ports accept; they never accept one before 1.2.");
+
+    static final Setting<String> TLS_MAX_VERSION = add(
+            "tls-max-version", ValueKind.oneOf("TLS1.2", "TLS1.3"), "TLS1.3", "The newest TLS that both ports accept.");
+
+    static final Setting<List<String>> CIPHER_SUITES = addList(
+            "cipher-suites",
+            "SUITE",
+            "Limits the suites of TLS 1.2 on both ports, by names like TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256.");
+
+    static final Setting<List<String>> CORS = addList(
+            "cors", "ORIGIN", "Only web pages of these origins may read answers over HTTP. Without it, all may.");
+
+    static final Setting<List<String>> HOST_WHITELIST = addList(
+            "host-whitelist",
+            "HOST",
+            "HTTP without TLS is answered only under these host names. Without it, under all.");
+
+    static final Setting<Boolean> ENABLE_GRPC_GATEWAY =
+            add("enable-grpc-gateway", ValueKind.yesOrNo(), "true", "Whether the API is also served as JSON.");
 
     public static final Setting<Path> SITE_CACERT = addFile(
             "site-cacert",
@@ -310,6 +402,10 @@ public final class Settings {
 
     private static Setting<Path> addFile(String name, String help) {
         return addWithout(name, ValueKind.file("PEM"), null, help);
+    }
+
+    private static Setting<List<String>> addList(String name, String label, String help) {
+        return addWithout(name, ValueKind.list(label), null, help);
     }
 
     private static <T> Setting<T> add(Setting<T> setting) {

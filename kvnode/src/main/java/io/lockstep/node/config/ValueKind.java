@@ -72,7 +72,14 @@ record ValueKind<T>(
     }
 
     static ValueKind<List<HostPort>> urls() {
-        return of("URL[,URL]", HostPort::parseList);
+        return of("URL[,URL]", HostPort::parseForClients);
+    }
+
+    /** Several words with commas between them. */
+    static ValueKind<List<String>> list(String label) {
+        return of(
+                label + "[," + label + "]",
+                (setting, text) -> parts(text).stream().map(String::strip).toList());
     }
 
     /** {@code NAME=URL,NAME=URL} */

@@ -108,7 +108,7 @@ class NodeFlagsTest {
                 "--listen-client-urls=localhost:2379 | must begin with http:// or https://",
                 "--listen-client-urls=http://localhost | needs a host and a port",
                 "--listen-client-urls=http://localhost:99999 | from 1 to 65535",
-                "--listen-peer-urls=http://a:1,http://b:2 | a member has one peer address",
+                "--initial-advertise-peer-urls=http://a:1,http://b:2 | a member has one peer address",
                 "--initial-cluster=a | is not NAME=URL",
                 "--initial-cluster=a=http://127.0.0.1:1 | does not name this member",
                 "--initial-cluster=default=http://127.0.0.1:1 | differs from --initial-advertise-peer-urls",
@@ -148,7 +148,7 @@ class NodeFlagsTest {
                 .hasMessageContaining("--peer-trusted-ca-file belong together");
         assertThatThrownBy(() -> parse(
                         Map.of(),
-                        "--listen-client-urls=https://127.0.0.1:2379,http://127.0.0.1:2381",
+                        "--listen-client-urls=http://127.0.0.1:2381",
                         "--cert-file=" + file,
                         "--key-file=" + file))
                 .hasMessageContaining("http://127.0.0.1:2381")

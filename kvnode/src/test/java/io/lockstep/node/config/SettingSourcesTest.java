@@ -106,7 +106,7 @@ class SettingSourcesTest {
         assertThat(sources.warnings())
                 .singleElement()
                 .asString()
-                .contains("max-wals", "log-outputs", "cipher-suites")
+                .contains("max-wals", "log-outputs")
                 .doesNotContain("wal-dir", "log-level");
     }
 
@@ -130,16 +130,10 @@ class SettingSourcesTest {
 
     /** Passed over, they would leave a port open, or bootstrap a cluster that is not wanted. */
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "auto-tls: true",
-                "client-transport-security: {auto-tls: 1}",
-                "peer-transport-security: {allowed-cn: member}",
-                "client-crl-file: /x.crl",
-                "tls-min-version: TLS1.3"
-            })
+    @ValueSource(strings = {"proxy: on", "discovery: https://discovery.example/token", "enable-v2: true"})
     void settingOfEtcd_thatSomebodyReliesOn_isRefusedWithWhatToDo(String line) {
-        assertThatThrownBy(() -> file("name: n1", line))
+        file("name: n1", line);
+        assertThatThrownBy(() -> sources.checkFirstStart(directory))
                 .isInstanceOf(ConfigException.class)
                 .hasMessageMatching("line 2 of .*node.yml: etcd's .* is not supported: .{10,}");
     }
@@ -226,8 +220,9 @@ class SettingSourcesTest {
         assertThat(config.heartbeatInterval()).isEqualTo(Duration.ofMillis(40));
         assertThat(sources.usedVariables())
                 .containsExactlyInAnyOrder("LOCKSTEP_NAME", "ETCD_DATA_DIR", "ETCD_INITIAL_CLUSTER_TOKEN");
-        assertThatThrownBy(() -> parse(Map.of("ETCD_PEER_AUTO_TLS", "true")))
-                .hasMessageStartingWith("ETCD_PEER_AUTO_TLS: etcd's peer-auto-tls (\"true\") is not supported: ");
+        parse(Map.of("ETCD_PROXY", "on"));
+        assertThatThrownBy(() -> sources.checkFirstStart(directory))
+                .hasMessageStartingWith("ETCD_PROXY: etcd's proxy (\"on\") is not supported: ");
     }
 
     @ParameterizedTest

@@ -50,6 +50,8 @@ class SettingsTest {
                         .map(option -> option.longestName().substring(2))
                         .toList();
         long fields = Stream.of(Settings.class.getDeclaredFields())
+                // A second view of PEER_LISTENERS.
+                .filter(field -> !field.getName().equals("LISTEN_PEER_URLS"))
                 .map(Field::getType)
                 .filter(Setting.class::equals)
                 .count();
