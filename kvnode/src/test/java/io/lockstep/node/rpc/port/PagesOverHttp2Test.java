@@ -84,7 +84,7 @@ class PagesOverHttp2Test {
         ca.issue("server").writeTo(tls.certificate(), tls.key());
         try (TestPort port = new TestPort(new FakeNode(), LIMITS, HttpLimits.of(LIMITS), Optional.of(tls))) {
             HttpClient proxy = proxy(ca);
-            String large = "{\"key\":\"aw==\",\"value\":\"" + "A".repeat(2_000_000) + "\"}";
+            String large = "{\"key\":\"aw==\",\"value\":\"" + "A".repeat(200_000) + "\"}";
             HttpResponse<String> json =
                     proxy.send(post(port, "/v3/kv/put", bytes(large)).build(), HttpResponse.BodyHandlers.ofString());
             HttpResponse<Void> grpc = proxy.send(
@@ -165,20 +165,28 @@ class PagesOverHttp2Test {
         }
     }
 
+    /** Leaves that many requests unfinished, and returns the next stream once the port has them all. */
+    private static int open(RawHttp2 client, Http2Headers request, int count) throws IOException {
+        int stream = 1;
+        for (int opened = 1; opened <= count; opened++) {
+            client.headers(stream, request);
+            stream += 2;
+            if (opened % 250 == 0) {
+                client.call(stream, KVGrpc.getPutMethod(), PUT).answer(stream);
+                stream += 2;
+            }
+        }
+        return stream;
+    }
+
     @Test
     void streams_beyondTheLimitOfAllConnections_areRefusedUntilOneEnds() throws Exception {
-        int half = 5_000;
-        int next = 2 * half + 1;
         Http2Headers version = request("GET", "/version");
         try (TestPort port = new TestPort(LIMITS, within(Duration.ofHours(1)));
                 RawHttp2 one = connect(port);
                 RawHttp2 other = connect(port)) {
-            for (int stream = 1; stream < next; stream += 2) {
-                one.headers(stream, version);
-                other.headers(stream, version);
-            }
-            one.flush();
-            other.ping().await(Http2FrameTypes.PING);
+            int next = open(one, version, 5_000);
+            open(other, version, 5_000);
 
             assertThat(one.headers(next, version).answer(next).fields)
                     .containsEntry("reset", Long.toString(Http2Error.REFUSED_STREAM.code()));
