@@ -27,6 +27,10 @@ public record Endpoint(String host, int port, boolean tls) {
             throw new IllegalArgumentException(
                     "\"" + host + "\" is no valid host: one has letters, digits, dots and hyphens");
         }
+        if (port != UNIX_SOCKET && tls && host.indexOf('_') >= 0) {
+            throw new IllegalArgumentException("Java can't check a certificate for \"" + host
+                    + "\", which has an underscore: use the address, or another name in the certificate");
+        }
     }
 
     /** Whether {@link #host} is the path of a unix socket. */
@@ -37,13 +41,13 @@ public record Endpoint(String host, int port, boolean tls) {
     /** What the certificate behind a unix socket must name. As for etcdctl, that is the file's name, without a port. */
     String socketName() {
         String name = host.substring(host.lastIndexOf('/') + 1).replaceFirst(":\\d+$", "");
-        return isHost(name) ? name : "localhost";
+        return isHost(name) && name.indexOf('_') < 0 ? name : "localhost";
     }
 
     /** As grpc sees it, which would fail only when it is to connect. */
     private static boolean isHost(String host) {
         try {
-            return new URI(null, null, host, 1, null, null, null).getHost() != null;
+            return new URI(null, null, host.replace('_', 'x'), 1, null, null, null).getHost() != null;
         } catch (URISyntaxException e) {
             return false;
         }

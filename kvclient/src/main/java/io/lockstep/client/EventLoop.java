@@ -1,6 +1,7 @@
 package io.lockstep.client;
 
 import io.grpc.netty.NettyChannelBuilder;
+import io.lockstep.proto.host.HostChannels;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.epoll.Epoll;
@@ -48,7 +49,7 @@ record EventLoop(EventLoopGroup group, Class<? extends SocketChannel> channelTyp
 
     NettyChannelBuilder channelTo(Endpoint endpoint) {
         if (!endpoint.isUnixSocket()) {
-            return NettyChannelBuilder.forAddress(endpoint.host(), endpoint.port())
+            return HostChannels.to(endpoint.host(), endpoint.port(), NettyChannelBuilder::forAddress)
                     .eventLoopGroup(group)
                     .channelType(channelType);
         }

@@ -51,6 +51,7 @@ final class ValuesTest {
         "localhost:2379, localhost, 2379, false",
         "http://10.0.0.1:1, 10.0.0.1, 1, false",
         "https://db.example/, db.example, 2379, true",
+        "app_etcd_1:2379, app_etcd_1, 2379, false",
         "[::1]:5000, ::1, 5000, false",
         "::1, ::1, 2379, false",
         "unix:///run/kv.sock, /run/kv.sock, -1, false",
@@ -63,13 +64,17 @@ final class ValuesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {"", "a:b", "a:0", "a:65536", "ftp://a:1", "unix://", ":1", "a b:1", "http://a:1/x", "db_2:2379"})
+    @ValueSource(strings = {"", "a:b", "a:0", "a:65536", "ftp://a:1", "unix://", ":1", "a b:1", "http://a:1/x"})
     void endpoint_invalidText_isRefusedWithTheTextAndWhatIsAllowed(String text) {
         assertThatThrownBy(() -> Endpoint.parse(text))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("\"" + text + "\"")
                 .hasMessageContaining("host:port");
+    }
+
+    @Test
+    void endpoint_withAnUnderscoreAndTls_isRefusedWithWhatToDo() {
+        assertThatThrownBy(() -> Endpoint.parse("https://app_etcd_1:2379")).hasMessageContaining("use the address");
     }
 
     @Test

@@ -37,7 +37,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Nodes in this JVM that a test starts by name, with settings of its choice, as an operator would. */
-final class NamedNodes implements AutoCloseable {
+public final class NamedNodes implements AutoCloseable {
     static final Duration PATIENCE = Duration.ofSeconds(90);
 
     /** Why nodes could not continue. */
@@ -48,7 +48,7 @@ final class NamedNodes implements AutoCloseable {
     private final Map<String, KvNode> nodes = new ConcurrentHashMap<>();
     private final ExecutorService starters = Executors.newCachedThreadPool();
 
-    NamedNodes(Path folder) {
+    public NamedNodes(Path folder) {
         this.folder = folder;
     }
 
@@ -56,7 +56,7 @@ final class NamedNodes implements AutoCloseable {
         return folder.resolve(name);
     }
 
-    String url(String name) {
+    public String url(String name) {
         return urls.computeIfAbsent(name, key -> "http://127.0.0.1:" + freePort());
     }
 
@@ -90,7 +90,7 @@ final class NamedNodes implements AutoCloseable {
         return start(settings.build());
     }
 
-    KvNode start(NodeConfig config) {
+    public KvNode start(NodeConfig config) {
         KvNode node = KvNode.start(config, (what, cause) -> fatals.add(what));
         nodes.put(config.name(), node);
         return node;
@@ -160,7 +160,7 @@ final class NamedNodes implements AutoCloseable {
         return served(() -> cluster(name).memberList(request)).getMembersList();
     }
 
-    void awaitMembers(String asked, String... names) {
+    public void awaitMembers(String asked, String... names) {
         await().atMost(PATIENCE)
                 .untilAsserted(() ->
                         assertThat(members(asked)).extracting(Member::getName).containsExactlyInAnyOrder(names));

@@ -150,8 +150,11 @@ public record CommandKind(
         };
     }
 
-    /** An IPv6 peer URL needs level 2, because a node of the first release stops if the member list contains one. */
+    /** A node stops if the member list has an address that its release can't use: IPv6 before level 2, an underscore before 3. */
     private static int levelOf(List<String> peerUrls) {
+        if (peerUrls.stream().anyMatch(url -> url.indexOf('_') >= 0)) {
+            return 3;
+        }
         return peerUrls.stream().anyMatch(url -> url.indexOf('[') >= 0) ? 2 : FeatureLevel.FIRST;
     }
 

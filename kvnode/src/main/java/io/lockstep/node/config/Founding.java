@@ -76,13 +76,6 @@ public record Founding(long clusterId, List<Founder> members) {
                 throw ConfigException.of(
                         "initial-cluster", peer, "must be a host name or an address that the other members can reach");
             }
-            if (peer.host().contains("_")) {
-                throw ConfigException.of(
-                        "initial-cluster",
-                        peer,
-                        "has an underscore in its host name, which gRPC can't connect to: use the address, or a name"
-                                + " without");
-            }
         }
         if (initialCluster.values().stream().distinct().count() != initialCluster.size()) {
             throw ConfigException.of("initial-cluster", initialCluster, "names one address twice");

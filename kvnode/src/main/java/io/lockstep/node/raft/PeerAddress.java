@@ -14,8 +14,8 @@ public record PeerAddress(String host, int port, int incarnation) {
     private static final Set<String> ANY = Set.of("0.0.0.0", "::");
 
     public PeerAddress {
-        // Underscores are invalid: gRPC does not connect to such names, and in JRaft's ids they replace IPv6 colons.
-        boolean isText = !host.isBlank() && host.indexOf(',') < 0 && host.indexOf('%') < 0 && host.indexOf('_') < 0;
+        // In JRaft's ids, a tilde stands for an underscore.
+        boolean isText = !host.isBlank() && host.indexOf(',') < 0 && host.indexOf('%') < 0 && host.indexOf('~') < 0;
         boolean isIpv6 = host.indexOf(':') >= 0;
         if (!isText || ANY.contains(host) || (isIpv6 && !InetAddresses.isInetAddress(host))) {
             throw new IllegalArgumentException(

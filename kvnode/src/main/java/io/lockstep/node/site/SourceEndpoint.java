@@ -9,6 +9,7 @@ import io.lockstep.node.config.HostPort;
 import io.lockstep.node.config.SiteAccess;
 import io.lockstep.node.loops.EventLoops;
 import io.lockstep.node.tls.OutgoingTls;
+import io.lockstep.proto.host.HostChannels;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -73,7 +74,7 @@ final class SourceEndpoint {
     }
 
     private ManagedChannel open() {
-        NettyChannelBuilder builder = NettyChannelBuilder.forAddress(address.host(), address.port());
+        NettyChannelBuilder builder = HostChannels.to(address.host(), address.port(), NettyChannelBuilder::forAddress);
         loops.configure(builder, CONNECT_TIMEOUT_MILLIS);
         builder.directExecutor()
                 .disableServiceConfigLookUp()

@@ -81,7 +81,16 @@ final class PortTrust extends X509ExtendedTrustManager {
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
             throws CertificateException {
-        authorities.checkServerTrusted(chain, authType, engine);
+        String host = engine.getPeerHost();
+        if (host == null || host.indexOf('_') < 0) {
+            authorities.checkServerTrusted(chain, authType, engine);
+        } else {
+            // The JDK refuses a host name with an underscore, whatever the certificate says.
+            authorities.checkServerTrusted(chain, authType);
+            if (!CertificateNames.coversAny(chain[0], List.of(host))) {
+                throw new CertificateException("the certificate of " + chain[0].getSubjectX500Principal() + " does not name " + host);
+            }
+        }
         check.accept(chain);
     }
 

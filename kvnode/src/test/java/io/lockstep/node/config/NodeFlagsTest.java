@@ -114,7 +114,6 @@ class NodeFlagsTest {
                 "--initial-cluster=default=http://127.0.0.1:1 | differs from --initial-advertise-peer-urls",
                 "--listen-peer-urls=http://0.0.0.0:2380 | the other members can reach",
                 "--listen-peer-urls=http://[::]:2380 | the other members can reach",
-                "--listen-peer-urls=http://etcd_1:2380 | has an underscore",
                 "--initial-cluster-state=old | is none of new, existing",
                 "--heartbeat-interval=x | \"x\" is not a whole number",
                 "--heartbeat-interval=5 | 10 to 10000 milliseconds",
@@ -127,7 +126,7 @@ class NodeFlagsTest {
                 "--cert-file=x | belong together; one is missing",
             })
     void toConfig_wrongValue_saysWhichWhyAndWhatIsAllowed(String flag, String message) {
-        String setting = message.contains("reach") || message.contains("underscore")
+        String setting = message.contains("reach")
                 ? "--initial-cluster"
                 : flag.substring(0, flag.indexOf('='));
         assertThatThrownBy(() -> parse(Map.of(), flag))

@@ -9,6 +9,7 @@ import io.lockstep.node.raft.PeerAddress;
 import io.lockstep.node.raft.PeerTls;
 import io.lockstep.node.tls.PortTls;
 import io.lockstep.proto.failure.Reason;
+import io.lockstep.proto.host.HostChannels;
 import io.lockstep.proto.peer.JoinReply;
 import io.lockstep.proto.peer.JoinRequest;
 import io.lockstep.proto.peer.PeerGrpc;
@@ -24,7 +25,7 @@ public final class JoinClient {
     public static JoinReply ask(PeerAddress member, @Nullable PeerTls tls, JoinRequest request, Duration timeout) {
         ManagedChannel channel;
         try {
-            NettyChannelBuilder builder = NettyChannelBuilder.forAddress(member.host(), member.port());
+            NettyChannelBuilder builder = HostChannels.to(member.host(), member.port(), NettyChannelBuilder::forAddress);
             if (tls == null) {
                 builder.usePlaintext();
             } else {

@@ -15,6 +15,7 @@ import io.lockstep.node.raft.RaftMetrics;
 import io.lockstep.node.raft.RaftStartException;
 import io.lockstep.node.raft.transport.FrameCodec.Inbound;
 import io.lockstep.node.tls.PortTls;
+import io.lockstep.proto.host.HostChannels;
 import io.lockstep.proto.peer.Call;
 import io.lockstep.proto.peer.JoinReply;
 import io.lockstep.proto.peer.JoinRequest;
@@ -353,8 +354,7 @@ public final class PeerTransport implements AutoCloseable {
     }
 
     private ManagedChannel newChannel(PeerMember peer, EventLoops on, boolean plain) {
-        NettyChannelBuilder builder = NettyChannelBuilder.forAddress(
-                peer.address().host(), peer.address().port());
+        NettyChannelBuilder builder = HostChannels.to(peer.address().host(), peer.address().port(), NettyChannelBuilder::forAddress);
         if (tls == null || plain) {
             builder.usePlaintext();
         } else {
