@@ -199,6 +199,10 @@
 # Whether the API is also served as JSON.
 #enable-grpc-gateway: true
 
+# Answers in JSON have only etcd's fields, unless the request used one of Lockstep's options.
+# Default: true if started as etcd, otherwise false.
+#strict-json:
+
 # Who signed the certificates of the site that this one follows. Without it those that Java trusts.
 #site-cacert:
 

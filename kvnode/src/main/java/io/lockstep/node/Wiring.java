@@ -131,6 +131,6 @@ final class Wiring {
                 new NodeTls(config).client(),
                 limits,
                 HttpLimits.of(limits),
-                new HttpAccess(http.origins(), http.hosts(), http.gateway()));
+                new HttpAccess(http.origins(), http.hosts(), http.gateway(), http.strictJson()));
     }
 }

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.LoggerFactory;
 
 /** Docker Compose names its containers like app_etcd_1. */
 @Tag("cluster")
@@ -73,7 +74,7 @@ class UnderscoreHostsTest {
             try (NamedNodes nodes = new NamedNodes(folder)) {
                 run(nodes, folder);
             } catch (Exception | AssertionError e) {
-                e.printStackTrace();
+                LoggerFactory.getLogger(Cluster.class).error("the cluster does not work", e);
             }
             System.exit(0);
         }
@@ -95,9 +96,13 @@ class UnderscoreHostsTest {
             }
             NamedNodes.served(() -> nodes.members("n1").size() == 2
                     || nodes.cluster("n1")
-                            .memberAdd(MemberAddRequest.newBuilder().addPeerURLs(second).build())
+                            .memberAdd(MemberAddRequest.newBuilder()
+                                    .addPeerURLs(second)
+                                    .build())
                             .hasMember());
-            nodes.start(member(folder, ca, 2).memberOf("n2", Map.of("n1", first, "n2", second), "t").joining());
+            nodes.start(member(folder, ca, 2)
+                    .memberOf("n2", Map.of("n1", first, "n2", second), "t")
+                    .joining());
             System.out.println("the second member has " + nodes.keys("n2").size() + " keys");
         }
 

@@ -44,6 +44,6 @@ final class BitnamiVariables {
     }
 
     private static Optional<Fate> refused(String advice) {
-        return Optional.of(new Fate.Refused(advice, Set.of("no", "false"), true));
+        return Optional.of(new Fate.Refused(advice, Set.of("no", "false")));
     }
 }

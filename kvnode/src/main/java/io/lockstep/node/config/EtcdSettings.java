@@ -66,13 +66,11 @@ final class EtcdSettings {
         add("watch-progress-notify-interval", new Fate.Renamed("experimental-watch-progress-notify-interval"));
         add("max-learners", new Fate.Renamed("experimental-max-learners"));
 
-        refuseFirstStart(
-                "discovery discovery-endpoints", NEVER, "name the members with initial-cluster or discovery-srv");
-        refuseFirstStart(
-                "enable-v2", OFF, "remove it, and have the clients use the v3 API (in Patroni, the section etcd3)");
-        refuseFirstStart("enable-v2v3", NEVER, "remove it, and have the clients use the v3 API");
-        refuseFirstStart("proxy", OFF, "a node is always a member; clients may name several endpoints");
-        refuseFirstStart("config", NEVER, "name the file with config-file");
+        refuse("discovery discovery-endpoints", NEVER, "name the members with initial-cluster or discovery-srv");
+        refuse("enable-v2", OFF, "remove it, and have the clients use the v3 API (in Patroni, the section etcd3)");
+        refuse("enable-v2v3", NEVER, "remove it, and have the clients use the v3 API");
+        refuse("proxy", OFF, "a node is always a member; clients may name several endpoints");
+        refuse("config", NEVER, "name the file with config-file");
 
         ignore("""
                 backend-batch-interval backend-batch-limit backend-bbolt-freelist-type
@@ -128,8 +126,8 @@ final class EtcdSettings {
         add(names, new Fate.Ignored(why));
     }
 
-    private static void refuseFirstStart(String names, Set<String> harmless, String advice) {
-        add(names, new Fate.Refused(advice, harmless, true));
+    private static void refuse(String names, Set<String> harmless, String advice) {
+        add(names, new Fate.Refused(advice, harmless));
     }
 
     private static void add(String names, Fate fate) {

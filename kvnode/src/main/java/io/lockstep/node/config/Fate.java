@@ -11,11 +11,10 @@ sealed interface Fate {
     record Ignored(String why) implements Fate {}
 
     /**
-     * It protects something, or others rely on it, and Lockstep lacks it.
+     * It protects something or others rely on it, and Lockstep lacks it, so the first start is refused. A member that has
+     * data starts with a warning: a release may have passed the setting over, and the member must survive its upgrade.
      *
      * @param harmless values that ask for nothing; with these it is passed over
-     * @param firstStartOnly whether a member that has data starts with a warning instead. That is so if the setting only
-     *     matters to a new member, or if a release passed it over: a member must survive its upgrade
      */
-    record Refused(String advice, Set<String> harmless, boolean firstStartOnly) implements Fate {}
+    record Refused(String advice, Set<String> harmless) implements Fate {}
 }

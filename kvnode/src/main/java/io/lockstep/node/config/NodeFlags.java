@@ -79,7 +79,7 @@ public final class NodeFlags {
                         flags.given(Settings.SITE_PASSWORD_FILE),
                         flags.given(Settings.SITE_LEASE).orElse(Duration.ZERO)),
                 new Recovery(flags.value(Settings.FORCE_NEW_CLUSTER), flags.value(Settings.REPLACE_LOST_MEMBERS)),
-                ports.ports());
+                ports.ports(inPlaceOfEtcd));
     }
 
     private HostPort advertisePeer(String name, HostPort listenPeer) {

@@ -12,7 +12,6 @@ final class PassedOver {
     /** Reasons to refuse a first start. */
     private final List<String> unmet = new ArrayList<>();
 
-    /** @throws ConfigException if no member may start with this value */
     void add(String setting, Fate fate, Given given) {
         String value = given.value().strip();
         if (!(fate instanceof Fate.Refused refused)
@@ -23,12 +22,8 @@ final class PassedOver {
         }
         // A discovery URL contains the cluster's token.
         boolean isSecret = setting.endsWith("password") || setting.equals("discovery");
-        String problem = given.place() + ": etcd's " + setting + (isSecret ? "" : " (\"" + value + "\")")
-                + " is not supported: " + refused.advice();
-        if (!refused.firstStartOnly()) {
-            throw new ConfigException(problem);
-        }
-        unmet.add(problem);
+        unmet.add(given.place() + ": etcd's " + setting + (isSecret ? "" : " (\"" + value + "\")")
+                + " is not supported: " + refused.advice());
     }
 
     void add(FeatureGates gates, String place) {

@@ -15,7 +15,7 @@ record PortFlags(SettingFlags flags) {
         return main(flags.value(Settings.PEER_LISTENERS));
     }
 
-    Ports ports() {
+    Ports ports(boolean strictJsonByDefault) {
         return new Ports(
                 flags.value(Settings.PEER_LISTENERS).stream()
                         .filter(url -> !url.equals(peerUrl()))
@@ -24,7 +24,10 @@ record PortFlags(SettingFlags flags) {
                 all(Settings.LISTEN_METRICS_URLS),
                 tls(),
                 new Ports.Http(
-                        all(Settings.CORS), all(Settings.HOST_WHITELIST), flags.value(Settings.ENABLE_GRPC_GATEWAY)));
+                        all(Settings.CORS),
+                        all(Settings.HOST_WHITELIST),
+                        flags.value(Settings.ENABLE_GRPC_GATEWAY),
+                        flags.given(Settings.STRICT_JSON).orElse(strictJsonByDefault)));
     }
 
     private TlsOptions tls() {

@@ -18,7 +18,7 @@ public record Ports(
         TlsOptions tls,
         Http http) {
     public static final Ports DEFAULT =
-            new Ports(List.of(), List.of(), List.of(), TlsOptions.DEFAULT, new Http(List.of(), List.of(), true));
+            new Ports(List.of(), List.of(), List.of(), TlsOptions.DEFAULT, new Http(List.of(), List.of(), true, false));
 
     /**
      * Who may use HTTP. A list that is empty or has "*" allows all.
@@ -26,8 +26,9 @@ public record Ports(
      * @param origins the web pages that a browser may give answers to, like {@code https://admin.example}
      * @param hosts the names under which the node answers without TLS
      * @param gateway whether the API is served as JSON
+     * @param strictJson whether answers in JSON have only etcd's fields, unless the request used one of Lockstep's options
      */
-    public record Http(List<String> origins, List<String> hosts, boolean gateway) {
+    public record Http(List<String> origins, List<String> hosts, boolean gateway, boolean strictJson) {
         public Http {
             origins = List.copyOf(origins);
             hosts = List.copyOf(hosts);

@@ -56,8 +56,7 @@ public final class SettingSources implements IDefaultValueProvider {
 
     /**
      * @param known long names of all flags, without dashes: a line of the file with another name is an error
-     * @throws ConfigException if the file can't be read or has a line that is not a setting, or if a setting of etcd is
-     *     refused
+     * @throws ConfigException if the file can't be read or has a line that is not a setting
      */
     public static SettingSources of(List<String> arguments, Map<String, String> environment, Set<String> known) {
         SettingSources sources = new SettingSources(known);

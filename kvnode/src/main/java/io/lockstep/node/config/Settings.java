@@ -345,6 +345,12 @@ public final class Settings {
     static final Setting<Boolean> ENABLE_GRPC_GATEWAY =
             add("enable-grpc-gateway", ValueKind.yesOrNo(), "true", "Whether the API is also served as JSON.");
 
+    static final Setting<Boolean> STRICT_JSON = addWithout(
+            "strict-json",
+            ValueKind.yesOrNo(),
+            "true if started as etcd, otherwise false",
+            "Answers in JSON have only etcd's fields, unless the request used one of Lockstep's options.");
+
     public static final Setting<Path> SITE_CACERT = addFile(
             "site-cacert",
             "Who signed the certificates of the site that this one follows. Without it those that Java trusts.");

@@ -88,7 +88,8 @@ final class PortTrust extends X509ExtendedTrustManager {
             // The JDK refuses a host name with an underscore, whatever the certificate says.
             authorities.checkServerTrusted(chain, authType);
             if (!CertificateNames.coversAny(chain[0], List.of(host))) {
-                throw new CertificateException("the certificate of " + chain[0].getSubjectX500Principal() + " does not name " + host);
+                throw new CertificateException(
+                        "the certificate of " + chain[0].getSubjectX500Principal() + " does not name " + host);
             }
         }
         check.accept(chain);

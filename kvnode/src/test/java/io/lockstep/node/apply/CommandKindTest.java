@@ -149,7 +149,8 @@ class CommandKindTest {
 
     /** A member of the first release ends itself when it reads an IPv6 address in the list. */
     @ParameterizedTest
-    @CsvSource({"http://[fd00::1]:2380, 2", "http://10.0.0.1:2380, 1", "http://n1:2380, 1", "http://app_etcd_1:2380, 3"})
+    @CsvSource({"http://[fd00::1]:2380, 2", "http://10.0.0.1:2380, 1", "http://n1:2380, 1", "http://app_etcd_1:2380, 3"
+    })
     void memberAddress_needsTheLevelThatCanUseIt(String url, int level) {
         assertThat(FeatureLevel.neededBy(Command.newBuilder()
                         .setAddMember(AddMember.newBuilder().addPeerUrls(url))

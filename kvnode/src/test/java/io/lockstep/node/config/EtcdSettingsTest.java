@@ -104,7 +104,7 @@ class EtcdSettingsTest {
         if (row.fate() instanceof Fate.Renamed renamed) {
             fate = "works | the same as `--" + renamed.setting() + "`";
         } else if (row.fate() instanceof Fate.Refused refused) {
-            fate = (refused.firstStartOnly() ? "refused at the first start | " : "refused | ") + refused.advice();
+            fate = "refused | " + refused.advice();
         } else {
             fate = "ignored | " + ((Fate.Ignored) row.fate()).why();
         }
@@ -250,6 +250,15 @@ class EtcdSettingsTest {
         assertThatThrownBy(() -> file("corrupt-check-time: 10")).hasMessageContaining("is not a time");
         assertThatThrownBy(() -> file("discovery-config: {client: {endpoints: [a:1]}}"))
                 .hasMessageContaining("discovery-endpoints (\"a:1\") is not supported");
+    }
+
+    @Test
+    void emptyLineOfTheFile_leavesTheSettingToEtcdsVariable() throws IOException {
+        Path file = Files.writeString(directory.resolve("etcd.yml"), "max-txn-ops:\n");
+        assertThat(parse(Map.of("ETCD_MAX_TXN_OPS", "7", "ETCD_CONFIG_FILE", file.toString()))
+                        .limits()
+                        .maxTxnOps())
+                .isEqualTo(7);
     }
 
     @Test

@@ -126,9 +126,7 @@ class NodeFlagsTest {
                 "--cert-file=x | belong together; one is missing",
             })
     void toConfig_wrongValue_saysWhichWhyAndWhatIsAllowed(String flag, String message) {
-        String setting = message.contains("reach")
-                ? "--initial-cluster"
-                : flag.substring(0, flag.indexOf('='));
+        String setting = message.contains("reach") ? "--initial-cluster" : flag.substring(0, flag.indexOf('='));
         assertThatThrownBy(() -> parse(Map.of(), flag))
                 .isInstanceOf(ConfigException.class)
                 .hasMessageContaining(message)

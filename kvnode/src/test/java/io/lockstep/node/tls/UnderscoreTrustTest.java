@@ -14,7 +14,8 @@ class UnderscoreTrustTest {
     void member_withAnUnderscore_needsItsNameAndOurAuthority() throws Exception {
         TestCa ca = new TestCa("ca");
         assertThatCode(() -> connect(ca, ca.issue("n", "app_etcd_1"))).doesNotThrowAnyException();
-        assertThatThrownBy(() -> connect(ca, ca.issue("n", "app_etcd_2"))).hasMessageContaining("does not name app_etcd_1");
+        assertThatThrownBy(() -> connect(ca, ca.issue("n", "app_etcd_2")))
+                .hasMessageContaining("does not name app_etcd_1");
         assertThatThrownBy(() -> connect(ca, new TestCa("other").issue("n", "app_etcd_1")))
                 .isInstanceOf(CertificateException.class);
     }

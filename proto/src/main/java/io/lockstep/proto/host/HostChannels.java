@@ -9,9 +9,12 @@ public final class HostChannels {
 
     /** @param forAddress the transport's own method of that name */
     @SuppressWarnings("deprecation") // The other way to set a resolver changes all channels of the JVM.
-    public static <B extends ManagedChannelBuilder<B>> B to(String host, int port, BiFunction<String, Integer, B> forAddress) {
+    public static <B extends ManagedChannelBuilder<B>> B to(
+            String host, int port, BiFunction<String, Integer, B> forAddress) {
         return host.indexOf('_') < 0
                 ? forAddress.apply(host, port)
-                : forAddress.apply(host.replace('_', 'x'), port).nameResolverFactory(new HostLookup.Factory(host, port));
+                : forAddress
+                        .apply(host.replace('_', 'x'), port)
+                        .nameResolverFactory(new HostLookup.Factory(host, port));
     }
 }

@@ -68,7 +68,9 @@ final class HostLookup extends NameResolver {
         }
         inFlight = true;
         channel.getOffloadExecutor().execute(() -> {
-            ResolutionResult result = ResolutionResult.newBuilder().setAddressesOrError(addresses()).build();
+            ResolutionResult result = ResolutionResult.newBuilder()
+                    .setAddressesOrError(addresses())
+                    .build();
             channel.getSynchronizationContext().execute(() -> report(result));
         });
     }
@@ -79,7 +81,9 @@ final class HostLookup extends NameResolver {
                     .map(address -> new EquivalentAddressGroup(new InetSocketAddress(address, port)))
                     .toList());
         } catch (UnknownHostException e) {
-            return StatusOr.fromStatus(Status.UNAVAILABLE.withDescription("Unable to resolve host " + host).withCause(e));
+            return StatusOr.fromStatus(Status.UNAVAILABLE
+                    .withDescription("Unable to resolve host " + host)
+                    .withCause(e));
         }
     }
 

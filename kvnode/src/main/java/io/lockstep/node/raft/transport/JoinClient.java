@@ -25,7 +25,8 @@ public final class JoinClient {
     public static JoinReply ask(PeerAddress member, @Nullable PeerTls tls, JoinRequest request, Duration timeout) {
         ManagedChannel channel;
         try {
-            NettyChannelBuilder builder = HostChannels.to(member.host(), member.port(), NettyChannelBuilder::forAddress);
+            NettyChannelBuilder builder =
+                    HostChannels.to(member.host(), member.port(), NettyChannelBuilder::forAddress);
             if (tls == null) {
                 builder.usePlaintext();
             } else {

@@ -354,7 +354,8 @@ public final class PeerTransport implements AutoCloseable {
     }
 
     private ManagedChannel newChannel(PeerMember peer, EventLoops on, boolean plain) {
-        NettyChannelBuilder builder = HostChannels.to(peer.address().host(), peer.address().port(), NettyChannelBuilder::forAddress);
+        NettyChannelBuilder builder =
+                HostChannels.to(peer.address().host(), peer.address().port(), NettyChannelBuilder::forAddress);
         if (tls == null || plain) {
             builder.usePlaintext();
         } else {

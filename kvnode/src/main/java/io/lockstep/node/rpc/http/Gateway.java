@@ -35,9 +35,15 @@ final class Gateway<Q extends Message, R> {
     private final RpcMetrics.ForMethod metrics;
     private final OpenCalls openCalls;
     private final Executor pool;
+    private final boolean strictJson;
 
     /** @param generated the method as generated from the API, which knows the messages' types */
-    Gateway(UnaryRpc<Q, R> rpc, MethodDescriptor<?, ?> generated, CallIntake intake, Executor pool) {
+    Gateway(
+            UnaryRpc<Q, R> rpc,
+            MethodDescriptor<?, ?> generated,
+            CallIntake intake,
+            Executor pool,
+            boolean strictJson) {
         this.rpc = rpc;
         this.requestPrototype = GatewayJson.prototype(generated.getRequestMarshaller());
         this.responsePrototype = GatewayJson.prototype(generated.getResponseMarshaller());
@@ -45,6 +51,7 @@ final class Gateway<Q extends Message, R> {
         this.metrics = intake.metrics().of(rpc.method());
         this.openCalls = intake.openCalls();
         this.pool = pool;
+        this.strictJson = strictJson;
     }
 
     CompletableFuture<HttpAnswer> answer(HttpRequestIn http, RpcCall call) {
@@ -67,9 +74,11 @@ final class Gateway<Q extends Message, R> {
                         call.takesPieces();
                     }
                     intake.admission().check(request, GatewayJson.metadata(http.headers()), call);
-                    return rpc.handle(request, call);
+                    boolean strict =
+                            strictJson && !OwnFields.areUsedBy(http.headers()) && !OwnFields.areUsedBy(request);
+                    return rpc.handle(request, call)
+                            .thenApplyAsync(response -> success(response, call, strict), this::inPoolOrHere);
                 })
-                .thenApplyAsync(response -> success(response, call), this::inPoolOrHere)
                 .exceptionally(failure -> failure(failure, hasOwnTimeout && call.isExpired()));
     }
 
@@ -94,7 +103,7 @@ final class Gateway<Q extends Message, R> {
         return GatewayJson.parse(body, requestPrototype, intake.limits().maxMessageBytes());
     }
 
-    private HttpAnswer success(R response, RpcCall call) {
+    private HttpAnswer success(R response, RpcCall call, boolean strict) {
         Map<String, String> headers = new HashMap<>(call.aside());
         headers.put("content-type", "application/json");
         headers.put("grpc-metadata-content-type", "application/grpc");
@@ -102,7 +111,7 @@ final class Gateway<Q extends Message, R> {
         metrics.sent(longAnswer != null ? longAnswer.sizeBytes() : rpc.sizeBytes(response));
         if (longAnswer != null) {
             metrics.ended(Status.OK);
-            LongJson json = new LongJson(longAnswer, responsePrototype);
+            LongJson json = new LongJson(longAnswer, responsePrototype, strict);
             return new HttpAnswer(
                     HttpResponseStatus.OK,
                     headers,
@@ -111,7 +120,8 @@ final class Gateway<Q extends Message, R> {
         }
         String json;
         try {
-            json = GatewayJson.print(response instanceof Message message ? message : reparse(response));
+            Message answer = response instanceof Message message ? message : reparse(response);
+            json = GatewayJson.print(strict ? OwnFields.without(answer) : answer);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -18,8 +18,8 @@ import java.util.Map;
 
 /** Requests, answers and headers of the gateway in etcd's JSON: bytes in base64, 64-bit numbers as strings. */
 final class GatewayJson {
-    private static final String METADATA_PREFIX = "grpc-metadata-";
-    private static final String DIAL_PREFIX = "lockstep-";
+    static final String METADATA_PREFIX = "grpc-metadata-";
+    static final String DIAL_PREFIX = "lockstep-";
     private static final String TOKEN_HEADER = "authorization";
     private static final JsonFormat.Printer PRINTER =
             JsonFormat.printer().preservingProtoFieldNames().omittingInsignificantWhitespace();

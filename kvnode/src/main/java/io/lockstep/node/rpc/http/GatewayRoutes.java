@@ -74,7 +74,7 @@ final class GatewayRoutes implements Pages {
     private final Map<String, Pages> byPath = new HashMap<>();
     private final Map<String, StreamGateway<?, ?>> streamsByPath = new HashMap<>();
 
-    GatewayRoutes(ServiceTable table, CallIntake intake, Executor pool) {
+    GatewayRoutes(ServiceTable table, CallIntake intake, Executor pool, boolean strictJson) {
         Map<String, MethodDescriptor<?, ?>> generated = new HashMap<>();
         for (ServiceDescriptor service : table.services()) {
             service.getMethods().forEach(method -> generated.put(method.getFullMethodName(), method));
@@ -87,7 +87,7 @@ final class GatewayRoutes implements Pages {
             }
             StreamRpc<?, ?> stream = table.findStream(name);
             if (stream != null) {
-                StreamGateway<?, ?> gateway = new StreamGateway<>(stream, method, intake);
+                StreamGateway<?, ?> gateway = new StreamGateway<>(stream, method, intake, strictJson);
                 streamsByPath.put("/v3/" + PATHS[i], gateway);
                 streamsByPath.put("/v3beta/" + PATHS[i], gateway);
                 continue;
@@ -96,7 +96,7 @@ final class GatewayRoutes implements Pages {
             if (rpc == null) {
                 continue; // Only tables of tests lack methods.
             }
-            Pages page = new Gateway<>(rpc, method, intake, pool)::answer;
+            Pages page = new Gateway<>(rpc, method, intake, pool, strictJson)::answer;
             byPath.put("/v3/" + PATHS[i], page);
             byPath.put("/v3beta/" + PATHS[i], page);
         }

@@ -51,7 +51,7 @@ public final class HttpSide implements AutoCloseable {
             HttpAccess access,
             Executor pool) {
         this.access = access;
-        GatewayRoutes gateway = new GatewayRoutes(table, intake, pool);
+        GatewayRoutes gateway = new GatewayRoutes(table, intake, pool, access.strictJson());
         this.streams = gateway.streams();
         this.pool = pool;
         this.site = new Site(services, gateway, pool);

@@ -41,11 +41,14 @@ final class LongJson implements AutoCloseable {
     }
 
     private final LongAnswer answer;
+    private final boolean strict;
     private final CodedInputStream in;
     private final Deque<Level> levels = new ArrayDeque<>();
     private final StringBuilder text = new StringBuilder("{");
 
-    LongJson(LongAnswer answer, Message prototype) {
+    /** @param strict whether {@link OwnFields} are left out; in an answer that is long, only headers have any */
+    LongJson(LongAnswer answer, Message prototype, boolean strict) {
+        this.strict = strict;
         this.answer = answer;
         this.in = CodedInputStream.newInstance(Channels.newInputStream(answer), SHORT_BYTES);
         levels.push(new Level(prototype, 0));
@@ -120,8 +123,8 @@ final class LongJson implements AutoCloseable {
         Message.Builder builder = level.prototype.newBuilderForType().newBuilderForField(field);
         int length = in.readRawVarint32();
         if (length <= SHORT_BYTES) {
-            text.append(
-                    GatewayJson.print(builder.mergeFrom(in.readRawBytes(length)).build()));
+            Message whole = builder.mergeFrom(in.readRawBytes(length)).build();
+            text.append(GatewayJson.print(strict ? OwnFields.without(whole) : whole));
         } else {
             text.append('{');
             levels.push(new Level(builder.getDefaultInstanceForType(), in.pushLimit(length)));

@@ -39,6 +39,9 @@ final class StreamAnswers<R extends Message> implements StreamCall.Outlet<R> {
     private boolean wasFull;
     private @Nullable Status end;
 
+    /** Whether {@link OwnFields} are left out. The event loop writes it, the task that prints reads it. */
+    private volatile boolean strict;
+
     /** Of the task that prints, which runs once at a time. */
     private boolean begun;
 
@@ -63,6 +66,14 @@ final class StreamAnswers<R extends Message> implements StreamCall.Outlet<R> {
         this.maxWaitingBytes = maxWaitingBytes;
         this.ready = ready;
         this.answered = answered;
+    }
+
+    boolean isStrict() {
+        return strict;
+    }
+
+    void setStrict(boolean strict) {
+        this.strict = strict;
     }
 
     @Override
@@ -131,7 +142,7 @@ final class StreamAnswers<R extends Message> implements StreamCall.Outlet<R> {
                 return;
             }
             begin(HttpResponseStatus.OK, true);
-            write("{\"result\":" + GatewayJson.print(next) + "}");
+            write("{\"result\":" + GatewayJson.print(strict ? OwnFields.without(next) : next) + "}");
         }
     }
 

@@ -56,6 +56,7 @@ final class StreamExchange<Q extends Message, R extends Message> {
         this.objects = new JsonObjects(maxObjectBytes);
         this.answers =
                 new StreamAnswers<>(ctx, wire, pool, timer.share(), gateway.maxWaitingBytes(), this::ready, answered);
+        answers.setStrict(gateway.isStrictJson() && !OwnFields.areUsedBy(wire.headers()));
         this.open = gateway.open(answers, wire.headers());
         long nanos = GrpcTimeout.nanos(wire.headers());
         this.timeout = nanos == GrpcTimeout.NONE
@@ -133,7 +134,9 @@ final class StreamExchange<Q extends Message, R extends Message> {
     private void take(StreamGateway.Open<Q> stream, ByteString json) {
         requests++;
         requestsInHand++;
-        CompletableFuture<?> taken = stream.listener().onRequest(gateway.parse(json));
+        Q request = gateway.parse(json);
+        answers.setStrict(answers.isStrict() && !OwnFields.areUsedBy(request));
+        CompletableFuture<?> taken = stream.listener().onRequest(request);
         if (taken.isDone()) {
             requestsInHand--;
         } else {

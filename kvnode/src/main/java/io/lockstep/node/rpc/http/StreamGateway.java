@@ -24,8 +24,10 @@ final class StreamGateway<Q extends Message, R extends Message> {
     private final CallIntake intake;
     private final RpcMetrics.ForMethod metrics;
     private final OpenStreams openStreams;
+    private final boolean strictJson;
 
-    StreamGateway(StreamRpc<Q, R> rpc, MethodDescriptor<?, ?> generated, CallIntake intake) {
+    StreamGateway(StreamRpc<Q, R> rpc, MethodDescriptor<?, ?> generated, CallIntake intake, boolean strictJson) {
+        this.strictJson = strictJson;
         this.rpc = rpc;
         this.requestPrototype = GatewayJson.prototype(generated.getRequestMarshaller());
         this.intake = intake;
@@ -90,6 +92,10 @@ final class StreamGateway<Q extends Message, R extends Message> {
 
     int maxOpenRequests() {
         return rpc.takesOneRequest() ? 1 : rpc.maxOpenRequests();
+    }
+
+    boolean isStrictJson() {
+        return strictJson;
     }
 
     boolean takesOneRequest() {

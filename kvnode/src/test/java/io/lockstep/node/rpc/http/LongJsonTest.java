@@ -13,12 +13,16 @@ import io.lockstep.node.mvcc.ReadView;
 import io.lockstep.node.mvcc.StoredKeys;
 import java.io.IOException;
 import java.nio.file.Path;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class LongJsonTest {
-    private static final ResponseHeader HEADER =
-            ResponseHeader.newBuilder().setMemberId(-3).setRevision(77).build();
+    private static final ResponseHeader HEADER = ResponseHeader.newBuilder()
+            .setMemberId(-3)
+            .setRevision(77)
+            .setStalenessMillis(5)
+            .build();
 
     private static final RequestOp ALL = RequestOp.newBuilder()
             .setRequestRange(RangeRequest.newBuilder()
@@ -30,8 +34,9 @@ class LongJsonTest {
     Path temp;
 
     /** Ranges in a transaction in a transaction, with values short enough to be printed at once and with ones that are not. */
-    @Test
-    void answer_inPieces_isTheTextOfTheWhole() throws Exception {
+    @ParameterizedTest(name = "strict: {0}")
+    @ValueSource(booleans = {false, true})
+    void answer_inPieces_isTheTextOfTheWhole(boolean strict) throws Exception {
         for (int valueBytes : new int[] {0, 700, 90_000}) {
             try (StoredKeys keys = new StoredKeys(temp.resolve(Integer.toString(valueBytes)), 30, valueBytes)) {
                 ReadView view = keys.view();
@@ -44,10 +49,17 @@ class LongJsonTest {
                         .addSuccess(RequestOp.newBuilder()
                                 .setRequestTxn(TxnRequest.newBuilder().addSuccess(ALL)))
                         .build();
-                TxnResponse whole =
-                        view.readTxn(txn).toBuilder().setHeader(HEADER).build();
+                TxnResponse whole = view.readTxn(txn).toBuilder()
+                        .setHeader(
+                                strict
+                                        ? HEADER.toBuilder()
+                                                .clearStalenessMillis()
+                                                .build()
+                                        : HEADER)
+                        .build();
                 AnswerFile file = AnswerFile.create(temp.resolve("answer"), bytes -> {});
-                try (LongJson json = new LongJson(view.write(txn, HEADER, file), TxnResponse.getDefaultInstance())) {
+                try (LongJson json =
+                        new LongJson(view.write(txn, HEADER, file), TxnResponse.getDefaultInstance(), strict)) {
                     assertThat(text(json)).isEqualTo(GatewayJson.print(whole));
                 }
                 view.close();
