@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,8 +26,13 @@ import picocli.CommandLine;
 class AutoTlsTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
-    @TempDir
-    Path directory;
+    /** Relative, since the path of a socket is limited to about 100 bytes, and a checkout may lie deep. */
+    private Path directory;
+
+    @BeforeEach
+    void shortPath(@TempDir Path temporary) {
+        directory = Path.of("").toAbsolutePath().relativize(temporary);
+    }
 
     /** Below the ports that the system gives to connections, one of which could take it before the node does. */
     private static ServerSocket reserve() {
@@ -56,7 +62,7 @@ class AutoTlsTest {
     }
 
     private String kv(String words) {
-        KvRun.Result result = new KvRun(Map.of(), directory).run(words.split(" "));
+        KvRun.Result result = new KvRun(Map.of(), directory.toAbsolutePath()).run(words.split(" "));
         return result.out() + result.err();
     }
 

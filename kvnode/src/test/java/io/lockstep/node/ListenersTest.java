@@ -36,6 +36,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import javax.net.ssl.SSLSocket;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -51,8 +52,13 @@ class ListenersTest {
     private static final String NOT_FOUND = "HTTP/1.1 404";
     private static final String RANGE = "POST /v3/kv/range";
 
-    @TempDir
-    Path directory;
+    /** Relative, since the path of a socket is limited to about 100 bytes, and a checkout may lie deep. */
+    private Path directory;
+
+    @BeforeEach
+    void shortPath(@TempDir Path temporary) {
+        directory = Path.of("").toAbsolutePath().relativize(temporary);
+    }
 
     /** "@" stands for the test's directory. */
     private NodeConfig parse(String line) {
