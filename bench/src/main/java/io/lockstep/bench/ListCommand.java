@@ -1,5 +1,6 @@
 package io.lockstep.bench;
 
+import com.google.common.base.Throwables;
 import com.google.common.collect.Iterators;
 import com.google.protobuf.ByteString;
 import io.lockstep.api.KVGrpc;
@@ -32,13 +33,16 @@ import picocli.CommandLine.Option;
             "Read one long list as a stream and as a single answer.",
             "",
             "Shows the time to the first key and to the last, and the member's memory. Fails if the two differ.",
-            "This process needs a heap of three times the list."
+            "The single answer needs a heap of four times the list in this process: see LOCKSTEP_JVM_OPTIONS."
         },
         mixinStandardHelpOptions = true,
         sortOptions = false)
 final class ListCommand extends ClusterCommand {
     private static final int KEYS_A_TXN = 100;
     private static final int TXN_BYTES = 1 << 20;
+    /** gRPC holds an answer as frames, as one array and as a message. */
+    private static final int HEAP_PER_BYTE = 4;
+
     private static final long SAMPLE_MILLIS = 20;
     private static final RangeRequest ALL = RangeRequest.newBuilder()
             .setKey(ByteString.copyFromUtf8("list/"))
@@ -63,6 +67,12 @@ final class ListCommand extends ClusterCommand {
     public Integer call() throws IOException, InterruptedException {
         within("--megabytes", megabytes, 1, 1_500);
         within("--value-size", valueBytes, 100, 1_000_000);
+        if (Runtime.getRuntime().maxMemory() < megabytes * 1_000_000L * HEAP_PER_BYTE) {
+            int mebibytes = (HEAP_PER_BYTE + 1) * megabytes;
+            return failed("the heap of this process is too small for one answer of " + megabytes
+                    + " MB: run the command with LOCKSTEP_JVM_OPTIONS='-Xmx" + mebibytes
+                    + "m -XX:MaxDirectMemorySize=" + mebibytes + "m', which leaves the members as they are");
+        }
         return measure(cluster -> {
             try (Connections connections =
                     new Connections(LoadSpec.Target.of(cluster.endpoints().subList(0, 1), 1))) {
@@ -163,7 +173,7 @@ final class ListCommand extends ClusterCommand {
 
         Digest digest() {
             if (failure != null) {
-                throw new LoadFailedException("the list could not be read: " + failure);
+                throw new LoadFailedException("the list could not be read: " + Throwables.getRootCause(failure));
             }
             return new Digest(keys, checksum.getValue(), withoutKeys.build());
         }
