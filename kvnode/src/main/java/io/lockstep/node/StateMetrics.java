@@ -14,10 +14,9 @@ import io.prometheus.metrics.model.snapshots.Unit;
 
 /** Metrics of the replicated state, with etcd's names. The apply thread reports, any thread scrapes. */
 final class StateMetrics {
-    private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
+    /** Starts at the empty key, where the first piece of {@code mvcc.KeyCounts} starts, so that no row is read. */
     private static final RangeRequest COUNT_ALL = RangeRequest.newBuilder()
-            .setKey(ZERO)
-            .setRangeEnd(ZERO)
+            .setRangeEnd(ByteString.copyFrom(new byte[1]))
             .setCountOnly(true)
             .build();
 
@@ -39,11 +38,11 @@ final class StateMetrics {
                 .register(registry);
     }
 
-    /** The count comes from the sums that the state keeps, not from a scan. */
+    /** The count comes from the sums that the state keeps in memory. It includes a copy that is under way, since leaving that out takes a scan. */
     static void registerKeys(LiveMetrics metrics, Views views) {
         metrics.gaugeNamedTotal("etcd_debugging_mvcc_keys_total", "Keys at the newest revision.", () -> {
             try (ReadView view = views.acquire()) {
-                return view.range(COUNT_ALL).count();
+                return view.rangeWithCopy(COUNT_ALL).count();
             }
         });
     }

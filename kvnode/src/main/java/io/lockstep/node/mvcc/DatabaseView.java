@@ -142,7 +142,8 @@ public final class DatabaseView implements ReadView {
 
     @Override
     public @Nullable RangeResult rangeWithin(RangeRequest request, long maxBytes) {
-        // The answer to a list of all keys is small, but its rows bring their values: they would push everything else out of the cache.
+        // The answer to a list of all keys is small, but its rows bring their values: they would push everything else
+        // out of the cache.
         RangeExecutor executor = request.getKeysOnly() && request.getLimit() <= 0 ? longRanges() : ranges;
         return within(maxBytes, budget -> executor.execute(request, budget));
     }
