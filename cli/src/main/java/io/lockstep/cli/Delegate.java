@@ -23,6 +23,10 @@ final class Delegate {
 
     static int run(Commands.Row command, List<String> arguments, Console console) {
         String[] words = arguments.stream().map(Bytes::text).toArray(String[]::new);
+        // Their help offers the flag, and only the node has a version of its own.
+        if (!command.name().equals("node") && words.length > 0 && words[words.length - 1].matches("-V|--version")) {
+            return new VersionCommand(console).call();
+        }
         return switch (command.name()) {
             case "node" -> {
                 // Returns when the node has stopped, unless the node ends the process.

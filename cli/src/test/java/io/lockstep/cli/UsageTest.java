@@ -237,6 +237,11 @@ final class UsageTest {
     }
 
     @Test
+    void version_ofACommandOfAnotherModule_isKvs() {
+        assertThat(run("snapshot", "restore", "--version").out()).startsWith("kv version: ");
+    }
+
+    @Test
     void completion_ofBash_isAScriptThatBashCanRead() throws Exception {
         Path script = directory.resolve("completion.bash");
         java.nio.file.Files.writeString(script, run("completion", "bash").out());
