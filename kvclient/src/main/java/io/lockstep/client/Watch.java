@@ -97,8 +97,11 @@ public final class Watch implements AutoCloseable {
         opened.sendMessage(WatchRequest.newBuilder().setCreateRequest(create).build());
     }
 
-    /** Asks how far the watch is. If it is up to date, the listener gets an answer without events. */
-    synchronized void askProgress() {
+    /**
+     * Asks how far the watch is, without blocking. If it is up to date, the listener gets an answer without events. Otherwise,
+     * and before the server has created the watch, nothing comes: ask again.
+     */
+    public synchronized void askProgress() {
         ClientCall<WatchRequest, WatchResponse> asked = created;
         if (asked != null && !over) {
             asked.sendMessage(WatchRequest.newBuilder()
