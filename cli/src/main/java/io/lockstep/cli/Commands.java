@@ -24,8 +24,12 @@ final class Commands {
                     command("get", "GetCommand"),
                     command("put", "PutCommand"),
                     command("del", "DelCommand"),
+                    command("ls", "LsCommand"),
+                    command("history", "HistoryCommand"),
                     command("txn", "TxnCommand"),
-                    command("watch", "WatchCommand")),
+                    command("watch", "WatchCommand"),
+                    command("export", "ExportCommand"),
+                    command("import", "ImportKeysCommand")),
             topic(
                     "Leases, locks and elections",
                     group("lease", "Leases"),

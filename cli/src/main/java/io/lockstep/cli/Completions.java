@@ -23,7 +23,7 @@ import picocli.CommandLine.Model.PositionalParamSpec;
 final class Completions {
     private static final int MOST_KEYS = 100;
     private static final Duration PATIENCE = Duration.ofMillis(500);
-    private static final Set<String> KEYS = Set.of("KEY", "END");
+    private static final Set<String> KEYS = Set.of("KEY", "END", "PREFIX");
 
     private final Console console;
     private final Shared shared;

@@ -13,7 +13,7 @@ final class Explain {
 
     /** @param loggedIn whether the call was a user's, who got a token first */
     static String failure(ClientException failed, boolean loggedIn) {
-        if (failed.reason().equals(NO_SPACE)) {
+        if (isNoSpace(failed)) {
             // The client counts this outcome as unknown, because etcd applies the very write that crosses its quota.
             return NO_SPACE + "; the alarm NOSPACE blocks writes (\"kv alarm list\" names the member): free some space"
                     + " with \"kv compact REVISION --physical\" and \"kv defrag --cluster\", then run \"kv alarm disarm\"";
@@ -30,6 +30,10 @@ final class Explain {
         String advice = advice(failed, loggedIn);
         String what = text(failed) + away(failed.made());
         return advice.isEmpty() ? what : what + "; " + advice;
+    }
+
+    static boolean isNoSpace(ClientException failed) {
+        return failed.reason().equals(NO_SPACE);
     }
 
     /** A wrong password, a missing one or a missing permission: every member would answer the same. */

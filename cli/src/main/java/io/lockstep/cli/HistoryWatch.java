@@ -6,12 +6,13 @@ import io.lockstep.client.KvClient;
 import io.lockstep.client.Watch;
 import io.lockstep.client.WatchListener;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A watch on all keys whose answers the command fetches one by one. The timeout runs only while the command waits for an
+ * A watch whose answers the command fetches one by one. The timeout runs only while the command waits for an
  * answer, so a slow reader of its output can't cause it.
  */
 final class HistoryWatch implements WatchListener, AutoCloseable {
@@ -20,15 +21,25 @@ final class HistoryWatch implements WatchListener, AutoCloseable {
 
     private final Watch watch;
 
+    /** On all keys, with their previous values. */
     HistoryWatch(KvClient site, long firstRevision) {
-        watch = site.watch(
+        this(
+                site,
                 WatchCreateRequest.newBuilder()
                         .setKey(KeyPages.ZERO)
                         .setRangeEnd(KeyPages.ZERO)
                         .setStartRevision(firstRevision)
                         .setPrevKv(true)
-                        .build(),
-                this);
+                        .build());
+    }
+
+    HistoryWatch(KvClient site, WatchCreateRequest request) {
+        watch = site.watch(request, this);
+    }
+
+    /** A watch that has caught up then gets an answer without events. */
+    void askProgress() {
+        watch.askProgress();
     }
 
     /**
@@ -37,21 +48,24 @@ final class HistoryWatch implements WatchListener, AutoCloseable {
      * @throws CommandFailed if the site refuses the watch, or sends nothing in time
      */
     WatchResponse next(Duration timeout) {
+        return poll(timeout)
+                .orElseThrow(() -> new CommandFailed("the list is incomplete: the site has sent no change for "
+                        + timeout.toSeconds() + " s; see \"kv endpoint health\", then run the command again"));
+    }
+
+    /** As {@link #next}, but empty if nothing comes in time. */
+    Optional<WatchResponse> poll(Duration timeout) {
         WatchResponse answer;
         try {
             answer = answers.poll(timeout.toNanos(), TimeUnit.NANOSECONDS);
         } catch (InterruptedException ended) {
             throw Waiting.interrupted();
         }
-        if (answer == null) {
-            throw new CommandFailed("the list is incomplete: the site has sent no change for " + timeout.toSeconds()
-                    + " s; see \"kv endpoint health\", then run the command again");
-        }
-        if (answer.getCanceled() && answer.getCompactRevision() == 0) {
+        if (answer != null && answer.getCanceled() && answer.getCompactRevision() == 0) {
             throw new CommandFailed(
                     "the list is incomplete: the site's changes can't be watched: " + answer.getCancelReason());
         }
-        return answer;
+        return Optional.ofNullable(answer);
     }
 
     @Override

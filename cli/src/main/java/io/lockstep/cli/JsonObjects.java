@@ -1,5 +1,6 @@
 package io.lockstep.cli;
 
+import java.io.InputStream;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -14,12 +15,17 @@ final class JsonObjects {
 
     private static final int QUOTED_CHARS = 30;
 
-    private final String text;
-    private int at;
-    private int line = 1;
+    /** Bounds one object. That is far above the largest request, even with every byte written as an escape. */
+    private static final int MAX_CHARS = 64 << 20;
 
-    JsonObjects(String text) {
-        this.text = text;
+    private static final int MAX_FIELDS = 100;
+
+    private final TextFile text;
+    private int line = 1;
+    private int charsLeft;
+
+    JsonObjects(InputStream file) {
+        this.text = new TextFile(file);
     }
 
     /** The line that the reader is in, from 1. */
@@ -28,16 +34,26 @@ final class JsonObjects {
     }
 
     boolean hasNext() {
-        for (; at < text.length() && BLANK.indexOf(text.charAt(at)) >= 0; at++) {
-            if (text.charAt(at) == '\n' || (text.charAt(at) == '\r' && !text.startsWith("\r\n", at))) {
+        for (int c = text.peek(); c != TextFile.END; c = text.peek()) {
+            if (BLANK.indexOf(c) < 0) {
+                return true;
+            }
+            text.advance();
+            if (c == '\n' || c == '\r') {
                 line++;
             }
+            if (c == '\r' && text.peek() == '\n') {
+                text.advance();
+            }
         }
-        return at < text.length();
+        return false;
     }
 
-    Map<String, String> next() {
+    JsonFields next() {
         Map<String, String> fields = new LinkedHashMap<>();
+        charsLeft = MAX_CHARS;
+        JsonFields.require(
+                !hasNext() || peek() != '[', "this is an array: write one object a line, as jq -c '.[]' does");
         expect('{');
         do {
             String name = string();
@@ -47,22 +63,22 @@ final class JsonObjects {
             if ((quoted || !value.equals("null")) && fields.put(name, value) != null) {
                 throw new IllegalArgumentException("\"" + name + "\" is there twice");
             }
+            JsonFields.require(fields.size() <= MAX_FIELDS, "the object has too many fields");
         } while (skip(','));
         expect('}');
-        return fields;
+        return new JsonFields(fields);
     }
 
     private String word() {
-        int from = at;
+        String found = text.ahead(QUOTED_CHARS);
+        StringBuilder word = new StringBuilder();
         while (Character.isLetterOrDigit(peek()) || "+-.".indexOf(peek()) >= 0) {
-            at++;
+            word.append(take());
         }
-        String word = text.substring(from, at);
-        if (!word.matches("true|false|null|\\d+")) {
-            at = from;
-            throw unexpected("a text in quotes or a whole number");
+        if (!word.toString().matches("true|false|null|\\d+")) {
+            throw unexpected("a text in quotes or a whole number", found);
         }
-        return word;
+        return word.toString();
     }
 
     private String string() {
@@ -80,13 +96,13 @@ final class JsonObjects {
     private char escaped() {
         int known = "\"\\/bfnrt".indexOf(peek());
         if (known >= 0) {
-            at++;
+            text.advance();
             return "\"\\/\b\f\n\r\t".charAt(known);
         }
         if (peek() != 'u') {
             throw unexpected("an escape such as \\n or \\\\");
         }
-        at++;
+        text.advance();
         int code = 0;
         for (int i = 0; i < 4; i++) {
             if (!HexFormat.isHexDigit(peek())) {
@@ -108,32 +124,38 @@ final class JsonObjects {
             throw cutOff();
         }
         boolean found = peek() == wanted;
-        at += found ? 1 : 0;
+        if (found) {
+            text.advance();
+        }
         return found;
     }
 
     private char take() {
         char c = peek();
-        at++;
+        text.advance();
+        if (--charsLeft < 0) {
+            throw new IllegalArgumentException("the object is longer than " + (MAX_CHARS >> 20) + " MiB");
+        }
         return c;
     }
 
     private char peek() {
-        if (at == text.length()) {
+        int c = text.peek();
+        if (c == TextFile.END) {
             throw cutOff();
         }
-        return text.charAt(at);
+        return (char) c;
     }
 
     private static IllegalArgumentException cutOff() {
-        return new IllegalArgumentException("the file is cut off in the middle of a change");
+        return new IllegalArgumentException("the file is cut off in the middle of an object");
     }
 
     private IllegalArgumentException unexpected(String wanted) {
-        String found = text.substring(at, Math.min(text.length(), at + QUOTED_CHARS))
-                .lines()
-                .findFirst()
-                .orElse("");
+        return unexpected(wanted, text.ahead(QUOTED_CHARS));
+    }
+
+    private static IllegalArgumentException unexpected(String wanted, String found) {
         return new IllegalArgumentException("expected " + wanted + " at \"" + found + "\"");
     }
 }

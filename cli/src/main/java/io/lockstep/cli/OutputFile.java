@@ -19,7 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Where binary data goes that the user wants in a file.
+ * Where data goes that the user wants in a file.
  *
  * <p>A file is replaced once all of its new content is on disk, so that a broken transfer leaves the old one. It is the file
  * that is replaced, never a link to it. What is no file, as a pipe or a device, gets the bytes as they come.
@@ -43,14 +43,18 @@ final class OutputFile {
     }
 
     static OutputFile named(String name, Console console) {
-        if (!STANDARD_OUTPUT.contains(name)) {
-            return new OutputFile(console.folder().resolve(name), Optional.empty());
-        }
-        if (console.terminal()) {
+        if (STANDARD_OUTPUT.contains(name) && console.terminal()) {
             throw CommandFailed.usage(
                     "this is binary data, and standard output is a terminal: redirect it, or name a file");
         }
-        return new OutputFile(Path.of(name), Optional.of(console.out()));
+        return ofText(name, console);
+    }
+
+    /** For text, which may also go to a terminal. */
+    static OutputFile ofText(String name, Console console) {
+        return STANDARD_OUTPUT.contains(name)
+                ? new OutputFile(Path.of(name), Optional.of(console.out()))
+                : new OutputFile(console.folder().resolve(name), Optional.empty());
     }
 
     boolean isStandardOutput() {

@@ -109,7 +109,8 @@ final class PutCommand extends ClientCommand {
     private ByteString fromInput() {
         console().prompt("Type the value, and end it with Ctrl-D:");
         try (Progress unused = Progress.paused(console())) {
-            ByteString read = ByteString.readFrom(console().in());
+            // ByteString.readFrom reads on after the end, and so would need a second Ctrl-D.
+            ByteString read = ByteString.copyFrom(console().in().readAllBytes());
             if (read.isEmpty()) {
                 throw CommandFailed.usage("there is no VALUE, and standard input is empty: nothing was written;"
                         + " for an empty value give \"\"");

@@ -1,7 +1,6 @@
 package io.lockstep.cli;
 
 import io.grpc.Status;
-import io.lockstep.api.LeaseTimeToLiveResponse;
 import io.lockstep.api.RangeRequest;
 import io.lockstep.api.ResponseHeader;
 import io.lockstep.api.WatchCreateRequest;
@@ -15,7 +14,6 @@ import io.lockstep.client.WatchListener;
 import io.lockstep.node.ImportedBackup;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -28,8 +26,6 @@ import java.util.concurrent.TimeUnit;
 final class StoreCopy {
     /** A busy store may compact the revision while it is being copied. */
     private static final int TRIES = 3;
-
-    private static final int LEASES_AT_ONCE = 100;
 
     /** A store whose revisions were skipped, by a restore for instance, may have no change at the newest one. */
     private static final long CHANGES_PATIENCE_SECONDS = 10;
@@ -150,17 +146,9 @@ final class StoreCopy {
     }
 
     private void leases(ImportedBackup backup) {
-        List<Long> ids = List.copyOf(backup.leases());
-        for (int from = 0; from < ids.size(); from += LEASES_AT_ONCE) {
-            List<CompletableFuture<LeaseTimeToLiveResponse>> asked = new ArrayList<>();
-            for (long id : ids.subList(from, Math.min(from + LEASES_AT_ONCE, ids.size()))) {
-                asked.add(client.leases().timeToLive(id, false));
-            }
-            for (CompletableFuture<LeaseTimeToLiveResponse> each : asked) {
-                // One that has ended meanwhile has no TTL, gets the shortest, and ends here soon too.
-                backup.grant(Waiting.on(each).getID(), Waiting.on(each).getGrantedTTL());
-            }
-        }
+        // One that has ended meanwhile has no TTL, gets the shortest, and ends here soon too.
+        LeaseLookup.of(client, List.copyOf(backup.leases()))
+                .forEach((id, lease) -> backup.grant(id, lease.getGrantedTTL()));
     }
 
     /** Waits for the changes of one revision, the first that is watched: they come in one answer. */

@@ -124,7 +124,17 @@ final class ScriptsTest {
     void put_withoutValueAtATerminal_saysWhatItWaitsFor() {
         ByteArrayOutputStream shown = new ByteArrayOutputStream();
         PrintStream terminal = new PrintStream(shown, true, UTF_8);
-        InputStream typed = new ByteArrayInputStream("typed".getBytes(UTF_8));
+        InputStream typed = new ByteArrayInputStream("typed".getBytes(UTF_8)) {
+            private int ends;
+
+            @Override
+            public synchronized int read(byte[] bytes, int from, int length) {
+                assertThat(ends).as("a terminal would wait for a second Ctrl-D").isZero();
+                int count = super.read(bytes, from, length);
+                ends += count < 0 ? 1 : 0;
+                return count;
+            }
+        };
         Console console = new Console(typed, terminal, terminal, kv().environment(), folder, false);
 
         try (Shared shell = new Shared(new Connection(), Optional.of(prompt -> ""))) {
