@@ -57,6 +57,15 @@ final class LauncherTest {
     }
 
     @Test
+    void anyCommand_inAFolderThatIsGone_saysSo() throws Exception {
+        Path gone = Files.createDirectory(temporary.resolve("gone"));
+        String script = "cd \"$1\" && rmdir \"$1\" && exec \"$2\" version";
+
+        assertThat(run(Path.of("/bin/sh"), Map.of(), "-c", script, "sh", gone.toString(), home + "/bin/kv"))
+                .endsWith("kv: the current folder has been removed: change to one that exists");
+    }
+
+    @Test
     void node_withoutOptions_hasThoseOfItsFile() throws Exception {
         assertThat(run(Map.of(), "node", "--name", "my node"))
                 .containsExactly(
