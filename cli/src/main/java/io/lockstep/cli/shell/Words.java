@@ -14,7 +14,7 @@ import java.util.List;
 public record Words(List<String> words, int lastBegin, String open) {
     private static final List<String> OPERATORS = List.of("|", "||", "&", "&&", ";", ">", ">>", "<", "<<");
     private static final String IN_DOUBLE_QUOTES = "\"\\$`";
-    private static final String SPECIAL = " \t\"'\\#|&;<>*?$`!(){}[]~";
+    private static final String SPECIAL = " \t\r\"'\\#|&;<>*?$`!(){}[]~";
 
     /** The line cannot be read; the message is one line. */
     public static final class NotReadable extends Exception {

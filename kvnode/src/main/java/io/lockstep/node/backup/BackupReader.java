@@ -132,7 +132,7 @@ public final class BackupReader {
             return;
         }
         String name = entry.getName();
-        if (!name.matches("[A-Za-z0-9_.-]+") || name.startsWith(".")) {
+        if (!name.matches("[A-Za-z0-9_.-]{1,255}") || name.startsWith(".") || Files.exists(directory.resolve(name))) {
             throw damaged("the name of a file in it");
         }
         Path target = directory.resolve(name);

@@ -2,6 +2,7 @@ package io.lockstep.node.config;
 
 import java.io.IOException;
 import java.io.StringReader;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Properties;
@@ -35,6 +36,19 @@ final class SettingsFile {
      * @param known names of all settings
      */
     static List<Line> lines(String text, Set<String> known) throws UnreadableException {
+        List<Line> lines = parse(text, known);
+        for (Line line : lines) {
+            // No flag or variable can hold these, and no path may.
+            if (line.value().indexOf('\0') >= 0
+                    || !StandardCharsets.UTF_8.newEncoder().canEncode(line.value())) {
+                throw new UnreadableException(
+                        "the value of " + line.name() + " has a zero byte or half a character: remove it", true);
+            }
+        }
+        return lines;
+    }
+
+    private static List<Line> parse(String text, Set<String> known) throws UnreadableException {
         try {
             return new YamlLines(text).read();
         } catch (YamlLines.NoMapping e) {
