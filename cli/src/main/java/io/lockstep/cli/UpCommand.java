@@ -117,8 +117,9 @@ final class UpCommand implements Callable<Integer> {
     }
 
     private static boolean hasLevel(List<Optional<StatusResponse>> statuses) {
-        return statuses.stream().anyMatch(Optional::isPresent)
-                && StatusCommand.upgrade(statuses).isEmpty();
+        return statuses.stream()
+                .allMatch(status -> status.isPresent()
+                        && StatusCommand.upgrade(List.of(status)).isEmpty());
     }
 
     private static List<Integer> ports(LocalSite site, int count) throws IOException {
