@@ -41,7 +41,7 @@ final class YamlLines {
 
     /** What a backslash may stand before in a properties file with a meaning of its own; a line's end for one. */
     private static final Pattern ESCAPED =
-            Pattern.compile("(?:[^\\\\\\n]|\\\\(?:[\\\\ :=#!tnrf]|u[0-9a-fA-F]{4}|\\n))*");
+            Pattern.compile("(?:[^\\\\\\n]|\\\\(?:[\\\\ :=#!tnrf]|u[0-9a-fA-F]{4}|\\n))*+");
 
     /** The section of discovery has the most: discovery-config.client.secure.cert. */
     private static final int MAX_DEPTH = 4;
