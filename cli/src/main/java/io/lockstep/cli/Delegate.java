@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -33,17 +32,21 @@ final class Delegate {
                 call(command, "main", words, "the node failed: ");
                 yield CommandFailed.DONE;
             }
-            case "snapshot status" -> backup(command, "status", words);
-            case "snapshot restore" -> backup(command, "restore", words);
+            case "snapshot status" -> backup(command, "status", words, console);
+            case "snapshot restore" -> backup(command, "restore", words, console);
             case "example" -> example(command, words, console);
             default -> line(command, console).execute(words);
         };
     }
 
     /** The server's own code reads and restores backups: a server need not be running. */
-    private static int backup(Commands.Row command, String action, String[] arguments) {
+    private static int backup(Commands.Row command, String action, String[] arguments, Console console) {
         String[] words = Stream.concat(Stream.of(action), Stream.of(arguments)).toArray(String[]::new);
-        return (int) Objects.requireNonNull(call(command, "run", words, "the backup could not be used: "));
+        try {
+            return BackupProgress.run(words, console);
+        } catch (LinkageError absent) {
+            throw missing(command, absent);
+        }
     }
 
     private static @Nullable Object call(Commands.Row command, String method, String[] words, String ifItFails) {
