@@ -67,11 +67,10 @@ final class EtcdSettings {
         add("max-learners", new Fate.Renamed("experimental-max-learners"));
 
         refuse("discovery discovery-endpoints", NEVER, "name the members with initial-cluster or discovery-srv");
-        refuse("enable-v2", OFF, "remove it, and have the clients use the v3 API (in Patroni, the section etcd3)");
-        refuse("enable-v2v3", NEVER, "remove it, and have the clients use the v3 API");
         refuse("proxy", OFF, "a node is always a member; clients may name several endpoints");
         refuse("config", NEVER, "name the file with config-file");
 
+        ignore("enable-v2 enable-v2v3", "only the v3 API is served; in Patroni, use the section etcd3");
         ignore("""
                 backend-batch-interval backend-batch-limit backend-bbolt-freelist-type
                 bootstrap-defrag-threshold-megabytes compaction-batch-limit compaction-sleep-interval memory-mlock

@@ -141,7 +141,7 @@ class EtcdSettingsTest {
         NodeConfig config =
                 flags("-name a --name=b -enable-pprof -listen-client-urls=http://127.0.0.1:1,http://127.0.0.1:1,"
                         + " --logger zap -quota-backend-bytes -1 --initial-cluster b=http://127.0.0.1:2380, --cert-file="
-                        + " --experimental-max-learners=2 --max-learners 3 --enable-v2=false --max-txn-ops=0x1_0"
+                        + " --experimental-max-learners=2 --max-learners 3 --enable-v2=true --max-txn-ops=0x1_0"
                         + " --experimental-corrupt-check-time=.5m1500000us --client-cert-auth false");
         assertThat(config.name()).isEqualTo("b");
         assertThat(config.listenClientUrls()).extracting(HostPort::port).containsExactly(1);
@@ -175,8 +175,8 @@ class EtcdSettingsTest {
 
     @Test
     void refusedValue_thatAFlagReplaces_doesNotCount() {
-        parse(Map.of("ETCD_ENABLE_V2", "true"), "--enable-v2=false");
-        assertThat(sources.warnings()).singleElement().asString().endsWith("are ignored: --enable-v2");
+        parse(Map.of("ETCD_PROXY", "on"), "--proxy=off");
+        assertThat(sources.warnings()).singleElement().asString().endsWith("are ignored: --proxy");
     }
 
     @ParameterizedTest

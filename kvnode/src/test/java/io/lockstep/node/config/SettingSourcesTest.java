@@ -130,7 +130,7 @@ class SettingSourcesTest {
 
     /** Passed over, they would leave a port open, or bootstrap a cluster that is not wanted. */
     @ParameterizedTest
-    @ValueSource(strings = {"proxy: on", "discovery: https://discovery.example/token", "enable-v2: true"})
+    @ValueSource(strings = {"proxy: on", "discovery: https://discovery.example/token"})
     void settingOfEtcd_thatSomebodyReliesOn_isRefusedWithWhatToDo(String line) {
         file("name: n1", line);
         assertThatThrownBy(() -> sources.checkFirstStart(directory))
