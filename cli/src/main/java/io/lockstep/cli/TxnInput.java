@@ -28,8 +28,8 @@ import picocli.CommandLine.ParameterException;
  *
  * </pre>
  *
- * Input that is empty, is cut off or continues after the end is refused, so that a part of a transaction is never written. Only the last blank
- * line may be missing, and only if the last section writes nothing.
+ * Input that is empty, is cut off or continues after the end is refused. Only the last blank line may be missing, since scripts for 0.2.0
+ * leave it out.
  */
 final class TxnInput {
     /** The largest value of {@code --max-txn-ops}. */
@@ -65,9 +65,12 @@ final class TxnInput {
         if (txn.getCompareCount() + txn.getSuccessCount() + txn.getFailureCount() == 0) {
             throw refused("the input is empty; " + FORM);
         }
-        if (lacksLastSection
-                || (lacksLastLine && !txn.getFailureList().stream().allMatch(RequestOp::hasRequestRange))) {
+        if (lacksLastSection) {
             throw refused("the input ends after line " + lineNumber + ", and may be cut off; " + FORM);
+        }
+        if (lacksLastLine && !txn.getFailureList().stream().allMatch(RequestOp::hasRequestRange)) {
+            console.note("kv: the transaction is taken to end with line " + lineNumber
+                    + "; add a blank line to show that it is whole");
         }
         return txn.build();
     }

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lockstep.api.TxnRequest;
 import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -55,7 +56,6 @@ final class TxnInputTest {
         mod("a") > "0"//                  | ends after line 2
         /put a 1/                         | ends after line 2
         /put a 1/put b 2                  | line 3 (put b 2) has no line end
-        mod("a") > "0"//put a 1//put b 2/ | ends after line 5
         /put a 1//put b 2//put c 3/       | line 6 (put c 3) follows the end
         ///put c 3///                     | line 4 (put c 3) follows the end
         /put a "open///                   | line 2 (put a "open): the quote " is not closed
@@ -85,6 +85,18 @@ final class TxnInputTest {
     void read_lastSectionWritesNothing_needsNoLastBlankLine(String input) throws IOException {
         assertThat(read(input.replace('/', '\n')).toBuilder().clearFailure().build())
                 .isEqualTo(read("mod(\"a\") != \"0\"\n\nput a 1\n\n\n"));
+    }
+
+    @Test
+    void read_lastSectionWritesAndLacksItsBlankLine_isAcceptedWithANote() throws IOException {
+        String text = "mod(a) > 0\n\nput a 1\n\nput b 2\n";
+        ByteArrayOutputStream said = new ByteArrayOutputStream();
+        PrintStream out = new PrintStream(said, true, UTF_8);
+        Console console =
+                new Console(new ByteArrayInputStream(text.getBytes(UTF_8)), out, out, Map.of(), Path.of("."), false);
+
+        assertThat(new TxnInput(console, false).read()).isEqualTo(read(text + "\n"));
+        assertThat(said.toString(UTF_8)).contains("end with line 5");
     }
 
     @Test
