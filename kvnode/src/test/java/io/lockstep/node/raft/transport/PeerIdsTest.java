@@ -29,7 +29,7 @@ class PeerIdsTest {
 
     @ParameterizedTest
     @ValueSource(
-            strings = {"::1:2380", "[::]:2380", "0.0.0.0:1", "[fe80::1%eth0]:1", "[n1]:1", "n_1:1", "n1", "n1:0", ":1"})
+            strings = {"::1:2380", "[::]:2380", "0.0.0.0:1", "[fe80::1%eth0]:1", "[n1]:1", "n~1:1", "n1", "n1:0", ":1"})
     void addressThatOthersCantReach_isRefused(String typed) {
         assertThatThrownBy(() -> PeerAddress.parse(typed, 0)).isInstanceOf(IllegalArgumentException.class);
     }
