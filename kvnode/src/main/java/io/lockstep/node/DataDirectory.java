@@ -34,7 +34,7 @@ final class DataDirectory implements AutoCloseable {
 
     /** All that a directory may contain whose permissions this class changes. */
     private static final Pattern OWN_NAME = Pattern.compile(
-            "(LOCK|FORMAT|JOIN|RESTORED|FORCED|NEXT|EMBEDDED|raft|state|backup|answers|native|fixtures|lost\\+found)(\\.tmp)?");
+            "(LOCK|FORMAT|JOIN|RESTORED|RESTORING|FORCED|NEXT|EMBEDDED|raft|state|backup|answers|native|fixtures|lost\\+found)(\\.tmp)?");
 
     private static final int STICKY = 01000;
     private static final int SET_GROUP = 02000;

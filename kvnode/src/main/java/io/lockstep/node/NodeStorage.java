@@ -35,6 +35,7 @@ final class NodeStorage {
     NodeStorage(NodeSetup setup) throws IOException, RaftStartException {
         NodeConfig config = setup.config();
         OpenParts parts = setup.parts();
+        UnfinishedRestore.refuse(config.dataDirectory());
         directory = parts.opened(DataDirectory.open(config.dataDirectory())).path();
         FreePorts.require(config);
         NativeCode.load(directory);

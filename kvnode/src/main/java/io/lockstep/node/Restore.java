@@ -13,13 +13,11 @@ import io.lockstep.node.config.HostPort;
 import io.lockstep.node.raft.DurableFiles;
 import io.lockstep.proto.backup.BackupManifest;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.stream.Stream;
 
 /**
  * Makes a backup the first state of a member of a new cluster. Each founder is restored separately, from the same file
@@ -84,11 +82,21 @@ public record Restore(
     }
 
     BackupManifest from(Path file, ReadListener listener) throws IOException {
-        List<Path> before = requireEmpty();
+        try (UnfinishedRestore unfinished = UnfinishedRestore.begin(directory)) {
+            BackupManifest manifest = restore(file, listener);
+            unfinished.finish();
+            return manifest;
+        } catch (StateOpenException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+
+    private BackupManifest restore(Path file, ReadListener listener) throws IOException {
         if (EtcdStore.isAt(file)) {
             EtcdStore.Digest digest = skipDigest ? EtcdStore.Digest.IGNORED : EtcdStore.Digest.REQUIRED;
             try (EtcdStore store = EtcdStore.open(file, digest, listener)) {
-                return write(before, () -> convert(store, listener));
+                NativeCode.load(directory);
+                return convert(store, listener);
             }
         }
         BackupReader.Backup backup = BackupSummary.check(file, skipDigest, listener);
@@ -97,10 +105,9 @@ public record Restore(
         } catch (StateOpenException e) {
             throw new BackupException(String.valueOf(e.getMessage()));
         }
-        return write(before, () -> {
-            found(backup.digest(), database -> BackupReader.unpack(file, database, skipDigest, listener));
-            return backup.manifest();
-        });
+        NativeCode.load(directory);
+        found(backup.digest(), database -> BackupReader.unpack(file, database, skipDigest, listener));
+        return backup.manifest();
     }
 
     private BackupManifest convert(EtcdStore store, ReadListener listener) throws IOException {
@@ -124,53 +131,5 @@ public record Restore(
                 new RestoredState.Changes(
                         founders.clusterId(), Wiring.recordsOf(founders), bumpRevisions, markCompacted, sourceUrls));
         RestoreMark.write(directory, origin);
-    }
-
-    @FunctionalInterface
-    private interface Writing {
-        BackupManifest run() throws IOException;
-    }
-
-    /** Creates the data directory and fills it, completely or not at all. */
-    private BackupManifest write(List<Path> before, Writing writing) throws IOException {
-        DataDirectory.create(directory);
-        try {
-            NativeCode.load(directory);
-            return writing.run();
-        } catch (StateOpenException e) {
-            undo(before, e);
-            throw new IOException(e.getMessage(), e);
-        } catch (IOException | RuntimeException e) {
-            undo(before, e);
-            throw e;
-        }
-    }
-
-    /** Deletes the files of a failed restore. Keeps the directory itself, which may be a link or a mount point. */
-    private void undo(List<Path> before, Exception why) {
-        try (Stream<Path> now = Files.list(directory)) {
-            for (Path made : now.filter(file -> !before.contains(file)).toList()) {
-                DurableFiles.delete(made);
-            }
-        } catch (IOException e) {
-            why.addSuppressed(e);
-        }
-    }
-
-    /** Checks that the data directory is empty, apart from a new disk's lost+found, and returns its entries. */
-    private List<Path> requireEmpty() throws IOException {
-        if (!Files.exists(directory)) {
-            return List.of();
-        }
-        try (Stream<Path> entries = Files.list(directory)) {
-            List<Path> found = entries.toList();
-            for (Path entry : found) {
-                if (!entry.getFileName().toString().equals(DataDirectory.LOST_AND_FOUND)) {
-                    throw new ConfigException("--data-dir: \"" + directory + "\" is not empty, it has "
-                            + entry.getFileName() + ": move that directory away, or name a new one");
-                }
-            }
-            return found;
-        }
     }
 }

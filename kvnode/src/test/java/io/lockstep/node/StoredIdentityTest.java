@@ -16,6 +16,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -138,6 +139,27 @@ class StoredIdentityTest {
 
         nodes.awaitMembers("a", "a", "b");
         assertThat(nodes.keys("b")).containsExactly("k");
+    }
+
+    @Test
+    void restore_interrupted_keepsTheNodeFromStartingAndCanBeRepeated() throws IOException {
+        Path file = backup();
+        Path left = nodes.directory("a");
+        UnfinishedRestore running = UnfinishedRestore.begin(temp.resolve("running"));
+        try (running;
+                Stream<Path> files = Files.list(temp.resolve("running"))) {
+            Files.createDirectories(left.resolve("state/db-1"));
+            for (Path each : files.toList()) {
+                Files.createFile(left.resolve(each.getFileName()));
+            }
+            assertThatThrownBy(() -> restore(file, "running", "running")).hasMessageContaining("is in use");
+        }
+
+        assertThatThrownBy(() -> nodes.start(nodes.settings("a", "a"))).hasMessageContaining("was interrupted");
+
+        restore(file, "a", "a");
+        nodes.start(nodes.settings("a", "a"));
+        assertThat(nodes.keys("a")).containsExactly("k");
     }
 
     @Test
