@@ -13,6 +13,7 @@ import io.lockstep.proto.failure.Reason;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -64,6 +65,10 @@ final class ExportCommand extends ClientCommand {
                 client.sync().range(read.first(range).setCountOnly(true).build());
         long revision = read.revisionOf(counted);
         OutputFile target = OutputFile.ofText(Bytes.text(file), console());
+        if (counted.getCount() == 0 && target.hasContent()) {
+            throw new CommandFailed("no key has the prefix " + Bytes.quoted(prefix) + ", so " + Bytes.text(file)
+                    + " stays as it is: check the prefix, or delete the file");
+        }
         try {
             target.write(stream -> write(client, new KeyPages(client, revision, range), counted.getCount(), stream));
         } catch (ClientException failed) {
@@ -77,7 +82,8 @@ final class ExportCommand extends ClientCommand {
         if (!target.isStandardOutput()) {
             out.line("exported " + SitePrinter.number(counted.getCount()) + " keys at revision " + revision + " to "
                     + Bytes.text(file));
-        } else if (counted.getCount() == 0) {
+        }
+        if (counted.getCount() == 0) {
             console().note("no key has the prefix " + Bytes.quoted(prefix));
         }
         return CommandFailed.DONE;
@@ -91,6 +97,12 @@ final class ExportCommand extends ClientCommand {
                 done += page.size();
                 progress.count(done, total, "keys");
             }
+        } catch (ClientException failed) {
+            // An import behind a pipe sees no exit code.
+            stream.write(("{\"" + ExportReader.INCOMPLETE + "\":\"the export has failed\"}\n")
+                    .getBytes(StandardCharsets.UTF_8));
+            stream.flush();
+            throw failed;
         }
     }
 

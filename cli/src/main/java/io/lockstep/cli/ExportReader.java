@@ -10,6 +10,9 @@ import java.util.Optional;
 
 /** Reads the keys of a file of {@code kv export} one by one, also if an editor or Windows has saved it. */
 final class ExportReader {
+    /** The field of the line with which a failed export ends. */
+    static final String INCOMPLETE = "incomplete";
+
     /** The longest lease that a server grants. */
     private static final long MAX_TTL_SECONDS = 9_000_000_000L;
 
@@ -35,6 +38,7 @@ final class ExportReader {
     }
 
     private ExportedKey key(JsonFields fields) {
+        require(fields.bytes(INCOMPLETE).isEmpty(), "the export has failed here, and lacks keys; export again");
         ByteString key = fields.bytes("key").orElse(ByteString.EMPTY);
         Optional<ByteString> value = fields.bytes("value");
         long lease = fields.number("lease", 16);

@@ -14,7 +14,6 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Optional;
 import java.util.Set;
 
@@ -59,6 +58,11 @@ final class OutputFile {
 
     boolean isStandardOutput() {
         return standard.isPresent();
+    }
+
+    /** Whether this is a file with content, which would be replaced. */
+    boolean hasContent() {
+        return !isStandardOutput() && Files.isRegularFile(path) && path.toFile().length() > 0;
     }
 
     /** A folder for as much data as the file will take: the file's own, if it is a file. */
@@ -109,18 +113,18 @@ final class OutputFile {
     }
 
     private static void replace(Path target, Content content) throws IOException {
-        Path part = target.resolveSibling(target.getFileName() + ".part");
         Path parent = target.toAbsolutePath().getParent();
         if (parent != null && Files.notExists(parent)) {
             throw new NoSuchFileException(parent.toString());
         }
+        // Its name is unique, since two commands may write the same file. Nobody else may read it: a backup has all
+        // keys, and the
+        // users' passwords, if only as hashes.
+        Path part =
+                Files.createTempFile(target.toAbsolutePath().resolveSibling(""), target.getFileName() + ".", ".part");
+        part.toFile().deleteOnExit();
         try {
-            Files.deleteIfExists(part);
-            // Nobody else may read it: a backup has all keys, and the users' passwords, if only as hashes.
-            try (FileChannel channel = FileChannel.open(
-                    part,
-                    Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
-                    PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")))) {
+            try (FileChannel channel = FileChannel.open(part, StandardOpenOption.WRITE)) {
                 stream(content, Channels.newOutputStream(channel));
                 channel.force(true);
             }

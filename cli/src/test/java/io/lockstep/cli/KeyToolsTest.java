@@ -14,6 +14,7 @@ import io.lockstep.client.KeyRange;
 import io.lockstep.client.KvClient;
 import io.lockstep.node.config.NodeLimits;
 import io.lockstep.node.embedded.EmbeddedCluster;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -148,6 +149,38 @@ final class KeyToolsTest {
         assertThat(kv.run("export", "", "kept.jsonl", "--rev", "999999").exitCode())
                 .isOne();
         assertThat(file).hasContent("old");
+    }
+
+    @Test
+    void export_ofNoKeys_leavesTheOldFile() throws IOException {
+        Path file = Files.writeString(folder.resolve("good.jsonl"), "old");
+
+        assertThat(kv.run("export", "mistyped/", "good.jsonl").err()).contains("stays as it is");
+        assertThat(file).hasContent("old");
+    }
+
+    @Test
+    void export_failsHalfWayInAPipe_isRefusedByTheImport() {
+        // Large values make the second page short, so the third one is requested after the first was written.
+        String file = IntStream.range(1000, 1300)
+                .mapToObj(i -> line("half/" + i, i < 1100 ? "x".repeat(45_000) : "v"))
+                .collect(Collectors.joining());
+        out(kv.runWithInput(file, "import"));
+        ByteArrayOutputStream compacting = new ByteArrayOutputStream() {
+            @Override
+            public synchronized void write(byte[] bytes, int from, int length) {
+                client.sync().compact(put("half0", ""), true);
+                super.write(bytes, from, length);
+            }
+        };
+
+        KvRun.Result export = kv.run("", compacting, "export", "half/");
+
+        assertThat(export.exitCode()).isOne();
+        assertThat(kv.runWithInput(export.out(), "import", "--prefix", "half/", "--to", "part/")
+                        .err())
+                .contains("the export has failed here");
+        assertThat(keys("part/")).isEmpty();
     }
 
     @Test

@@ -16,7 +16,10 @@ record KvRun(Map<String, String> environment, Path folder) {
     }
 
     Result runWithInput(String input, String... words) {
-        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        return run(input, new ByteArrayOutputStream(), words);
+    }
+
+    Result run(String input, ByteArrayOutputStream out, String... words) {
         ByteArrayOutputStream err = new ByteArrayOutputStream();
         Console console = new Console(
                 new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8)),

@@ -70,6 +70,16 @@ class OutputFileTest {
     }
 
     @Test
+    void secondWriter_failsWhileTheFirstWrites_doesNotDisturbIt() throws Exception {
+        file("backup").write(out -> {
+            assertThatThrownBy(() -> file("backup").write(BROKEN)).hasMessage("the member is gone");
+            NEW.writeTo(out);
+        });
+
+        assertThat(folder.resolve("backup")).hasContent("new");
+    }
+
+    @Test
     void namedPipe_getsTheBytesAndStays() throws Exception {
         Path pipe = folder.resolve("pipe");
         assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor())
