@@ -58,6 +58,9 @@ public record Endpoint(String host, int port, boolean tls) {
      */
     public static Endpoint parse(String text) {
         String rest = text.strip();
+        if (rest.contains("@") && !rest.startsWith("unix")) {
+            throw bad("***" + rest.substring(rest.lastIndexOf('@')), "a user and a password can't be part of it");
+        }
         // "unix:2379" is a host with its port.
         if (rest.startsWith("unix") && rest.matches("unixs?:(?!\\d+$).*")) {
             return unixSocket(rest);

@@ -55,7 +55,14 @@ record NodeIdentity(long clusterId, long memberId, PeerAddress address, List<Mem
             return withoutState(config);
         }
         NodeIdentity stored = stored(config, state.get());
-        return alone.moveIfAsked(stored).orElseGet(() -> stored.comparedWith(config));
+        NodeIdentity identity = alone.moveIfAsked(stored).orElseGet(() -> stored.comparedWith(config));
+        boolean isAlone = identity.firstMembers.size() == 1
+                && identity.firstMembers.get(0).getMemberId() == identity.memberId;
+        if (isAlone && config.initialCluster().size() > 1) {
+            LOG.warn("--initial-cluster is ignored: by its data directory, this member is a cluster of one. Others join"
+                    + " it after \"kv member add\"");
+        }
+        return identity;
     }
 
     private static NodeIdentity stored(NodeConfig config, StoredState state) throws IOException, RaftStartException {
@@ -140,10 +147,6 @@ record NodeIdentity(long clusterId, long memberId, PeerAddress address, List<Mem
                             + " can't reach it there, add a member under the new address (docs/members.md)",
                     advertised,
                     address.hostPort());
-        }
-        if (firstMembers.size() == 1 && config.initialCluster().size() > 1) {
-            LOG.warn("--initial-cluster is ignored: by its data directory, this member is a cluster of one. Others join"
-                    + " it after \"kv member add\"");
         }
         return this;
     }

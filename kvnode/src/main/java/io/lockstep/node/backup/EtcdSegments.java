@@ -174,6 +174,7 @@ final class EtcdSegments {
 
     private static BackupException damaged(Path file, long at) {
         return new BackupException(file + " of etcd's log is damaged at byte " + at
-                + ": use another member's directory, or " + EtcdLog.ASK_ETCD);
+                + ": use another member's directory. Otherwise keep a copy of this one, and " + EtcdLog.ASK_ETCD
+                + "; etcd may drop all writes after the damage");
     }
 }

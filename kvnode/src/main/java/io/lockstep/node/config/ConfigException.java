@@ -19,7 +19,8 @@ public final class ConfigException extends IllegalArgumentException {
     }
 
     static ConfigException of(String setting, Object value, String what) {
-        return new ConfigException("--" + setting + ": \"" + value + "\" " + what, setting);
+        String shown = String.valueOf(value).replaceAll("://[^,]*@", "://***@"); // a URL may hold a password
+        return new ConfigException("--" + setting + ": \"" + shown + "\" " + what, setting);
     }
 
     /** The one that is wrong, without dashes; empty: several do not fit together. */

@@ -166,7 +166,7 @@ public final class EmbeddedConfig {
      * that has no peers needs none that can be reached.
      */
     private HostPort madeUpAddress() {
-        EtcdData.refuse(dataDirectory);
+        EtcdData.refuse(dataDirectory, "", Map.of());
         Path file = dataDirectory.resolve(IDENTITY_FILE);
         try {
             if (!Files.exists(file)) {

@@ -53,7 +53,7 @@ public record NodeConfig(
         if (name.isBlank()) {
             throw ConfigException.of("name", name, "must not be empty");
         }
-        EtcdData.refuse(dataDirectory);
+        EtcdData.refuse(dataDirectory, name, initialCluster);
         // A node that has data takes its identity from there. It checks again if the data turns out to be empty.
         if (!Founding.isOver(dataDirectory)) {
             Founding.check(name, advertisePeerUrl, initialCluster);

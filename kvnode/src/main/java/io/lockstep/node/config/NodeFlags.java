@@ -1,5 +1,6 @@
 package io.lockstep.node.config;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -46,7 +47,7 @@ public final class NodeFlags {
         PortFlags ports = new PortFlags(flags);
         HostPort listenPeer = ports.peerUrl();
         Path directory = flags.given(Settings.DATA_DIR)
-                .orElseGet(() -> inPlaceOfEtcd ? Path.of(name + ".etcd") : Settings.standardDataDirectory(name));
+                .orElseGet(() -> inPlaceOfEtcd ? directoryOfEtcd(name) : Settings.standardDataDirectory(name));
         FirstMembers first = firstMembers(name, directory, advertisePeer(name, listenPeer));
         List<HostPort> listenClients = flags.value(Settings.LISTEN_CLIENT_URLS);
         return new NodeConfig(
@@ -181,5 +182,16 @@ public final class NodeFlags {
     /** {@code NAME=URL,NAME=URL}, as {@code --initial-cluster} has it. */
     public static Map<String, HostPort> members(String text) {
         return Settings.INITIAL_CLUSTER.parse(text);
+    }
+
+    /** A restore has the default of "kv node", and its data must not be passed over. */
+    private static Path directoryOfEtcd(String name) {
+        Path directory = Path.of(name + ".etcd");
+        Path own = Settings.standardDataDirectory(name);
+        if (!Files.exists(directory) && Founding.isOver(own)) {
+            throw new ConfigException("--data-dir: the default, \"" + directory + "\", does not exist, but \"" + own
+                    + "\" holds data: give --data-dir " + own + ", or for an empty member --data-dir " + directory);
+        }
+        return directory;
     }
 }

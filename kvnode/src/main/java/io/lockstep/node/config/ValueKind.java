@@ -77,9 +77,13 @@ record ValueKind<T>(
 
     /** Several words with commas between them. */
     static ValueKind<List<String>> list(String label) {
-        return of(
-                label + "[," + label + "]",
-                (setting, text) -> parts(text).stream().map(String::strip).toList());
+        return of(label + "[," + label + "]", (setting, text) -> {
+            // Variables that are not set leave such a list, and an empty one admits everybody.
+            if (!text.isBlank() && parts(text).isEmpty()) {
+                throw ConfigException.of(setting, text, "has only commas: name something, or leave the setting out");
+            }
+            return parts(text).stream().map(String::strip).toList();
+        });
     }
 
     /** {@code NAME=URL,NAME=URL} */

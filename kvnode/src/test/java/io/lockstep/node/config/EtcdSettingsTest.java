@@ -165,6 +165,8 @@ class EtcdSettingsTest {
                 "--initial-cluster=, | is not NAME=URL",
                 "--corrupt-check-time=9999999999h | is not a time",
                 "--max-txn-ops=1.5e0 | is not a whole number",
+                "--client-cert-allowed-cn=, | has only commas",
+                "--advertise-client-urls=http://u:secret@h:1 | \"http://***@h:1\"",
                 "--feature-gates=InitialCorruptCheck | is not NAME=true or NAME=false",
                 "--feature-gates=InitialCorruptCheck=yes | is neither",
                 "--feature-gates=InitialCoruptCheck=true | \"InitialCoruptCheck\" is no feature gate",

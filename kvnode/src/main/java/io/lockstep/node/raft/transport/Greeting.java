@@ -55,7 +55,7 @@ final class Greeting {
         if (hello.getClusterId() != config.cluster().id()) {
             return "cluster id " + Long.toHexString(hello.getClusterId()) + " is not "
                     + Long.toHexString(config.cluster().id())
-                    + ": the two belong to different clusters; check the initial cluster and its token";
+                    + ": the two belong to different clusters; check the initial cluster and its token, and that both were restored from the same data, if any";
         }
         PeerMember self = config.me();
         if (hello.getToMember() != self.memberId()

@@ -1,0 +1,44 @@
+package io.lockstep.node.config;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class EtcdDataTest {
+    @TempDir
+    Path directory;
+
+    private void file(String name, long millis) throws IOException {
+        Path file = directory.resolve(name);
+        Files.createDirectories(file.getParent());
+        Files.setLastModifiedTime(Files.write(file, new byte[0]), FileTime.fromMillis(millis));
+    }
+
+    @Test
+    void refuse_etcdHasRunSinceTheRestore_advisesAnotherOne() throws IOException {
+        file("member/wal/0.wal", 1_000);
+        file("lockstep/RESTORED", 2_000);
+        assertThatThrownBy(() -> EtcdData.refuse(directory, "a", Map.of()))
+                .hasMessageEndingWith("make that the --data-dir");
+
+        file("member/wal/0.wal", 3_000);
+
+        assertThatThrownBy(() -> EtcdData.refuse(directory, "a", Map.of())).hasMessageContaining("etcd has run since");
+    }
+
+    @Test
+    void refuse_memberDirectoryOfOneOfSeveral_namesThemInTheCommand() throws IOException {
+        file("snap/db", 1_000);
+        Map<String, HostPort> members =
+                Map.of("a", new HostPort("h1", 2380, false), "b", new HostPort("h2", 2380, true));
+
+        assertThatThrownBy(() -> EtcdData.refuse(directory, "b", members))
+                .hasMessageContaining("lockstep --name b --initial-cluster a=http://h1:2380,b=https://h2:2380\"");
+    }
+}
