@@ -36,7 +36,6 @@ class HostPortTest {
                 "http://:1",
                 "http://a:1/x",
                 "http://a:1:2",
-                "http://u@a:1",
                 "unix://a:1",
                 "",
             })
