@@ -2,11 +2,9 @@ package io.lockstep.bench.micro;
 
 import io.lockstep.jepsen.cluster.RunFolder;
 import io.lockstep.node.apply.ApplyListener;
-import io.lockstep.node.apply.CommandResult;
 import io.lockstep.node.apply.ReplicatedState;
 import io.lockstep.node.apply.StateConfig;
 import io.lockstep.node.apply.StateLimits;
-import io.lockstep.node.auth.AuthEvent;
 import io.lockstep.node.mvcc.ReadView;
 import io.lockstep.proto.log.Command;
 import io.lockstep.proto.log.MemberRecord;
@@ -42,7 +40,7 @@ final class StateOnDisk implements AutoCloseable {
                         .setName("bench")
                         .build()),
                 StateLimits.defaults());
-        this.state = ReplicatedState.open(config, new Silent(), System::nanoTime, Runnable::run);
+        this.state = ReplicatedState.open(config, ApplyListener.NOBODY, System::nanoTime, Runnable::run);
         this.index = state.appliedIndex();
         for (int from = 0; from < keys; from += KEYS_PER_ENTRY) {
             List<Command> puts = new ArrayList<>();
@@ -78,19 +76,5 @@ final class StateOnDisk implements AutoCloseable {
     public void close() throws IOException {
         state.close();
         RunFolder.deleteTree(folder);
-    }
-
-    private static final class Silent implements ApplyListener {
-        @Override
-        public void onViewPublished(ReadView view) {}
-
-        @Override
-        public void onAuthEvents(List<AuthEvent> events) {}
-
-        @Override
-        public void onResults(List<CommandResult> results) {}
-
-        @Override
-        public void onStateReplaced(long appliedIndex) {}
     }
 }
