@@ -83,7 +83,7 @@ record NodeSource(ReplicatedState state, NodeReplication replication) implements
 
     @Override
     public CompletableFuture<Newest> verify(SourceClient source) {
-        return new HistoryCheck(replication.thisSite).verify(source);
+        return new HistoryCheck(replication.thisSite, replication.site).verify(source);
     }
 
     @Override

@@ -24,6 +24,7 @@ public final class FollowedSite implements AutoCloseable {
     private final SiteAccess access;
     private final EventLoops loops;
     private final LongAdder receivedBytes = new LongAdder();
+    private final Introduction introduction = new Introduction();
 
     /** Written by the apply thread, read by any other. */
     private volatile SiteRecord record = SiteRecord.getDefaultInstance();
@@ -78,6 +79,10 @@ public final class FollowedSite implements AutoCloseable {
         if (old != null) {
             loops.any().execute(old::close);
         }
+    }
+
+    Introduction introduction() {
+        return introduction;
     }
 
     /** Creates a client for any other site. The caller closes it. */

@@ -10,14 +10,19 @@ import java.util.concurrent.TimeUnit;
 /**
  * Checks that the store at the source's address has this site's history, before any change is taken from it. This is
  * the shell around {@link SourceRules}.
+ *
+ * <p>It also registers this site there. So a standby that has data to be promoted with is known to its source, unless the source
+ * has refused that or did not answer.
  */
 public final class HistoryCheck {
     private static final long UNDO_NANOS = TimeUnit.MINUTES.toNanos(10);
 
     private final ThisSite self;
+    private final Introduction introduction;
 
-    public HistoryCheck(ThisSite self) {
+    public HistoryCheck(ThisSite self, FollowedSite others) {
         this.self = self;
+        this.introduction = others.introduction();
     }
 
     /**
@@ -41,10 +46,15 @@ public final class HistoryCheck {
                     Step step = SourceRules.check(here, source, look.serves());
                     boolean hasContent =
                             here.revision() > Timelines.EMPTY && !here.record().getCopyFirst();
-                    return step instanceof Step.Proceed && hasContent
+                    CompletableFuture<Newest> checked = step instanceof Step.Proceed && hasContent
                             ? sample.compareWith(client)
                                     .thenCompose(found -> take(withContent(here, look, found), here, source))
                             : take(step, here, source);
+                    return Introduction.isPossibleAt(source)
+                            ? checked.thenCompose(newest -> introduction
+                                    .introduce(here.site(), client, source.record())
+                                    .thenApply(registered -> newest))
+                            : checked;
                 });
     }
 

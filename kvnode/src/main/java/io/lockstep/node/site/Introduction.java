@@ -21,12 +21,16 @@ final class Introduction {
     private static final Refusal NONE = new Refusal(Site.getDefaultInstance(), "", 0);
 
     /**
-     * The source's last refusal, kept so that it is logged only once. Written by one event loop at a time, read by any
+     * The source's last refusal, kept so that it is logged only once. Written by event loops, read by any
      * thread.
      */
     private volatile Refusal refused = NONE;
 
     private record Refusal(Site site, String why, long nanos) {}
+
+    static boolean isPossibleAt(SiteState source) {
+        return source.leads() && source.software() != SiteState.Software.ETCD;
+    }
 
     /**
      * Registers this site, unless the source has its current addresses or refused them within the last 10 s. The

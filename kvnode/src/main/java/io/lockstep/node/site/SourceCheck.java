@@ -34,7 +34,6 @@ public final class SourceCheck {
     private final Follower follower;
     private final TakeOver takeOver;
     private final Promotion promotion;
-    private final Introduction introduction = new Introduction();
 
     /**
      * What the newest poll has found.
@@ -137,10 +136,10 @@ public final class SourceCheck {
         if (!step.change().equals(SiteState.NO_CHANGE)) {
             return follower.verify(client);
         }
-        if (!(step instanceof Step.Proceed) || !source.leads() || source.software() == SiteState.Software.ETCD) {
+        if (!(step instanceof Step.Proceed) || !Introduction.isPossibleAt(source)) {
             return CompletableFuture.completedFuture(null);
         }
-        return introduction
+        return others.introduction()
                 .introduce(here.site(), client, source.record())
                 .thenCompose(registered -> SourceUsers.copy(self, client))
                 .thenAccept(problem -> usersProblem = problem);
@@ -200,6 +199,6 @@ public final class SourceCheck {
      * Returns why the source refused to register this site. Empty if it has not, or if this member does not poll it.
      */
     public String refusal() {
-        return asks() ? introduction.refusal() : "";
+        return asks() ? others.introduction().refusal() : "";
     }
 }

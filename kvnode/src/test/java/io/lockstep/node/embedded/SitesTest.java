@@ -32,6 +32,7 @@ import io.lockstep.proto.site.SiteRecord;
 import io.lockstep.proto.site.SiteRecord.Role;
 import io.lockstep.proto.site.SiteRevisionRequest;
 import io.lockstep.proto.site.SitesGrpc;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -89,6 +90,18 @@ class SitesTest {
         follow(a, b.endpoints(), false);
         assertThatThrownBy(() -> follow(b, a.endpoints(), true)).hasMessageContaining("does not lead");
         assertThat(record(b).getRole()).isEqualTo(Role.LEADS);
+    }
+
+    @Test
+    void standby_hasItsFirstChange_isKnownToItsSource() {
+        Calls.put(a.channel(0), "first", "1");
+
+        follow(b, a.endpoints(), false);
+
+        await().pollInterval(Duration.ofMillis(5))
+                .atMost(PATIENCE)
+                .until(() -> Calls.staleGet(b.channel(0), "first").equals("1"));
+        assertThat(record(a).getStandbysList()).containsExactly(site(b));
     }
 
     @Test
