@@ -65,7 +65,7 @@
     <errorprone.off>-Xep:AddressSelection:OFF -Xep:AnnotateFormatMethod:OFF -Xep:ArrayRecordComponent:OFF -Xep:CanonicalDuration:OFF
       -Xep:ClosingStandardOutputStreams:OFF
       -Xep:EnumOrdinal:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:IdentityHashMapUsage:OFF -Xep:ImmutableEnumChecker:OFF
-      -Xep:IntLongMath:OFF -Xep:JavaTimeDefaultTimeZone:OFF -Xep:JavaUtilDate:OFF -Xep:LongDoubleConversion:OFF
+      -Xep:InlineMeSuggester:OFF -Xep:IntLongMath:OFF -Xep:JavaTimeDefaultTimeZone:OFF -Xep:JavaUtilDate:OFF -Xep:LongDoubleConversion:OFF
       -Xep:MissingSummary:OFF -Xep:ReferenceEquality:OFF -Xep:StringConcatToTextBlock:OFF -Xep:StringSplitter:OFF
       -Xep:SystemConsoleNull:OFF -Xep:ThreadPriorityCheck:OFF -Xep:TypeParameterUnusedInFormals:OFF -Xep:UnnecessaryLambda:OFF</errorprone.off>
 
@@ -266,6 +266,8 @@
                   <arg>-XDcompilePolicy=simple</arg>
                   <arg>--should-stop=ifError=FLOW</arg>
                   <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:NullAway:OFF ${errorprone.off} -Xep:CollectionUndefinedEquality:OFF -Xep:JdkObsolete:OFF -Xep:LoopOverCharArray:OFF -Xep:NonApiType:OFF -Xep:NonAtomicVolatileUpdate:OFF</arg>
+                  <!-- Deprecated calls are tested for as long as they exist. -->
+                  <arg>-Xlint:-deprecation,-removal</arg>
                   <arg>-Werror</arg>
                 </compilerArgs>
               </configuration>
@@ -331,6 +333,7 @@
           <configuration>
             <doclint>none</doclint>
             <show>protected</show>
+            <excludePackageNames>*.internal:*.internal.*</excludePackageNames>
             <quiet>true</quiet>
             <notimestamp>true</notimestamp>
             <doctitle>${project.name} ${project.version}</doctitle>
