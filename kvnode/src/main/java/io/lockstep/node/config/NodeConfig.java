@@ -79,51 +79,7 @@ public record NodeConfig(
         ports.checkClients(listenClientUrls, clientTls);
     }
 
-    /** A node with no further listeners, and no limits on TLS. */
-    public NodeConfig(
-            String name,
-            Path dataDirectory,
-            List<HostPort> listenClientUrls,
-            List<HostPort> advertiseClientUrls,
-            HostPort listenPeerUrl,
-            HostPort advertisePeerUrl,
-            Map<String, HostPort> initialCluster,
-            boolean newCluster,
-            String clusterToken,
-            Duration heartbeatInterval,
-            Duration electionTimeout,
-            double maxClockDrift,
-            NodeLimits limits,
-            Upkeep upkeep,
-            AuthSettings auth,
-            Optional<TlsFiles> clientTls,
-            Optional<TlsFiles> peerTls,
-            SiteAccess site,
-            Recovery recovery) {
-        this(
-                name,
-                dataDirectory,
-                listenClientUrls,
-                advertiseClientUrls,
-                listenPeerUrl,
-                advertisePeerUrl,
-                initialCluster,
-                newCluster,
-                clusterToken,
-                heartbeatInterval,
-                electionTimeout,
-                maxClockDrift,
-                limits,
-                upkeep,
-                auth,
-                clientTls,
-                peerTls,
-                site,
-                recovery,
-                Ports.DEFAULT);
-    }
-
-    /** A node that leaves recovery to the operator. */
+    /** A node that leaves recovery to the operator, and has no further listeners and no limits on TLS. */
     public NodeConfig(
             String name,
             Path dataDirectory,
@@ -162,7 +118,8 @@ public record NodeConfig(
                 clientTls,
                 peerTls,
                 site,
-                Recovery.NONE);
+                Recovery.NONE,
+                Ports.DEFAULT);
     }
 
     /** A node that needs no certificate and no password for another site. */
