@@ -7,7 +7,8 @@ import java.util.Map;
 import java.util.function.Predicate;
 
 /**
- * A command line as Go, and so etcd, reads it: a flag has one dash or two, and the last of several counts.
+ * A command line as Go, and so etcd, reads it: a flag has one dash or two, and the last of several counts. Only
+ * feature gates add up.
  *
  * @param values by the name that {@link EtcdSettings#flag} returns
  * @param others the arguments that are no settings, in their order
@@ -37,6 +38,10 @@ record GoFlags(Map<String, Value> values, List<String> others) {
                 throw new ConfigException("--" + parts[0] + " needs a value");
             }
             String text = parts.length == 2 ? parts[1] : valueFollows ? arguments.get(next++) : "true";
+            Value earlier = values.get(flag);
+            if (earlier != null && flag.equals(Settings.FEATURE_GATES.name())) {
+                text = earlier.text() + "," + text;
+            }
             values.put(flag, new Value("--" + parts[0], text));
         }
         return new GoFlags(values, others);

@@ -250,14 +250,22 @@ public final class SettingSources implements IDefaultValueProvider {
 
     /**
      * Refuses the first start of a member with a setting that somebody relies on and that has no effect here. A member
-     * that has data only gets {@link #warnings}.
+     * that has data only gets {@link #warnings}. Also refuses a directory whose name has a carriage return, where the
+     * member would start empty next to its data.
      *
      * @throws ConfigException with each such setting, and what to do
      */
     public void checkFirstStart(Path dataDirectory) {
-        if (!Founding.isOver(dataDirectory)) {
-            passedOver.refuseFirstStart();
+        if (Founding.isOver(dataDirectory)) {
+            return;
         }
+        if (dataDirectory.toString().contains("\r")) {
+            throw ConfigException.of(
+                    Settings.DATA_DIR.name(),
+                    dataDirectory.toString().replace("\r", "\\r"),
+                    "has a carriage return, probably from a file that was saved on Windows: give that file LF line ends");
+        }
+        passedOver.refuseFirstStart();
     }
 
     /** Where a wrong value stands: {@code " (LOCKSTEP_NAME)"}; empty if not here. */

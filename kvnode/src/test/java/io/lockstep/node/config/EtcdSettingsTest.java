@@ -236,6 +236,15 @@ class EtcdSettingsTest {
     }
 
     @Test
+    void featureGates_inSeveralFlags_addUp() {
+        NodeConfig config = flags("--corrupt-check-time=0 --feature-gates=CompactHashCheck=true,LeaseCheckpoint=false"
+                + " --feature-gates=LeaseCheckpoint=true");
+
+        assertThat(config.upkeep().corruptCheckInterval()).isEqualTo(Duration.ofHours(1));
+        assertThat(sources.warnings()).isEmpty();
+    }
+
+    @Test
     void file_asGoAndHelmWriteIt_meansWhatItMeansToEtcd() throws IOException {
         NodeConfig config = file(
                 "experimental-watch-progress-notify-interval: 5000000000",
@@ -296,5 +305,24 @@ class EtcdSettingsTest {
         assertThat(config.advertisePeerUrl()).hasToString("http://localhost:2380");
         assertThat(flags("--initial-cluster default=http://localhost:2380").advertisePeerUrl())
                 .hasToString("http://localhost:2380");
+    }
+
+    /** The default directory is named after the member, so a name that is a path puts it into the test's folder. */
+    @Test
+    void defaultDirectory_isMissingWhileThatOfKvNodeHasData_isRefusedUntilOneIsChosen() throws IOException {
+        inPlaceOfEtcd = true;
+        String name = directory.resolve("a").toString();
+        Files.createFile(
+                Files.createDirectories(Path.of(name + ".lockstep/state")).resolve("CURRENT"));
+
+        assertThatThrownBy(() -> parse(Map.of(), "--name", name))
+                .isInstanceOf(ConfigException.class)
+                .hasMessageContaining("give --data-dir " + name + ".lockstep");
+        for (String chosen : List.of(name + ".lockstep", name + ".etcd")) {
+            assertThat(parse(Map.of(), "--name", name, "--data-dir", chosen).dataDirectory())
+                    .hasToString(chosen);
+        }
+        Files.createDirectory(Path.of(name + ".etcd"));
+        assertThat(parse(Map.of(), "--name", name).dataDirectory()).hasToString(name + ".etcd");
     }
 }

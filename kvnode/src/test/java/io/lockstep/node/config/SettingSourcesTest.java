@@ -1,6 +1,7 @@
 package io.lockstep.node.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
@@ -270,5 +271,28 @@ class SettingSourcesTest {
         assertThat(sources.place(wrong)).isEqualTo(" (line 2 of " + directory.resolve("node.yml") + ")");
         parse(Map.of("LOCKSTEP_NAME", "x"), "--name=y");
         assertThat(sources.place(wrong)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ETCD_DATA_DIR", "LOCKSTEP_DATA_DIR", "ETCD_NAME"})
+    void dataDirectory_withACarriageReturn_isRefusedUnlessItHasData(String variable) throws IOException {
+        Path named = parse(Map.of(variable, directory.resolve("data") + "\r")).dataDirectory();
+
+        assertThatThrownBy(() -> sources.checkFirstStart(named))
+                .isInstanceOf(ConfigException.class)
+                .hasMessageContainingAll("data\\r", "LF line ends");
+
+        Files.createFile(Files.createDirectories(named.resolve("state")).resolve("CURRENT"));
+        assertThatNoException().isThrownBy(() -> sources.checkFirstStart(named));
+    }
+
+    @Test
+    void value_thatIsLongAndHasBackslashes_isReadOrRefusedInOneLine() {
+        String line = "initial-cluster-token: " + "a\\\\b".repeat(20_000);
+
+        assertThat(file(line).clusterToken()).isEqualTo("a\\b".repeat(20_000));
+        assertThatThrownBy(() -> file(line + "\\q"))
+                .isInstanceOf(ConfigException.class)
+                .hasMessageContaining("line 1 has a backslash");
     }
 }
