@@ -275,6 +275,24 @@ class ListenersTest {
         }
     }
 
+    @Test
+    void suites_thatDoNotFitTheKey_areRefusedUnlessTls13IsLeft() throws Exception {
+        TlsFiles files = files(new TestCa("ca"));
+        String suites = "--cipher-suites=TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256";
+        NodeConfig unusable = with("--tls-max-version=TLS1.2 " + suites)
+                .clientUrls("https://127.0.0.1:0")
+                .clientTls(files)
+                .build();
+
+        assertThatThrownBy(() -> start(unusable).close())
+                .isInstanceOf(NodeStartException.class)
+                .hasMessageContainingAll("no suite for the EC key", "add TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256");
+        try (KvNode node = start(
+                with(suites).clientUrls("https://127.0.0.1:0").clientTls(files).build())) {
+            assertThat(node.clientAddresses()).hasSize(1);
+        }
+    }
+
     /** As k3s and RKE2 write it. */
     @Test
     void file_withSectionsAndLists_setsListenersAndLimits() throws Exception {

@@ -151,6 +151,7 @@ public final class PortTls {
 
     private Contexts load() throws IOException {
         KeyMaterial own = KeyMaterial.load(files);
+        rules.protocols().requireSuiteFor(own.key(), files.key());
         KeyMaterial shown = outgoing.equals(files) ? own : KeyMaterial.load(outgoing);
         SslContextBuilder forServer = common(SslContextBuilder.forServer(own.key(), own.chain()));
         SslContextBuilder forClient = common(SslContextBuilder.forClient().keyManager(shown.key(), shown.chain()));

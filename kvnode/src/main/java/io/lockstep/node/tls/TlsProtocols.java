@@ -1,6 +1,9 @@
 package io.lockstep.node.tls;
 
 import io.netty.handler.codec.http2.Http2SecurityUtil;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.PrivateKey;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -43,6 +46,19 @@ public record TlsProtocols(List<String> versions, List<String> cipherSuites) {
             versions.add(TLS_12);
         }
         return new TlsProtocols(List.copyOf(versions), usable);
+    }
+
+    /**
+     * A suite of TLS 1.2 names the kind of the server's key. Those of TLS 1.3 work with any.
+     *
+     * @throws IOException with one line, if no handshake can succeed with this key
+     */
+    void requireSuiteFor(PrivateKey key, Path file) throws IOException {
+        String prefix = key.getAlgorithm().startsWith("RSA") ? "TLS_ECDHE_RSA_" : "TLS_ECDHE_ECDSA_";
+        if (!versions.contains(TLS_13) && cipherSuites.stream().noneMatch(suite -> suite.startsWith(prefix))) {
+            throw new IOException("TLS 1.3 is off, and --cipher-suites has no suite for the " + key.getAlgorithm()
+                    + " key in " + file + ": add " + prefix + "WITH_AES_128_GCM_SHA256");
+        }
     }
 
     private static String jdkName(String suite) {
