@@ -3,6 +3,7 @@ package io.lockstep.node;
 import io.lockstep.node.apply.RestoredState;
 import io.lockstep.node.apply.StoredState;
 import io.lockstep.node.config.ConfigException;
+import io.lockstep.node.config.HostPort;
 import io.lockstep.node.config.NodeConfig;
 import io.lockstep.node.raft.DurableFiles;
 import io.lockstep.node.raft.Identity;
@@ -150,7 +151,7 @@ final class ClusterOfOne {
     /** Returns the new identity; empty unless this member is alone, and its settings give another peer address. */
     Optional<NodeIdentity> moveIfAsked(NodeIdentity stored) throws IOException, RaftStartException {
         Optional<String> url = advertised();
-        if (url.isEmpty() || !hasMoved(stored.firstMembers(), stored)) {
+        if (url.isEmpty() || !hasMoved(stored.firstMembers(), stored) || isDefaultNextTo(stored.address())) {
             return Optional.empty();
         }
         try (StoppedMember old = StoppedMember.replay(directory, scratch())) {
@@ -177,6 +178,21 @@ final class ClusterOfOne {
         return members.size() == 1
                 && members.get(0).getMemberId() == stored.memberId()
                 && !NodeIdentity.isAt(members.get(0), config.advertisePeerUrl());
+    }
+
+    /**
+     * Whether the advertised address is only the default, while the stored one is still served. Users of etcd drop the
+     * "initial" settings after the first start. That must not move a member to loopback, where nobody can join it.
+     */
+    private boolean isDefaultNextTo(PeerAddress stored) {
+        HostPort listen = config.listenPeerUrl();
+        HostPort advertised = config.advertisePeerUrl();
+        if (listen.isAnyAddress()) {
+            return advertised.host().equals("localhost") && listen.port() == stored.port();
+        }
+        return advertised.equals(listen)
+                && config.ports().morePeerUrls().stream()
+                        .anyMatch(url -> url.authority().equals(stored.hostPort()));
     }
 
     private Path scratch() throws IOException {

@@ -36,7 +36,7 @@ import picocli.CommandLine;
 
 /**
  * Members that are started as {@code etcd}, with the settings that other projects give to it. Only addresses and paths
- * differ: DIR is a folder of the test, and each port from 2379 to 2382 becomes a free one.
+ * differ: DIR is a folder of the test, and each port from 2379 to 2383 becomes a free one.
  */
 @Tag("cluster")
 class InPlaceOfEtcdTest {
@@ -154,16 +154,44 @@ class InPlaceOfEtcdTest {
         assertServesAPut(config("", """
                 --name=talos-1 --data-dir=DIR/etcd --auto-tls=false --peer-auto-tls=false --tls-min-version=TLS1.3
                 --advertise-client-urls=https://127.0.0.1:2379 --listen-client-urls=https://127.0.0.1:2379
-                --listen-client-http-urls=https://127.0.0.1:2382 --listen-peer-urls=https://127.0.0.1:2380
+                --listen-client-http-urls=https://127.0.0.1:2383 --listen-peer-urls=https://127.0.0.1:2380
                 --initial-advertise-peer-urls=https://127.0.0.1:2380 --initial-cluster=talos-1=https://127.0.0.1:2380
                 --initial-cluster-state=new --watch-progress-notify-interval=5s
-                --feature-gates=InitialCorruptCheck=true,CompactHashCheck=true""" + " " + TLS_FLAGS));
+                --feature-gates=InitialCorruptCheck=true --feature-gates=CompactHashCheck=true""" + " " + TLS_FLAGS));
         assertThat(warnings).isEmpty();
     }
 
     @Test
+    void talos_withTheFlagsOfEtcd35_startsAMember() throws IOException {
+        assertServesAPut(config("", """
+                --name=talos-1 --data-dir=DIR/etcd --auto-tls=false --peer-auto-tls=false
+                --advertise-client-urls=https://127.0.0.1:2379 --listen-client-urls=https://127.0.0.1:2379
+                --listen-peer-urls=https://127.0.0.1:2380 --initial-advertise-peer-urls=https://127.0.0.1:2380
+                --initial-cluster=talos-1=https://127.0.0.1:2380 --initial-cluster-state=new
+                --experimental-initial-corrupt-check=true --experimental-compact-hash-check-enabled=true
+                --experimental-watch-progress-notify-interval=5s""" + " " + TLS_FLAGS));
+    }
+
+    /** The first listener stands for loopback, and 0.0.0.0 is never opened. */
+    @Test
+    void loneMember_restartedWithoutItsInitialSettings_keepsItsAddress() throws Exception {
+        String flags = "--data-dir=DIR/etcd --listen-client-urls=http://127.0.0.1:2379 --listen-peer-urls=";
+        String both = "http://127.0.0.1:2383,http://127.0.0.1:2380";
+        assertServesAPut(config("", flags + both + " --initial-advertise-peer-urls=http://127.0.0.1:2380"));
+        nodes.node("default").close();
+
+        for (String listeners : List.of(both, "http://0.0.0.0:2380")) {
+            assertThat(NodeIdentity.of(config("", flags + listeners)).address().hostPort())
+                    .isEqualTo(here("127.0.0.1:2380"));
+        }
+    }
+
+    /** k3s keeps this file and the member's name in the data directory. Its first peer listener is not the advertised one. */
+    @Test
     void k3s_startsAMember() throws IOException {
-        Files.writeString(folder.resolve("config"), here("""
+        Path directory = Files.createDirectory(folder.resolve("etcd"));
+        Files.writeString(directory.resolve("name"), "server-1a2b3c4d");
+        Files.writeString(directory.resolve("config"), here("""
                 advertise-client-urls: https://127.0.0.1:2379
                 client-transport-security:
                   cert-file: DIR/own.crt
@@ -181,7 +209,7 @@ class InPlaceOfEtcdTest {
                 listen-client-http-urls: https://127.0.0.1:2382
                 listen-client-urls: https://127.0.0.1:2379
                 listen-metrics-urls: http://127.0.0.1:2381
-                listen-peer-urls: https://127.0.0.1:2380,https://127.0.0.1:2383
+                listen-peer-urls: https://127.0.0.1:2383,https://127.0.0.1:2380
                 log-outputs:
                 - stderr
                 logger: zap
@@ -196,7 +224,7 @@ class InPlaceOfEtcdTest {
                   reuse-address: true
                   reuse-port: true
                 """));
-        NodeConfig config = config("", "--config-file=DIR/config");
+        NodeConfig config = config("", "--config-file=DIR/etcd/config");
         assertThat(config.limits().watchProgressInterval()).isEqualTo(Duration.ofSeconds(5));
         assertServesAPut(config);
     }
@@ -214,11 +242,19 @@ class InPlaceOfEtcdTest {
         assertThat(warnings).isEmpty();
     }
 
-    /** The unit's variables, and the defaults that /etc/default/etcd lists. */
+    /** The unit sets the first three. The ports are what an operator adds in /etc/default/etcd. */
     @Test
     void debiansUnit_startsAMember() throws IOException {
         assertServesAPut(config("""
-                DAEMON_ARGS= ETCD_NAME=host ETCD_DATA_DIR=DIR/default ETCD_SNAPSHOT_COUNT=100000 ETCD_MAX_WALS=5
+                DAEMON_ARGS= ETCD_NAME=host ETCD_DATA_DIR=DIR/default
+                ETCD_LISTEN_PEER_URLS=http://localhost:2380 ETCD_LISTEN_CLIENT_URLS=http://127.0.0.1:2379""", ""));
+        assertThat(warnings).isEmpty();
+    }
+
+    @Test
+    void variables_thatSpellOutEtcdsDefaults_startAMember() throws IOException {
+        assertServesAPut(config("""
+                ETCD_NAME=host ETCD_DATA_DIR=DIR/default ETCD_SNAPSHOT_COUNT=100000 ETCD_MAX_WALS=5
                 ETCD_HEARTBEAT_INTERVAL=100 ETCD_ELECTION_TIMEOUT=1000 ETCD_MAX_SNAPSHOTS=5 ETCD_CORS=
                 ETCD_LISTEN_PEER_URLS=http://localhost:2380 ETCD_LISTEN_CLIENT_URLS=http://127.0.0.1:2379
                 ETCD_QUOTA_BACKEND_BYTES=0 ETCD_INITIAL_CLUSTER_TOKEN=etcd-cluster ETCD_DISCOVERY_FALLBACK=proxy

@@ -9,6 +9,7 @@ import io.lockstep.node.config.HostPort;
 import io.lockstep.node.config.NodeConfig;
 import io.lockstep.node.config.NodeFlags;
 import io.lockstep.node.config.Recovery;
+import io.lockstep.node.tls.LogLines;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -119,6 +120,24 @@ class StoredIdentityTest {
         nodes.add("moved", "b", false);
         nodes.start(nodes.settings("b", "moved", "b").joining());
         assertThat(nodes.keys("b")).containsExactly("k", "l");
+    }
+
+    @Test
+    void loneMember_movedAndGivenOtherMembers_warnsThatItStaysAlone() {
+        nodes.found(Recovery.NONE, "a");
+        nodes.put("a", "k");
+        nodes.crash("a");
+
+        try (LogLines log = new LogLines(NodeIdentity.class)) {
+            nodes.start(NodeConfig.embedded(nodes.directory("a"))
+                    .memberOf("moved", nodes.urls("moved", "b", "c"), "token")
+                    .clientUrls());
+
+            assertThat(log.warnings()).anyMatch(line -> line.startsWith("--initial-cluster is ignored"));
+        }
+        assertThat(nodes.members("moved"))
+                .singleElement()
+                .satisfies(member -> assertThat(member.getPeerURLsList()).containsExactly(nodes.url("moved")));
     }
 
     @Test
