@@ -7,6 +7,7 @@ import io.lockstep.node.loops.EventLoops;
 import io.lockstep.node.rpc.FakeNode;
 import io.lockstep.node.rpc.RpcLimits;
 import io.lockstep.node.rpc.ServiceTable;
+import io.lockstep.node.rpc.http.HttpAccess;
 import io.lockstep.node.rpc.http.HttpLimits;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -46,7 +47,7 @@ public final class TestPort implements AutoCloseable {
 
     public TestPort(FakeNode node, RpcLimits limits, HttpLimits httpLimits, Optional<ClientTls> tls)
             throws IOException {
-        this(node, limits, httpLimits, tls, UnaryOperator.identity());
+        this(node, config(limits, httpLimits, tls, HttpAccess.OPEN), UnaryOperator.identity());
     }
 
     /** With these methods in place of the node's. */
@@ -55,25 +56,24 @@ public final class TestPort implements AutoCloseable {
     }
 
     public TestPort(RpcLimits limits, HttpLimits httpLimits, ServiceTable table) throws IOException {
-        this(new FakeNode(), limits, httpLimits, Optional.empty(), own -> table);
+        this(new FakeNode(), config(limits, httpLimits, Optional.empty(), HttpAccess.OPEN), own -> table);
     }
 
-    private TestPort(
-            FakeNode node,
-            RpcLimits limits,
-            HttpLimits httpLimits,
-            Optional<ClientTls> tls,
-            UnaryOperator<ServiceTable> exchanged)
-            throws IOException {
+    public TestPort(HttpAccess access, ServiceTable table) throws IOException {
+        this(new FakeNode(), config(LIMITS, HttpLimits.of(LIMITS), Optional.empty(), access), own -> table);
+    }
+
+    private TestPort(FakeNode node, ClientPortConfig config, UnaryOperator<ServiceTable> exchanged) throws IOException {
         this.node = node;
-        InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-        port = ClientPort.start(
-                new ClientPortConfig(
-                        List.of(new ClientPortConfig.Address(any, tls.isPresent())), tls, limits, httpLimits),
-                loops,
-                node.services(),
-                exchanged);
+        port = ClientPort.start(config, loops, node.services(), exchanged);
         channel = NettyChannelBuilder.forAddress(address()).usePlaintext().build();
+    }
+
+    private static ClientPortConfig config(
+            RpcLimits limits, HttpLimits http, Optional<ClientTls> tls, HttpAccess access) {
+        InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+        return new ClientPortConfig(
+                List.of(new ClientPortConfig.Address(any, tls.isPresent())), tls, limits, http, access);
     }
 
     public InetSocketAddress address() {
