@@ -9,6 +9,10 @@ import java.util.List;
 final class Explain {
     private static final String NO_SPACE = "etcdserver: mvcc: database space exceeded";
 
+    /** The alerts of TLS with which a server refuses the client's certificate, or the lack of one. */
+    private static final String CERTIFICATE_ALERT =
+            "(?i).*alert:?[ _](bad_certificate|certificate_\\w+|unknown_ca|unsupported_certificate).*";
+
     private Explain() {}
 
     /** @param loggedIn whether the call was a user's, who got a token first */
@@ -30,6 +34,13 @@ final class Explain {
         String advice = advice(failed, loggedIn);
         String what = text(failed) + away(failed.made());
         return advice.isEmpty() ? what : what + "; " + advice;
+    }
+
+    /** For a command that has had answers before, so its endpoints and certificates are right. */
+    static String midway(ClientException failed, boolean loggedIn) {
+        return failed.code() == Status.Code.UNAVAILABLE && !isOfServer(text(failed))
+                ? text(failed) + "; see \"kv endpoint status\", then run the command again"
+                : failure(failed, loggedIn);
     }
 
     static boolean isNoSpace(ClientException failed) {
@@ -77,6 +88,14 @@ final class Explain {
             return failed.made().unreachable().size() < failed.made().endpoints()
                     ? "nothing was sent: see \"kv endpoint status\" for the others"
                     : "nothing was sent: start a cluster with \"kv up\", or say where it is with --endpoints";
+        }
+        if (text.matches(CERTIFICATE_ALERT)) {
+            return "the server wants a client certificate from an authority that it trusts: check --cert and --key, and"
+                    + " the server's log";
+        }
+        if (text.contains("alert: handshake_failure")) { // all that TLS 1.2 says
+            return "the server may want a client certificate from an authority that it trusts: check --cert and --key,"
+                    + " and the server's log";
         }
         if (failed.code() == Status.Code.UNAVAILABLE && !isOfServer(text)) {
             return "check --endpoints, and TLS (https:// and --cacert) if it has it";

@@ -121,7 +121,8 @@ final class ImportKeysCommand extends ClientCommand {
             throw new CommandFailed("the import stopped after at least " + SitePrinter.number(writer.written())
                     + " keys: " + explained(unknown));
         } catch (ClientException failed) {
-            throw stopped(writer, explained(failed));
+            throw stopped(
+                    writer, Explain.midway(failed, connection.who(console()).isPresent()));
         } catch (IllegalArgumentException wrong) {
             throw stopped(writer, name() + " has changed since it was checked: " + wrong.getMessage());
         }

@@ -47,6 +47,6 @@ final class ReadOptions {
         return new CommandFailed("the " + what + " is incomplete: "
                 + (failed.code() == Status.Code.OUT_OF_RANGE
                         ? "the cluster compacted its history while it was read; run the command again"
-                        : Explain.failure(failed, loggedIn)));
+                        : Explain.midway(failed, loggedIn)));
     }
 }

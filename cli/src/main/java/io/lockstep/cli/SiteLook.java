@@ -68,6 +68,7 @@ final class SiteLook {
                 site,
                 staleness(quick, members, site.member()),
                 List.of(),
+                List.of(),
                 List.of());
     }
 
@@ -88,11 +89,18 @@ final class SiteLook {
     SiteView withStandbys(SiteView site, OtherSite access, Connection connection) {
         List<SiteView> standbys = new ArrayList<>();
         List<String> silent = new ArrayList<>();
+        List<String> refusals = new ArrayList<>();
         for (Site standby : site.status().standbys()) {
             try (KvClient client = access.open(standby, connection, console)) {
                 standbys.add(of(client.withTimeout(PATIENCE)));
-            } catch (ClientException away) {
-                silent.add(name(standby.endpoints()));
+            } catch (ClientException failed) {
+                String name = name(standby.endpoints());
+                if (Explain.isRefusedCaller(failed)) {
+                    refusals.add(name + " refuses the caller (" + failed.reason()
+                            + "): name a user of that site with --other-user");
+                } else {
+                    silent.add(name);
+                }
             }
         }
         return new SiteView(
@@ -101,7 +109,8 @@ final class SiteLook {
                 site.status(),
                 site.stalenessMillis(),
                 List.copyOf(standbys),
-                List.copyOf(silent));
+                List.copyOf(silent),
+                List.copyOf(refusals));
     }
 
     /** What people call a site: by its name if "kv up" made it here, else by its first member. */

@@ -1,9 +1,11 @@
 package io.lockstep.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.lockstep.node.KvNode;
 import io.lockstep.node.config.NodeConfig;
+import io.lockstep.node.config.NodeFlags;
 import io.lockstep.node.config.TlsFiles;
 import io.lockstep.proto.pem.Pem;
 import java.math.BigInteger;
@@ -30,6 +32,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine;
 
 /** The keys that kubeadm, cfssl and OpenSSL write work at both ends of a connection. */
 @Tag("cluster")
@@ -63,6 +67,31 @@ class KeyFormsTest {
                 assertThat(new KvRun(Map.of(), directory).run(line.split(" ")))
                         .isEqualTo(new KvRun.Result(0, "OK\n", ""));
             }
+        }
+    }
+
+    /** A connection may also end before its alert is read, so the command is repeated. */
+    @ParameterizedTest
+    @ValueSource(strings = {"TLS1.2", "TLS1.3"})
+    void clientCertificate_thatTheServerMisses_isNamedInTheAdvice(String version) throws Exception {
+        KeyPair pair = KeyPairGenerator.getInstance("Ed25519").generateKeyPair();
+        Path certificate = Files.writeString(directory.resolve("crt"), edited("CERTIFICATE", signed(pair, "Ed25519")));
+        Path key = Files.writeString(directory.resolve("key"), edited("PRIVATE KEY", bare(pair)));
+        NodeFlags flags = new NodeFlags();
+        var unused = new CommandLine(flags).parseArgs("--tls-max-version=" + version);
+
+        try (KvNode node = KvNode.start(NodeConfig.embedded(directory.resolve("data"))
+                .clientUrls("https://127.0.0.1:0")
+                .clientTls(new TlsFiles(certificate, key, Optional.of(certificate)))
+                .ports(flags.toConfig().ports())
+                .build())) {
+            String line = "get a --command-timeout 10s --cacert crt --endpoints 127.0.0.1:"
+                    + node.clientAddresses().get(0).getPort();
+            await().atMost(Duration.ofMinutes(2))
+                    .untilAsserted(() -> assertThat(new KvRun(Map.of(), directory)
+                                    .run(line.split(" "))
+                                    .err())
+                            .contains("a client certificate", "check --cert and --key"));
         }
     }
 

@@ -159,13 +159,16 @@ final class KeyToolsTest {
         assertThat(file).hasContent("old");
     }
 
-    @Test
-    void export_failsHalfWayInAPipe_isRefusedByTheImport() {
-        // Large values make the second page short, so the third one is requested after the first was written.
-        String file = IntStream.range(1000, 1300)
+    /** Large values make the second page short, so the third one is requested after the first was written. */
+    private static String threePages() {
+        return IntStream.range(1000, 1300)
                 .mapToObj(i -> line("half/" + i, i < 1100 ? "x".repeat(45_000) : "v"))
                 .collect(Collectors.joining());
-        out(kv.runWithInput(file, "import"));
+    }
+
+    @Test
+    void export_failsHalfWayInAPipe_isRefusedByTheImport() {
+        out(kv.runWithInput(threePages(), "import"));
         ByteArrayOutputStream compacting = new ByteArrayOutputStream() {
             @Override
             public synchronized void write(byte[] bytes, int from, int length) {
@@ -181,6 +184,29 @@ final class KeyToolsTest {
                         .err())
                 .contains("the export has failed here");
         assertThat(keys("part/")).isEmpty();
+    }
+
+    @Test
+    void export_whoseServerDies_advisesToRepeatIt() {
+        try (EmbeddedCluster dying = EmbeddedCluster.start(1)) {
+            KvRun there = new KvRun(
+                    Map.of("LOCKSTEP_ENDPOINTS", dying.endpoint(0), "LOCKSTEP_COMMAND_TIMEOUT", "2m"), folder);
+            out(there.runWithInput(threePages(), "import"));
+            ByteArrayOutputStream killing = new ByteArrayOutputStream() {
+                @Override
+                public synchronized void write(byte[] bytes, int from, int length) {
+                    if (size() == 0) {
+                        dying.kill(0);
+                    }
+                    super.write(bytes, from, length);
+                }
+            };
+
+            KvRun.Result export = there.run("", killing, "export", "half/");
+
+            assertThat(export.exitCode()).isOne();
+            assertThat(export.err()).contains("the export is incomplete", "then run the command again");
+        }
     }
 
     @Test

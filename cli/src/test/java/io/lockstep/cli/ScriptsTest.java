@@ -155,6 +155,8 @@ final class ScriptsTest {
             assertThat(kv.run("get", "a", "--user", Bytes.ofText("root:grün")).exitCode())
                     .isZero();
             assertThat(kv.run("move-leader", "5", "--user", "root:wrong").err()).contains("authentication failed");
+            KvRun.Result lag = kv.run("lag", "--count", "1", "--user", "root:wrong");
+            assertThat(lag.out() + lag.err()).contains("authentication failed");
         }
     }
 }

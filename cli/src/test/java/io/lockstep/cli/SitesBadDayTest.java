@@ -457,6 +457,9 @@ final class SitesBadDayTest {
         obey(b, status, "site follow");
 
         awaitText(b, "user name is empty", "get", "k");
+        String[] wrong = {"site", "status", "--user", "root:secret", "--other-user", "root:wrong"};
+        assertThat(awaitText(a, "refuses the caller (etcdserver: authentication failed", wrong))
+                .doesNotContain("does not answer", "no site follows it");
         a.done("user", "add", "ann:hers", "--user", "root:secret");
         assertThat(b.kv("user", "add", "bob:his", "--user", "root:secret").err())
                 .contains("change them there");

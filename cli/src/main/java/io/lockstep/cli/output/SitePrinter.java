@@ -39,7 +39,7 @@ public record SitePrinter(Format format) {
                 site.name()
                         + (status.detached() ? " is detached, and leads: " : " leads: ")
                         + revision
-                        + (site.standbys().isEmpty() && site.silent().isEmpty() ? "; no site follows it" : "");
+                        + (site.hasStandbys() ? "" : "; no site follows it");
             case FOLLOWS -> site.name() + " follows " + site.other() + ": " + revision + distance(site);
             case SUPERSEDED -> site.name() + " takes no writes, since " + site.other() + " has taken over: " + revision;
         };

@@ -15,6 +15,7 @@ import java.util.stream.Stream;
  * @param stalenessMillis what that member proves; empty: nothing
  * @param standbys of a site that leads: those that answer
  * @param silent the names of those that don't
+ * @param refusals a sentence for each that answers, but refuses the caller
  */
 public record SiteView(
         String name,
@@ -22,7 +23,8 @@ public record SiteView(
         SiteStatus status,
         OptionalLong stalenessMillis,
         List<SiteView> standbys,
-        List<String> silent) {
+        List<String> silent,
+        List<String> refusals) {
     /** Why somebody should look at it; empty: all is well. */
     public String problem() {
         return switch (status.role()) {
@@ -34,7 +36,14 @@ public record SiteView(
         };
     }
 
+    boolean hasStandbys() {
+        return !(standbys.isEmpty() && silent.isEmpty() && refusals.isEmpty());
+    }
+
     private String problemOfStandbys() {
+        if (silent.isEmpty() && !refusals.isEmpty()) {
+            return String.join("; ", refusals);
+        }
         return silent.isEmpty()
                 ? standbys.stream()
                         .map(SiteView::problem)
