@@ -11,6 +11,7 @@ public final class HostChannels {
     @SuppressWarnings("deprecation") // The other way to set a resolver changes all channels of the JVM.
     public static <B extends ManagedChannelBuilder<B>> B to(
             String host, int port, BiFunction<String, Integer, B> forAddress) {
+        GrpcProviders.addMissing();
         return host.indexOf('_') < 0
                 ? forAddress.apply(host, port)
                 : forAddress

@@ -6,6 +6,7 @@ import io.grpc.Server;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.inprocess.InProcessChannelBuilder;
 import io.grpc.inprocess.InProcessServerBuilder;
+import io.lockstep.proto.host.GrpcProviders;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -29,6 +30,7 @@ final class InProcessPort {
         server = builder.executor(executor)
                 .maxInboundMetadataSize(MAX_METADATA_BYTES)
                 .build();
+        GrpcProviders.addMissing();
         channel = InProcessChannelBuilder.forName(name)
                 .maxInboundMetadataSize(MAX_METADATA_BYTES)
                 .build();
