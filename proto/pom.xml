@@ -15,6 +15,10 @@
   <properties>
     <maven.source.skip>false</maven.source.skip>
     <maven.javadoc.skip>false</maven.javadoc.skip>
+    <!-- Generated code runs only with a protobuf-java that is at least as new as its protoc. It must also be compiled with
+         3.25, since 4 has other superclasses. The server and the client depend on the newer version in lockstep-bom. -->
+    <protoc.version>3.25.0</protoc.version>
+    <protobuf.version>3.25.9</protobuf.version>
   </properties>
 
   <dependencies>
@@ -29,6 +33,12 @@
     <dependency>
       <groupId>io.grpc</groupId>
       <artifactId>grpc-stub</artifactId>
+    </dependency>
+    <!-- For GrpcProviders. Every transport of gRPC brings it. -->
+    <dependency>
+      <groupId>io.grpc</groupId>
+      <artifactId>grpc-core</artifactId>
+      <scope>provided</scope>
     </dependency>
     <!-- Only its generated classes are wanted: they run with our protobuf and grpc. -->
     <dependency>
@@ -75,7 +85,7 @@
         <groupId>io.github.ascopes</groupId>
         <artifactId>protobuf-maven-plugin</artifactId>
         <configuration>
-          <protocVersion>${protobuf.version}</protocVersion>
+          <protocVersion>${protoc.version}</protocVersion>
           <sourceDirectories>
             <sourceDirectory>src/main/proto</sourceDirectory>
           </sourceDirectories>
