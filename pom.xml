@@ -23,6 +23,7 @@
     <module>kvnode/testing</module>
     <module>kvclient</module>
     <module>kvclient/examples</module>
+    <module>kvclient/shaded</module>
     <module>kvclient/spring-boot-starter</module>
     <module>cli</module>
     <module>jepsen-style-tests</module>

@@ -64,6 +64,11 @@
       </dependency>
       <dependency>
         <groupId>io.lockstep</groupId>
+        <artifactId>lockstep-kvclient-shaded</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.lockstep</groupId>
         <artifactId>lockstep-spring-boot-starter</artifactId>
         <version>${project.version}</version>
       </dependency>
