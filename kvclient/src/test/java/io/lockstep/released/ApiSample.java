@@ -28,7 +28,7 @@ import javassist.bytecode.SignatureAttribute;
  * runs it.
  */
 final class ApiSample {
-    /** What applications use. The server's other packages are its own affair. */
+    /** What applications use. Other packages may change, also those below these, such as {@code client.internal}. */
     private static final List<String> PACKAGES = List.of(
             "io/lockstep/client",
             "io/lockstep/client/jackson",
@@ -97,6 +97,11 @@ final class ApiSample {
         return (flags & (AccessFlag.PUBLIC | AccessFlag.PROTECTED)) != 0;
     }
 
+    /** A member that takes or returns an internal type is public only for the sake of our other packages. */
+    private static boolean isApi(int flags, String descriptor) {
+        return isPublic(flags) && !descriptor.contains("/internal/");
+    }
+
     /** Copies one class, without what others can't call. */
     static void copy(InputStream from, OutputStream to) throws IOException {
         ClassFile type = new ClassFile(new DataInputStream(from));
@@ -106,8 +111,8 @@ final class ApiSample {
 
     /** Leaves names, types and flags. */
     private static void strip(ClassFile type) {
-        type.getMethods().removeIf(method -> !isPublic(method.getAccessFlags()));
-        type.getFields().removeIf(field -> !isPublic(field.getAccessFlags()));
+        type.getMethods().removeIf(method -> !isApi(method.getAccessFlags(), method.getDescriptor()));
+        type.getFields().removeIf(field -> !isApi(field.getAccessFlags(), field.getDescriptor()));
         type.getMethods().forEach(method -> strip(method.getAttributes()));
         type.getFields().forEach(field -> strip(field.getAttributes()));
         strip(type.getAttributes());
