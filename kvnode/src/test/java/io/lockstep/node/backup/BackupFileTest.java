@@ -10,7 +10,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
@@ -68,6 +70,22 @@ class BackupFileTest {
         assertThat(whole.length % 512).isEqualTo(32);
         assertThat(Arrays.copyOfRange(whole, content, whole.length))
                 .isEqualTo(MessageDigest.getInstance("SHA-256").digest(Arrays.copyOf(whole, content)));
+    }
+
+    @Test
+    void unpack_withAListener_reportsHowFarItIs() throws IOException {
+        List<Long> done = new ArrayList<>();
+        ReadListener listener = new ReadListener() {
+            @Override
+            public void progress(String step, long doneBytes, long totalBytes) {
+                assertThat(doneBytes).isBetween(0L, totalBytes);
+                done.add(doneBytes);
+            }
+        };
+
+        BackupReader.unpack(file, Files.createDirectory(temp.resolve("target")), false, listener);
+
+        assertThat(done).anyMatch(bytes -> bytes > 0);
     }
 
     @Test
