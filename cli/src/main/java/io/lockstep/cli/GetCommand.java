@@ -139,7 +139,7 @@ final class GetCommand extends ClientCommand {
     /** Returns the answer without the keys that are printed already. Only the simple format can start before the list is complete. */
     private RangeResponse read(KvClient client) {
         RangeResponse.Builder answer = RangeResponse.newBuilder();
-        client.sync().scan(request(), chunk -> {
+        client.raw().scan(request(), chunk -> {
             if (output.format == Format.simple) {
                 Text keys = console().text();
                 output.format.printer(output.hex, valueOnly).get(keys, chunk);

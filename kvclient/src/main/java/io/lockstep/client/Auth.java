@@ -37,6 +37,7 @@ import io.lockstep.api.AuthUserRevokeRoleRequest;
 import io.lockstep.api.AuthUserRevokeRoleResponse;
 import io.lockstep.api.auth.Permission;
 import io.lockstep.api.auth.UserAddOptions;
+import io.lockstep.client.internal.call.Caller;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -45,10 +46,10 @@ import java.util.concurrent.CompletableFuture;
  * happened: a failed one may have to be looked up.
  */
 public final class Auth {
-    private final KvClient client;
+    private final Caller caller;
 
-    Auth(KvClient client) {
-        this.client = client;
+    Auth(Caller caller) {
+        this.caller = caller;
     }
 
     /** From now on every call needs a user. Fails unless there is a user root that has the role root. */
@@ -187,10 +188,10 @@ public final class Auth {
     }
 
     private <Q extends Message, A> CompletableFuture<A> change(MethodDescriptor<Q, A> method, Q request) {
-        return client.outer(client.write(method, request));
+        return caller.outer(caller.write(method, request));
     }
 
     private <Q extends Message, A> CompletableFuture<A> look(MethodDescriptor<Q, A> method, Q request) {
-        return client.outer(client.read(method, request));
+        return caller.outer(caller.read(method, request));
     }
 }

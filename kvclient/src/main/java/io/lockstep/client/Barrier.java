@@ -1,6 +1,16 @@
 package io.lockstep.client;
 
 import com.google.protobuf.ByteString;
+import io.lockstep.client.internal.call.Blocking;
+import io.lockstep.client.internal.call.Caller;
+import io.lockstep.client.internal.call.Futures;
+import io.lockstep.client.internal.call.RepeatedTxn;
+import io.lockstep.client.internal.lock.Assembly;
+import io.lockstep.client.internal.lock.Contest;
+import io.lockstep.client.internal.lock.QueueKey;
+import io.lockstep.client.internal.lock.QueuePlace;
+import io.lockstep.client.internal.lock.Rivals;
+import io.lockstep.client.internal.lock.TurnWait;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
@@ -17,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Each party needs an object of its own, but several may use the same lease. All must name the same number.
  */
 public final class Barrier {
-    private final KvClient client;
+    private final Caller caller;
     private final ByteString name;
     private final Assembly assembly;
     private final LongConsumer saw;
@@ -26,17 +36,17 @@ public final class Barrier {
     private @Nullable Party party;
 
     /** @param entered completes when the party enters */
-    private record Party(QueuePlace<Barrier> place, CompletableFuture<Barrier> entered) {
+    private record Party(QueuePlace place, CompletableFuture<Barrier> entered) {
         boolean isInside() {
             return entered.isDone() && !entered.isCompletedExceptionally();
         }
     }
 
-    Barrier(KvClient client, ByteString name, int parties, LongConsumer saw) {
+    Barrier(Caller caller, ByteString name, int parties, LongConsumer saw) {
         if (parties < 1) {
             throw new IllegalArgumentException("a barrier needs at least one party, not " + parties);
         }
-        this.client = client;
+        this.caller = caller;
         this.name = name;
         this.assembly = Assembly.forName(name, parties);
         this.saw = saw;
@@ -52,10 +62,10 @@ public final class Barrier {
     public void enter(Lease lease, Duration patience) {
         Party arrived = arrive(lease, patience);
         try {
-            var unused = SyncKvClient.outcome(arrived.entered());
+            var unused = Blocking.await(arrived::entered);
         } catch (ClientException failure) {
             // If the caller tries again, the others must not have entered with its former self.
-            Farewell.await(arrived.place().givenUp());
+            Blocking.farewell(arrived.place().givenUp());
             throw failure;
         }
     }
@@ -67,7 +77,7 @@ public final class Barrier {
      * @throws IllegalStateException if this party is not inside
      */
     public void leave(Duration patience) {
-        var unused = SyncKvClient.outcome(leaveInner(patience));
+        var unused = Blocking.await(() -> leaveInner(patience));
     }
 
     CompletableFuture<Barrier> enterInner(Lease lease, Duration patience) {
@@ -80,12 +90,12 @@ public final class Barrier {
                     "this party waits at the barrier or is inside: leave first, or use another Barrier for another"
                             + " party");
         }
-        QueueKey key = QueueKey.unique(name, Assembly.KIND, lease, ByteString.EMPTY);
-        QueuePlace<Barrier> place = new QueuePlace<>(client, lease, key, assembly, entered -> {
+        QueueKey key = QueueKey.unique(name, Assembly.KIND, lease.kept(), ByteString.EMPTY);
+        QueuePlace place = new QueuePlace(caller, new Contest(lease.kept(), key, assembly));
+        Party arrived = new Party(place, Futures.map(place.take(patience), entered -> {
             saw.accept(entered.seen().revision());
             return this;
-        });
-        Party arrived = new Party(place, place.take(patience));
+        }));
         party = arrived;
         return arrived;
     }
@@ -113,8 +123,8 @@ public final class Barrier {
             throw new IllegalStateException("this party is not inside the barrier");
         }
         TurnWait<Barrier> others = new TurnWait<>(
-                client,
-                new RepeatedTxn(client),
+                caller,
+                new RepeatedTxn(caller),
                 new Rivals(assembly.parties(), "others were still inside"),
                 () -> true,
                 look -> {

@@ -1,6 +1,7 @@
 package io.lockstep.client;
 
 import io.grpc.Metadata;
+import io.lockstep.client.internal.call.TwoListeners;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,6 +1,9 @@
 package io.lockstep.client;
 
 import io.grpc.Status;
+import io.lockstep.client.internal.call.Asked;
+import io.lockstep.client.internal.call.Failure;
+import io.lockstep.client.internal.call.FailureText;
 import java.io.Serializable;
 import java.time.Duration;
 import java.util.List;
@@ -34,9 +37,6 @@ public abstract sealed class ClientException extends RuntimeException permits De
      */
     public record Attempts(int count, String endpoint, int endpoints, List<String> unreachable)
             implements Serializable {}
-
-    /** The call that failed, and how long it was allowed to take. */
-    record Asked(String method, Duration deadline) implements Serializable {}
 
     /** @param asked null: the failure is not one call's */
     ClientException(Failure failure, Attempts made, @Nullable Asked asked) {

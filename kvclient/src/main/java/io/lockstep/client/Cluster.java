@@ -3,6 +3,7 @@ package io.lockstep.client;
 import io.lockstep.api.ClusterGrpc;
 import io.lockstep.api.MemberAddRequest;
 import io.lockstep.api.MemberAddResponse;
+import io.lockstep.api.MemberListRequest;
 import io.lockstep.api.MemberListResponse;
 import io.lockstep.api.MemberPromoteRequest;
 import io.lockstep.api.MemberPromoteResponse;
@@ -10,20 +11,33 @@ import io.lockstep.api.MemberRemoveRequest;
 import io.lockstep.api.MemberRemoveResponse;
 import io.lockstep.api.MemberUpdateRequest;
 import io.lockstep.api.MemberUpdateResponse;
+import io.lockstep.api.RangeRequest;
+import io.lockstep.client.internal.call.Caller;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** Who belongs to the cluster. Any thread; nothing blocks. */
 public final class Cluster {
-    private final KvClient client;
+    private final Caller caller;
 
-    Cluster(KvClient client) {
-        this.client = client;
+    Cluster(Caller caller) {
+        this.caller = caller;
     }
 
-    /** See {@link KvClient#memberList}. */
+    /** Lists the members. A linearizable read asks a majority; a stale one returns what the answering member knows. */
     public CompletableFuture<MemberListResponse> members(Consistency consistency) {
-        return client.memberList(consistency);
+        return caller.outer(membersInner(consistency));
+    }
+
+    CompletableFuture<MemberListResponse> membersInner(Consistency consistency) {
+        RangeRequest.Builder setting = RangeRequest.newBuilder();
+        consistency.applyTo(setting);
+        MemberListRequest request = MemberListRequest.newBuilder()
+                .setLinearizable(!setting.getSerializable())
+                .build();
+        return request.getLinearizable()
+                ? caller.read(ClusterGrpc.getMemberListMethod(), request)
+                : caller.localRead(ClusterGrpc.getMemberListMethod(), request);
     }
 
     /**
@@ -38,14 +52,14 @@ public final class Cluster {
                 .addAllPeerURLs(peerUrls)
                 .setIsLearner(learner)
                 .build();
-        return client.outer(client.write(ClusterGrpc.getMemberAddMethod(), request));
+        return caller.outer(caller.write(ClusterGrpc.getMemberAddMethod(), request));
     }
 
     /** Removes a member, which then stops; answers once it has no part in the cluster any more. */
     public CompletableFuture<MemberRemoveResponse> remove(long memberId) {
         MemberRemoveRequest request =
                 MemberRemoveRequest.newBuilder().setID(memberId).build();
-        return client.outer(client.write(ClusterGrpc.getMemberRemoveMethod(), request));
+        return caller.outer(caller.write(ClusterGrpc.getMemberRemoveMethod(), request));
     }
 
     /** Corrects the peer address of a member that has not started yet. */
@@ -54,13 +68,13 @@ public final class Cluster {
                 .setID(memberId)
                 .addAllPeerURLs(peerUrls)
                 .build();
-        return client.outer(client.write(ClusterGrpc.getMemberUpdateMethod(), request));
+        return caller.outer(caller.write(ClusterGrpc.getMemberUpdateMethod(), request));
     }
 
     /** Gives a learner its vote; refused until it has caught up. */
     public CompletableFuture<MemberPromoteResponse> promote(long memberId) {
         MemberPromoteRequest request =
                 MemberPromoteRequest.newBuilder().setID(memberId).build();
-        return client.outer(client.write(ClusterGrpc.getMemberPromoteMethod(), request));
+        return caller.outer(caller.write(ClusterGrpc.getMemberPromoteMethod(), request));
     }
 }

@@ -3,6 +3,7 @@ package io.lockstep.client;
 import com.google.protobuf.ByteString;
 import io.lockstep.api.Compare.CompareResult;
 import io.lockstep.api.Compare.CompareTarget;
+import io.lockstep.client.internal.keys.Prefix;
 
 /**
  * A condition of a transaction: {@code Compare.value(key).equalTo(v)}, {@code Compare.version(key).greaterThan(0)}.
@@ -11,8 +12,16 @@ import io.lockstep.api.Compare.CompareTarget;
 public final class Compare {
     private final io.lockstep.api.Compare message;
 
+    /** Whether the key is the stored one, so that no keyspace adds its prefix. */
+    private final boolean whole;
+
     private Compare(io.lockstep.api.Compare message) {
+        this(message, false);
+    }
+
+    private Compare(io.lockstep.api.Compare message, boolean whole) {
         this.message = message;
+        this.whole = whole;
     }
 
     /** The key's value; not of a missing key. */
@@ -89,12 +98,12 @@ public final class Compare {
     public Compare forPrefix() {
         KeyRange range = KeyRange.prefix(message.getKey());
         return new Compare(
-                message.toBuilder().setKey(range.key()).setRangeEnd(range.end()).build());
+                message.toBuilder().setKey(range.key()).setRangeEnd(range.end()).build(), whole);
     }
 
     /** The same condition for every key from the given one up to, and without, {@code end}. */
     public Compare forRange(ByteString end) {
-        return new Compare(message.toBuilder().setRangeEnd(end).build());
+        return new Compare(message.toBuilder().setRangeEnd(end).build(), whole);
     }
 
     /** The same condition for every key from the given one up to, and without, {@code end}. */
@@ -102,8 +111,18 @@ public final class Compare {
         return forRange(ByteString.copyFromUtf8(end));
     }
 
-    io.lockstep.api.Compare toMessage() {
-        return message;
+    /** Returns the same condition for a stored key: it means the same in every keyspace. */
+    Compare whole() {
+        return new Compare(message, true);
+    }
+
+    /** Returns the condition as a keyspace with this prefix means it. */
+    Compare in(Prefix prefix) {
+        return new Compare(toMessage(prefix), true);
+    }
+
+    io.lockstep.api.Compare toMessage(Prefix prefix) {
+        return whole ? message : prefix.added(message);
     }
 
     /** The value is on the left side; what it is compared with comes next. Unsigned byte order. */

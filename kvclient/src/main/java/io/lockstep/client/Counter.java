@@ -1,18 +1,28 @@
 package io.lockstep.client;
 
+import com.google.protobuf.ByteString;
+import io.lockstep.client.internal.call.Blocking;
+import io.lockstep.client.internal.keys.Port;
+import io.lockstep.client.internal.once.Additions;
+
 /**
  * A number that many clients add to. It is stored as decimal text under its own name, so every client can read it. What this
  * client needs to add exactly once is stored below the name with {@code .counter/}, and disappears by itself. Thread safe.
  */
 public final class Counter {
     private final Keyspace keys;
-    private final KvClient client;
+    private final Parts parts;
+    private final Port port;
     private final Additions.Place place;
 
-    Counter(Keyspace keys, KvClient client, Additions.Place place) {
-        this.keys = keys;
-        this.client = client;
-        this.place = place;
+    Counter(Parts parts, Port port, String name) {
+        this.keys = new Keyspace(parts, port);
+        this.parts = parts;
+        this.port = port;
+        this.place = new Additions.Place(
+                port.prefix().added(ByteString.copyFromUtf8(name)),
+                name,
+                port.prefix().name(name + ".counter/"));
     }
 
     /**
@@ -24,15 +34,16 @@ public final class Counter {
      * @throws UnknownOutcome if the cluster could not be reached for minutes, and may have got the addition before
      */
     public long add(long delta) {
-        Additions.Sum sum = SyncKvClient.outcome(client.additions().add(client, place, delta));
-        keys.saw(sum.revision());
+        Additions.Sum sum = Blocking.await(() -> parts.additions().add(parts.once(), place, delta));
+        port.saw(sum.revision());
         return sum.number();
     }
 
     /** The number, read linearizably; 0: nobody has added to it. */
     public long get() {
-        return keys.find(place.name())
-                .map(found -> place.number(client, found.valueBytes()))
+        return keys.read(place.name())
+                .first()
+                .map(found -> place.number(parts.caller(), found.valueBytes()))
                 .orElse(0L);
     }
 }

@@ -8,6 +8,11 @@ import io.lockstep.api.election.LeaderResponse;
 import io.lockstep.api.election.ProclaimRequest;
 import io.lockstep.api.election.ProclaimResponse;
 import io.lockstep.api.mvcc.KeyValue;
+import io.lockstep.client.internal.call.Caller;
+import io.lockstep.client.internal.call.Delivery;
+import io.lockstep.client.internal.lock.Contest;
+import io.lockstep.client.internal.lock.QueuePlace;
+import io.lockstep.client.internal.stream.ElectionStream;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -21,10 +26,10 @@ import org.jspecify.annotations.Nullable;
 public final class Elections {
     private static final String NOBODY = "election: no leader";
 
-    private final KvClient client;
+    private final Caller caller;
 
-    Elections(KvClient client) {
-        this.client = client;
+    Elections(Caller caller) {
+        this.caller = caller;
     }
 
     /**
@@ -35,26 +40,21 @@ public final class Elections {
      * @param patience how long to wait; after that the candidature is withdrawn, as it is by cancelling the future
      */
     public CompletableFuture<Leadership> campaign(ByteString name, ByteString value, Lease lease, Duration patience) {
-        return client.outer(campaignInner(name, value, lease, patience), Leadership::resign);
+        return campaign(caller.callbacks().delivery(), name, Contest.exclusive(name, lease.kept(), value), patience);
     }
 
-    CompletableFuture<Leadership> campaignInner(ByteString name, ByteString value, Lease lease, Duration patience) {
-        return new QueuePlace<Leadership>(
-                        client,
-                        lease,
-                        QueueKey.shared(name, lease, value),
-                        Rivals.forName(name),
-                        place -> new Leadership(place, name, this))
-                .take(patience);
+    CompletableFuture<Leadership> campaign(Delivery delivery, ByteString name, Contest contest, Duration timeout) {
+        return delivery.of(
+                contest.enter(caller, timeout), place -> new Leadership(place, name, this), QueuePlace::leave);
     }
 
     /** Who leads, with what it said of itself; empty: nobody. */
     public CompletableFuture<Optional<KeyValue>> leader(ByteString name) {
-        return client.outer(leaderInner(name));
+        return caller.outer(leaderInner(name));
     }
 
     CompletableFuture<Optional<KeyValue>> leaderInner(ByteString name) {
-        return client.read(
+        return caller.read(
                         ElectionGrpc.getLeaderMethod(),
                         LeaderRequest.newBuilder().setName(name).build())
                 .handle((answer, failure) -> {
@@ -86,14 +86,14 @@ public final class Elections {
      */
     public Observer observe(ByteString name, Consumer<LeaderResponse> listener, @Nullable Consumer<String> refused) {
         LeaderRequest request = LeaderRequest.newBuilder().setName(name).build();
-        Observer observer = new Observer(client.channels(), request, listener, refused);
+        ElectionStream observer = new ElectionStream(caller.channels(), request, listener, refused);
         observer.start();
-        return observer;
+        return new Observer(observer);
     }
 
     CompletableFuture<ProclaimResponse> proclaim(LeaderKey leader, ByteString value) {
         ProclaimRequest request =
                 ProclaimRequest.newBuilder().setLeader(leader).setValue(value).build();
-        return client.outer(client.write(ElectionGrpc.getProclaimMethod(), request));
+        return caller.outer(caller.write(ElectionGrpc.getProclaimMethod(), request));
     }
 }

@@ -38,12 +38,6 @@ public record Endpoint(String host, int port, boolean tls) {
         return port == UNIX_SOCKET;
     }
 
-    /** What the certificate behind a unix socket must name. As for etcdctl, that is the file's name, without a port. */
-    String socketName() {
-        String name = host.substring(host.lastIndexOf('/') + 1).replaceFirst(":\\d+$", "");
-        return isHost(name) && name.indexOf('_') < 0 ? name : "localhost";
-    }
-
     /** As grpc sees it, which would fail only when it is to connect. */
     private static boolean isHost(String host) {
         try {

@@ -20,16 +20,11 @@ public record Found(List<KeyValue> keyValues, long count, Served served) impleme
 
     /** Of a read. */
     public static Found of(RangeResponse answer) {
-        return of(answer, answer.getHeader(), Prefix.NONE);
+        return of(answer, answer.getHeader());
     }
 
-    static Found of(RangeResponse answer, ResponseHeader header, Prefix prefix) {
-        return new Found(
-                answer.getKvsList().stream()
-                        .map(each -> KeyValue.of(each, prefix))
-                        .toList(),
-                answer.getCount(),
-                Served.of(header));
+    static Found of(RangeResponse answer, ResponseHeader header) {
+        return new Found(answer.getKvsList().stream().map(KeyValue::of).toList(), answer.getCount(), Served.of(header));
     }
 
     /** The only one, if one key was read; empty: nothing was found. */

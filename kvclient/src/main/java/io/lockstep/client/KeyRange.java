@@ -1,6 +1,7 @@
 package io.lockstep.client;
 
 import com.google.protobuf.ByteString;
+import io.lockstep.api.DeleteRangeRequest;
 
 /**
  * Keys in [key, end), in unsigned byte order.
@@ -50,13 +51,12 @@ public record KeyRange(ByteString key, ByteString end) {
         return prefix(ByteString.copyFromUtf8(prefix));
     }
 
-    /** Whether it has all keys from the first one on. */
-    boolean isOpen() {
-        return end.equals(ZERO);
+    DeleteRangeRequest toDeletion() {
+        return DeleteRangeRequest.newBuilder().setKey(key).setRangeEnd(end).build();
     }
 
     /** The first key after all that begin so: the last byte below 0xff, raised by one, and nothing after it. */
-    static ByteString prefixEnd(ByteString prefix) {
+    private static ByteString prefixEnd(ByteString prefix) {
         for (int i = prefix.size() - 1; i >= 0; i--) {
             if (prefix.byteAt(i) != (byte) 0xff) {
                 byte[] end = prefix.substring(0, i + 1).toByteArray();

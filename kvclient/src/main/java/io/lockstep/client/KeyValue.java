@@ -16,12 +16,8 @@ public record KeyValue(
         ByteString keyBytes, ByteString valueBytes, long createRevision, long modRevision, long version, long lease) {
     /** From the message that goes over the wire. */
     public static KeyValue of(io.lockstep.api.mvcc.KeyValue message) {
-        return of(message, Prefix.NONE);
-    }
-
-    static KeyValue of(io.lockstep.api.mvcc.KeyValue message, Prefix prefix) {
         return new KeyValue(
-                prefix.removed(message.getKey()),
+                message.getKey(),
                 message.getValue(),
                 message.getCreateRevision(),
                 message.getModRevision(),

@@ -1,82 +1,103 @@
 package io.lockstep.client;
 
 import com.google.protobuf.ByteString;
-import io.lockstep.api.DeleteRangeRequest;
-import io.lockstep.api.PutRequest;
-import io.lockstep.api.RangeRequest;
-import io.lockstep.api.RangeResponse;
-import io.lockstep.api.ResponseHeader;
+import io.lockstep.client.internal.call.Blocking;
+import io.lockstep.client.internal.keys.Port;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
- * The keys that begin with a prefix, with blocking calls. Neither calls nor answers mention the prefix: in
- * {@code client.withPrefix("team-a/")}, the key {@code jobs} is stored as {@code team-a/jobs}. No call reaches other keys. Text
- * is UTF-8. Thread safe.
+ * Keys, watches, locks and queues, with blocking calls. {@link #async} has the same calls with futures. Text is UTF-8. Thread safe.
  *
- * <p>The calls fail as those of {@link SyncKvClient}, and must not be used on the event loop either. Those of
- * {@link Session#sync} see what the session has seen.
+ * <pre>{@code
+ * Keyspace keys = client.keys();
+ * keys.put("greeting", "hello");
+ * String greeting = keys.get("greeting").orElse("nothing");
+ * }</pre>
+ *
+ * <p>A call that fails throws a {@link DefiniteFailure} or an {@link UnknownOutcome}. An interrupt cancels the call, keeps the thread's
+ * flag and throws {@link CancellationException}; a write may still happen. Codecs and actions run on the caller's thread.
  */
 public final class Keyspace {
-    private final KvClient client;
-    private final KeyCalls calls;
-    private final Prefix prefix;
+    private final Parts parts;
+    private final Port port;
 
-    Keyspace(KvClient client, KeyCalls calls, Prefix prefix) {
-        this.client = client;
-        this.calls = calls;
-        this.prefix = prefix;
+    Keyspace(Parts parts, Port port) {
+        this.parts = parts;
+        this.port = port;
     }
 
-    /** The keys that begin with this prefix, after the one of this keyspace. */
-    public Keyspace withPrefix(String more) {
-        return new Keyspace(client, calls, prefix.then(more));
+    /** Returns the same keys, with calls that return futures. */
+    public AsyncKeyspace async() {
+        return new AsyncKeyspace(parts, port, parts.caller().callbacks().delivery());
     }
 
-    /** The value as text; empty: the key does not exist. */
-    public Optional<String> getString(String key) {
-        return find(key).map(KeyValue::value);
+    private <A> A await(Function<AsyncKeyspace, CompletableFuture<A>> call) {
+        return Blocking.call(delivery -> call.apply(new AsyncKeyspace(parts, port, delivery)));
     }
 
-    /** Reads one key, linearizably; empty: it does not exist. */
-    public Optional<KeyValue> find(String key) {
-        return read(key, GetOptions.DEFAULT).first();
+    /**
+     * Returns the keys with this prefix, for a part of the application that must not see the others. Neither calls nor results mention
+     * the prefix: in {@code keys.withPrefix("team-a/")}, the key {@code jobs} is stored as {@code team-a/jobs}.
+     */
+    public Keyspace withPrefix(String prefix) {
+        return async().withPrefix(prefix).blocking();
     }
 
-    /** Reads the value of one key, linearizably; empty: the key does not exist. */
-    public <V> Optional<V> find(String key, Codec<V> codec) {
-        return find(key).map(found -> found.value(codec));
+    /** Returns the same keys, with another limit for the time that a call may take. */
+    public Keyspace withTimeout(Duration timeout) {
+        return async().withTimeout(timeout).blocking();
     }
 
-    /** Reads all keys that begin so, linearizably and as of one revision; the empty text: all keys. */
-    public Found list(String start) {
-        return read(start, GetOptions.DEFAULT.withPrefix());
+    /** Reads the value of a key, linearizably. It is empty if the key does not exist. */
+    public Optional<String> get(String key) {
+        return await(keys -> keys.get(key));
     }
 
-    /** Reads one key; the answer says how stale it may be. */
+    /** Reads the value of a key as one of your own types, linearizably. It is empty if the key does not exist. */
+    public <V> Optional<V> get(String key, Codec<V> codec) {
+        return await(keys -> keys.get(key, codec));
+    }
+
+    /** Reads a key with its revisions and its lease, linearizably. */
+    public Found read(String key) {
+        return await(keys -> keys.read(key));
+    }
+
+    /** Reads a key with this consistency. The result says how stale it may be. */
     public Found read(String key, Consistency consistency) {
-        return read(key, GetOptions.DEFAULT.consistency(consistency));
+        return await(keys -> keys.read(key, consistency));
     }
 
-    /** Reads the key, or what the options select; the answer says how stale it may be. */
+    /** Reads the key, or the range that the options select. The result says how stale it may be. */
     public Found read(String key, GetOptions options) {
-        RangeRequest request = options.toRequest(ByteString.copyFromUtf8(key));
-        RangeResponse answer = await(calls.range().apply(prefix.added(request)));
-        return Found.of(answer, answer.getHeader(), prefix);
+        return await(keys -> keys.read(key, options));
+    }
+
+    /** Like {@link #read(String, GetOptions)}, for a key that is not text. */
+    public Found read(ByteString key, GetOptions options) {
+        return await(keys -> keys.read(key, options));
+    }
+
+    /** Reads all keys with this prefix, linearizably and as of one revision. The empty prefix selects all keys. */
+    public Found list(String prefix) {
+        return await(keys -> keys.list(prefix));
     }
 
     /** Passes all keys with this prefix to the action, linearizably: see {@link #scan(String, GetOptions, Consumer)}. */
-    public void scan(String start, Consumer<KeyValue> action) {
-        scan(start, GetOptions.DEFAULT.withPrefix(), action);
+    public Served scan(String prefix, Consumer<KeyValue> action) {
+        return await(keys -> keys.scan(prefix, action));
     }
 
     /**
      * Passes the keys that the options select to the action, in their order and all as of one revision. Neither this process nor the server
-     * holds the whole list in memory, unless the options sort it otherwise or filter it by revisions. The action runs on the caller's thread
-     * and may take its time; what it throws ends the scan.
+     * holds the whole list in memory, unless the options sort it otherwise or filter it by revisions. The action may take its time; what it
+     * throws ends the scan.
      *
      * <p>The client's timeout applies to each chunk. If a member is lost, the scan continues at another one. If it fails, the action has
      * seen only the first keys. It fails with {@code OUT_OF_RANGE} if its revision is compacted before the server has sent the rest.
@@ -84,134 +105,185 @@ public final class Keyspace {
      * @return how the read was served; a watch that misses nothing starts at the revision after this one's
      */
     public Served scan(String key, GetOptions options, Consumer<KeyValue> action) {
-        RangeRequest request = prefix.added(options.toRequest(ByteString.copyFromUtf8(key)));
-        ResponseHeader.Builder header = ResponseHeader.newBuilder();
-        RangeScan.run(client, calls.range(), request, chunk -> {
-            header.mergeFrom(chunk.getHeader());
-            chunk.getKvsList().forEach(each -> action.accept(KeyValue.of(each, prefix)));
-        });
-        return Served.of(header.build());
+        return await(keys -> keys.scan(key, options, action));
     }
 
     /** Writes the key. */
     public Acked put(String key, String value) {
-        return put(key, value, PutOptions.DEFAULT);
+        return await(keys -> keys.put(key, value));
     }
 
-    /** Writes the key; the answer says what the write has reached. */
+    /** Writes the key, with a lease or another acknowledgement. */
     public Acked put(String key, String value, PutOptions options) {
-        return put(key, ByteString.copyFromUtf8(value), options);
+        return await(keys -> keys.put(key, value, options));
     }
 
-    /** Writes the key; the answer says what the write has reached. */
+    /** Writes a value that is not text. */
     public Acked put(String key, ByteString value, PutOptions options) {
-        PutRequest request = options.toRequest(ByteString.copyFromUtf8(key), value);
-        return Acked.of(await(calls.put().apply(prefix.added(request))));
+        return await(keys -> keys.put(key, value, options));
     }
 
-    /** Writes the key. */
+    /** Writes a key that is not text. */
+    public Acked put(ByteString key, ByteString value, PutOptions options) {
+        return await(keys -> keys.put(key, value, options));
+    }
+
+    /** Writes a value of one of your own types. */
     public <V> Acked put(String key, V value, Codec<V> codec) {
-        return put(key, ByteString.copyFrom(codec.encode(value)), PutOptions.DEFAULT);
+        return await(keys -> keys.put(key, value, codec));
     }
 
-    /** Deletes the key; false: it did not exist. */
+    /** Deletes the key, and returns whether it existed. */
     public boolean delete(String key) {
-        return delete(KeyRange.single(key)) > 0;
+        return await(keys -> keys.delete(key));
     }
 
     /** Deletes all keys of the range, and returns how many there were. */
     public long delete(KeyRange range) {
-        KeyRange stored = prefix.added(range);
-        DeleteRangeRequest request = DeleteRangeRequest.newBuilder()
-                .setKey(stored.key())
-                .setRangeEnd(stored.end())
-                .build();
-        return await(calls.delete().apply(request)).getDeleted();
+        return await(keys -> keys.delete(range));
     }
 
-    /** Runs the transaction, with the prefix before each of its keys. */
+    /** Runs the transaction. The result says whether its conditions held. */
     public TxnResult commit(Txn txn) {
-        return TxnResult.of(await(calls.txn().apply(prefix.added(txn.toRequest()))), prefix);
+        return await(keys -> keys.commit(txn));
     }
 
-    /** See {@link KvClient#watch(String, Consumer)}. */
-    public Watch watch(String start, Consumer<WatchEvent> listener) {
-        return watch(WatchOptions.prefix(start), listener, WatchEvents::report);
+    /**
+     * Watches all keys with this prefix, from now on. The listener runs on a thread that it may block. It gets each change once and in
+     * order, also when the watch has to continue at another member.
+     *
+     * <p>If the watch ends other than by {@link Watch#close}, its failure goes to that thread's uncaught exception handler, which prints it
+     * by default. {@link #watch(WatchOptions, Consumer, Consumer)} passes it to you.
+     */
+    public Watch watch(String prefix, Consumer<WatchEvent> listener) {
+        return await(keys -> keys.watch(prefix, listener));
     }
 
-    /** See {@link KvClient#watch(WatchOptions, Consumer, Consumer)}. */
+    /**
+     * Watches the keys and revisions that the options select.
+     *
+     * @param ended is called once if the watch ends other than by {@link Watch#close}: changes that it missed are compacted
+     *     ({@code OUT_OF_RANGE}), or the server refuses it. Lost members and connections do not end it
+     */
     public Watch watch(WatchOptions options, Consumer<WatchEvent> listener, Consumer<ClientException> ended) {
-        Consumer<WatchEvent> noting = event -> {
-            calls.saw().accept(event.revision());
-            listener.accept(event);
-        };
-        return new WatchEvents(client, prefix, options.progress(), noting, ended).start(options);
+        return await(keys -> keys.watch(options, listener, ended));
     }
 
-    /** See {@link KvClient#events}. */
+    /**
+     * Returns a watch for reactive libraries and Kotlin's flows. Each subscriber has a watch of its own, from the time when it subscribes.
+     * It gets as many events as it requests. While it requests none, a thread waits for it, and the events stay at the server.
+     *
+     * <p>The stream fails with a {@link ClientException} when the watch does, see {@link #watch(WatchOptions, Consumer, Consumer)}. It
+     * completes when the client is closed.
+     */
     public Flow.Publisher<WatchEvent> events(WatchOptions options) {
-        return new WatchPublisher(
-                (listener, ended) -> watch(options, listener, ended), client.channels(), client.listening());
+        return async().events(options);
     }
 
-    /** See {@link KvClient#replica}. */
-    public Replica replica(String start) {
-        return await(new Replica(client, prefix, prefix.added(KeyRange.prefix(start))).start());
+    /**
+     * Loads all keys with this prefix into memory, and follows their changes until the replica or the client is closed. The keys must fit
+     * into this process's memory.
+     */
+    public Replica replica(String prefix) {
+        return await(keys -> keys.replica(prefix));
     }
 
-    /** See {@link Leases#open}. The lease may be used with any keyspace of the same client. */
+    /**
+     * Grants a lease, and keeps it alive until it is closed or {@linkplain Lease#lost lost}. It works in every keyspace of this client.
+     *
+     * @param ttl how long its keys outlive this client, in whole seconds; the cluster raises this to its minimum
+     */
     public Lease openLease(Duration ttl) {
-        return await(client.leases().openInner(ttl));
+        return await(keys -> keys.openLease(ttl));
     }
 
-    /** See {@link Locks#acquire}. {@link Lock#held} is a condition for transactions of this keyspace. */
-    public Lock lock(String name, Lease lease, Duration patience) {
-        return held(client.locks().acquireInner(prefix, ByteString.copyFromUtf8(name), lease, patience));
+    /**
+     * Waits for a lock. Callers get it in the order of their calls. etcd's client libraries use the same keys, so they can share it.
+     *
+     * @param lease the lock ends with this lease at the latest
+     * @param timeout how long to wait for the others
+     */
+    public Lock lock(String name, Lease lease, Duration timeout) {
+        return await(keys -> keys.lock(name, lease, timeout));
     }
 
-    /** See {@link Locks#readLock}. */
-    public Lock readLock(String name, Lease lease, Duration patience) {
-        return held(client.locks().readLockInner(prefix, name, lease, patience));
+    /**
+     * Waits for a read lock. Many may hold one at a time, but not while somebody has the write lock. Whoever asked for the write lock
+     * before goes first, so readers can't keep a writer waiting forever.
+     *
+     * <p>Each call counts on its own, also under the same lease. So a caller that has a read lock and asks for the write lock waits for itself.
+     *
+     * @param lease the lock ends with this lease at the latest
+     * @param timeout how long to wait for the others
+     */
+    public Lock readLock(String name, Lease lease, Duration timeout) {
+        return await(keys -> keys.readLock(name, lease, timeout));
     }
 
-    /** See {@link Locks#writeLock}. */
-    public Lock writeLock(String name, Lease lease, Duration patience) {
-        return held(client.locks().writeLockInner(prefix, name, lease, patience));
+    /** Waits for the write lock, which excludes all others; see {@link #readLock}. */
+    public Lock writeLock(String name, Lease lease, Duration timeout) {
+        return await(keys -> keys.writeLock(name, lease, timeout));
     }
 
-    /** See {@link Locks#permit}. */
-    public Lock permit(String name, int permits, Lease lease, Duration patience) {
-        return held(client.locks().permitInner(prefix, name, permits, lease, patience));
+    /**
+     * Waits for one of a number of permits. Callers get them in the order of their calls. Each call counts on its own, so one lease may have
+     * several.
+     *
+     * @param permits how many there are. If callers name different numbers, each waits until fewer than its own number of callers are before
+     *     it, whether they have a permit or wait for one
+     * @param lease the permit ends with this lease at the latest
+     * @param timeout how long to wait for the others
+     */
+    public Lock permit(String name, int permits, Lease lease, Duration timeout) {
+        return await(keys -> keys.permit(name, permits, lease, timeout));
     }
 
-    private Lock held(CompletableFuture<Lock> inner) {
-        Lock lock = await(inner);
-        calls.saw().accept(lock.revision());
-        return lock;
+    /**
+     * Waits until this caller is the leader of an election. Candidates may use etcd's client libraries too.
+     *
+     * @param value what the others see of the leader
+     * @param lease the leadership, or the candidacy, ends with this lease at the latest
+     * @param timeout how long to wait for the others
+     */
+    public Leadership campaign(String name, String value, Lease lease, Duration timeout) {
+        return await(keys -> keys.campaign(name, value, lease, timeout));
     }
 
-    /** See {@link Barrier}. */
+    /** Returns the key and the value of the leader of an election. It is empty if nobody leads. */
+    public Optional<KeyValue> leader(String name) {
+        return await(keys -> keys.leader(name));
+    }
+
+    /** Returns one party's view of a barrier. This makes no call. */
     public Barrier barrier(String name, int parties) {
-        return client.locks().barrier(prefix, name, parties, calls.saw());
+        return async().barrier(name, parties);
     }
 
-    /** The number of this name, which many clients may add to. */
+    /** Returns a number that many clients may add to. This makes no call. */
     public Counter counter(String name) {
-        ByteString marks = prefix.bytes().concat(ByteString.copyFromUtf8(name + ".counter/"));
-        return new Counter(this, client, new Additions.Place(prefix.added(ByteString.copyFromUtf8(name)), name, marks));
+        return async().counter(name);
     }
 
-    /** The queue of this name, whose items are each finished by one taker. */
+    /** Returns a queue whose items are each finished by one worker. This makes no call. */
     public WorkQueue queue(String name) {
-        return new WorkQueue(this, client, prefix, name);
+        return async().queue(name);
     }
 
-    /** Notes a revision that the caller has learned of by another call than one of these. */
-    void saw(long revision) {
-        calls.saw().accept(revision);
+    /** @deprecated use {@link #get(String)} */
+    @Deprecated(since = "0.3.0")
+    public Optional<String> getString(String key) {
+        return get(key);
     }
 
-    private static <A> A await(CompletableFuture<A> inner) {
-        return SyncKvClient.outcome(inner);
+    /** @deprecated use {@link #read(String)} and {@link Found#first} */
+    @Deprecated(since = "0.3.0")
+    public Optional<KeyValue> find(String key) {
+        return read(key).first();
+    }
+
+    /** @deprecated use {@link #get(String, Codec)} */
+    @Deprecated(since = "0.3.0")
+    public <V> Optional<V> find(String key, Codec<V> codec) {
+        return get(key, codec);
     }
 }

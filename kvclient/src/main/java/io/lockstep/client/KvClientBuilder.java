@@ -2,12 +2,19 @@ package io.lockstep.client;
 
 import io.grpc.Channel;
 import io.grpc.ClientInterceptor;
+import io.lockstep.client.internal.call.Call;
+import io.lockstep.client.internal.call.Callbacks;
+import io.lockstep.client.internal.call.Caller;
+import io.lockstep.client.internal.call.Channels;
+import io.lockstep.client.internal.call.Connector;
+import io.lockstep.client.internal.call.EventLoop;
+import io.lockstep.client.internal.call.LogIn;
+import io.lockstep.client.internal.call.Slot;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -140,16 +147,15 @@ public final class KvClientBuilder {
                             ? "a client needs at least one endpoint, such as localhost:2379"
                             : "a client has either endpoints or channels of its own: both are given");
         }
-        Callbacks callbacks = new Callbacks(this);
+        Callbacks callbacks = new Callbacks(callbackExecutor);
         EventLoop eventLoop = EventLoop.start(ioThreads, nativeTransport);
         try {
-            Connector connector = new Connector(eventLoop, callbacks.blocking(), this);
+            Connector connector = new Connector(eventLoop, callbacks.blocking(), keepAlive, tls);
             List<Slot> slots = slots(connector);
             Channels all = new Channels(slots, connector, eventLoop, limits, logIn);
+            Caller caller = new Caller(new Call.Setting(all, retries, listener), callbacks, timeout);
             return new KvClient(
-                    new KvClient.Transport(new Call.Setting(all, retries, listener), callbacks),
-                    slots.stream().map(Slot::endpoint).toList(),
-                    timeout);
+                    new Parts(caller), slots.stream().map(Slot::endpoint).toList());
         } catch (IllegalArgumentException badTls) {
             eventLoop.close();
             callbacks.close();
@@ -189,17 +195,5 @@ public final class KvClientBuilder {
             throw new IllegalArgumentException("the time-out is " + timeout + "; it must be above 0");
         }
         return timeout;
-    }
-
-    Duration keepAlive() {
-        return keepAlive;
-    }
-
-    Optional<ClientTls> tls() {
-        return Optional.ofNullable(tls);
-    }
-
-    Optional<Executor> callbackExecutor() {
-        return Optional.ofNullable(callbackExecutor);
     }
 }

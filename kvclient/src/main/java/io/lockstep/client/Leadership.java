@@ -3,6 +3,8 @@ package io.lockstep.client;
 import com.google.protobuf.ByteString;
 import io.lockstep.api.election.LeaderKey;
 import io.lockstep.api.election.ProclaimResponse;
+import io.lockstep.client.internal.call.Blocking;
+import io.lockstep.client.internal.lock.QueuePlace;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -10,12 +12,12 @@ import java.util.concurrent.CompletableFuture;
  * after it has lost the leadership, add the condition {@link #leads} to its transactions.
  */
 public final class Leadership implements AutoCloseable {
-    private final QueuePlace<Leadership> place;
+    private final QueuePlace place;
     private final LeaderKey leader;
     private final Elections elections;
     private volatile boolean resigned;
 
-    Leadership(QueuePlace<Leadership> place, ByteString name, Elections elections) {
+    Leadership(QueuePlace place, ByteString name, Elections elections) {
         this.place = place;
         this.leader = LeaderKey.newBuilder()
                 .setName(name)
@@ -41,7 +43,7 @@ public final class Leadership implements AutoCloseable {
 
     /** A condition that holds as long as this caller leads. */
     public Compare leads() {
-        return place.isMine();
+        return place.isMine().whole();
     }
 
     /** Changes what the others see of the leader; fails with "election: not leader" once it is another. */
@@ -52,7 +54,7 @@ public final class Leadership implements AutoCloseable {
     /** Resigns. Waits for that for at most a few seconds; the client then continues to try until the lease ends. */
     @Override
     public void close() {
-        Farewell.await(resign());
+        Blocking.farewell(resign());
     }
 
     CompletableFuture<Void> resign() {

@@ -1,109 +1,67 @@
 package io.lockstep.client;
 
-import io.lockstep.api.LeaseGrantRequest;
 import io.lockstep.api.LeaseGrantResponse;
-import io.lockstep.api.LeaseGrpc;
 import io.lockstep.api.LeaseKeepAliveResponse;
-import io.lockstep.api.LeaseLeasesRequest;
 import io.lockstep.api.LeaseLeasesResponse;
-import io.lockstep.api.LeaseRevokeRequest;
 import io.lockstep.api.LeaseRevokeResponse;
-import io.lockstep.api.LeaseTimeToLiveRequest;
 import io.lockstep.api.LeaseTimeToLiveResponse;
+import io.lockstep.client.internal.call.Caller;
+import io.lockstep.client.internal.lock.LeaseCalls;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Leases of a {@link KvClient}: keys that are attached to one are deleted when it ends. {@link #open} gives one that this
- * client keeps alive by itself. Thread safe.
+ * The calls of etcd's lease service, for tools that manage leases by their ids. Applications use {@link Keyspace#openLease}, which keeps
+ * a lease alive. Thread safe; nothing blocks.
  */
 public final class Leases {
-    private final KvClient client;
-    private final KeepAliver keepAliver;
+    private final Caller caller;
+    private final LeaseCalls calls;
+    private final AsyncKeyspace keys;
 
-    Leases(KvClient client, KeepAliver keepAliver) {
-        this.client = client;
-        this.keepAliver = keepAliver;
-    }
-
-    /**
-     * Grants a lease and keeps it alive until it is closed or {@linkplain Lease#lost lost}.
-     *
-     * @param ttl how long its keys outlive this client, in whole seconds; the cluster raises it to its least one
-     */
-    public CompletableFuture<Lease> open(Duration ttl) {
-        return client.outer(openInner(ttl));
-    }
-
-    CompletableFuture<Lease> openInner(Duration ttl) {
-        long askedNanos = System.nanoTime();
-        return grantInner(ttl.toSeconds(), 0)
-                .thenApply(granted -> keep(granted.getID(), Duration.ofSeconds(granted.getTTL()), askedNanos));
-    }
-
-    private Lease keep(long id, Duration ttl, long askedNanos) {
-        Lease lease = new Lease(id, ttl, askedNanos, this, keepAliver);
-        keepAliver.keep(lease);
-        return lease;
+    Leases(Caller caller, AsyncKeyspace keys) {
+        this.caller = caller;
+        this.calls = new LeaseCalls(caller);
+        this.keys = keys;
     }
 
     /**
      * Grants a lease that nobody keeps alive.
      *
-     * @param ttlSeconds how long it lives without being kept alive; the cluster raises it to its least one
+     * @param ttlSeconds how long it lives without a renewal; the cluster raises this to its minimum
      * @param id 0: the cluster picks one
      */
     public CompletableFuture<LeaseGrantResponse> grant(long ttlSeconds, long id) {
-        return client.outer(grantInner(ttlSeconds, id));
-    }
-
-    CompletableFuture<LeaseGrantResponse> grantInner(long ttlSeconds, long id) {
-        return client.write(
-                LeaseGrpc.getLeaseGrantMethod(),
-                LeaseGrantRequest.newBuilder().setTTL(ttlSeconds).setID(id).build());
+        return caller.outer(calls.grant(ttlSeconds, id));
     }
 
     /** Ends the lease and deletes its keys, all in one revision. */
     public CompletableFuture<LeaseRevokeResponse> revoke(long id) {
-        return client.outer(revokeInner(id));
-    }
-
-    CompletableFuture<LeaseRevokeResponse> revokeInner(long id) {
-        return client.write(
-                LeaseGrpc.getLeaseRevokeMethod(),
-                LeaseRevokeRequest.newBuilder().setID(id).build());
+        return caller.outer(calls.revoke(id));
     }
 
     /**
-     * What is left of a lease; a TTL of -1: there is none.
+     * Asks how long a lease has left. The TTL is -1 if the lease does not exist.
      *
-     * @param keys list its keys too
+     * @param keys whether to list its keys too
      */
     public CompletableFuture<LeaseTimeToLiveResponse> timeToLive(long id, boolean keys) {
-        return client.outer(timeToLiveInner(id, keys));
+        return caller.outer(calls.timeToLive(id, keys));
     }
 
-    CompletableFuture<LeaseTimeToLiveResponse> timeToLiveInner(long id, boolean keys) {
-        return client.read(
-                LeaseGrpc.getLeaseTimeToLiveMethod(),
-                LeaseTimeToLiveRequest.newBuilder().setID(id).setKeys(keys).build());
-    }
-
-    /** All leases, the one that ends first first. */
+    /** Lists all leases in the order in which they expire. */
     public CompletableFuture<LeaseLeasesResponse> list() {
-        return client.outer(listInner());
+        return caller.outer(calls.list());
     }
 
-    CompletableFuture<LeaseLeasesResponse> listInner() {
-        return client.read(LeaseGrpc.getLeaseLeasesMethod(), LeaseLeasesRequest.getDefaultInstance());
-    }
-
-    /** Renews a lease once; a TTL of 0: there is none. To ask again after a failure does no harm. */
+    /** Renews a lease once. The TTL is 0 if the lease does not exist. It is safe to repeat this after a failure. */
     public CompletableFuture<LeaseKeepAliveResponse> keepAliveOnce(long id) {
-        return client.outer(keepAliveOnceInner(id));
+        return caller.outer(calls.keepAliveOnce(id));
     }
 
-    CompletableFuture<LeaseKeepAliveResponse> keepAliveOnceInner(long id) {
-        return client.read(KeepAliver.ONCE, KeepAliver.request(id));
+    /** @deprecated use {@link AsyncKeyspace#openLease} */
+    @Deprecated(since = "0.3.0")
+    public CompletableFuture<Lease> open(Duration ttl) {
+        return keys.openLease(ttl);
     }
 }

@@ -1,6 +1,9 @@
 package io.lockstep.client;
 
 import com.google.protobuf.ByteString;
+import io.lockstep.client.internal.call.Blocking;
+import io.lockstep.client.internal.keys.Prefix;
+import io.lockstep.client.internal.lock.QueuePlace;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -8,11 +11,11 @@ import java.util.concurrent.CompletableFuture;
  * clock. If a slow process must not write after it has lost the lock, add the condition {@link #held} to its transactions.
  */
 public final class Lock implements AutoCloseable {
-    private final QueuePlace<Lock> place;
+    private final QueuePlace place;
     private final Prefix prefix;
     private volatile boolean released;
 
-    Lock(QueuePlace<Lock> place, Prefix prefix) {
+    Lock(QueuePlace place, Prefix prefix) {
         this.place = place;
         this.prefix = prefix;
     }
@@ -35,9 +38,9 @@ public final class Lock implements AutoCloseable {
         return !released && place.lease().isAlive();
     }
 
-    /** A condition that holds as long as the lock does, for transactions of the client or {@link Keyspace} that acquired it. */
+    /** Returns a condition that is true as long as the lock is held. It works in the transactions of every keyspace. */
     public Compare held() {
-        return Compare.createRevision(key()).equalTo(place.created());
+        return place.isMine().whole();
     }
 
     /**
@@ -46,7 +49,7 @@ public final class Lock implements AutoCloseable {
      */
     @Override
     public void close() {
-        Farewell.await(release());
+        Blocking.farewell(release());
     }
 
     /** Completes when others may get the lock, or if somebody else holds it under the same lease. */

@@ -7,15 +7,22 @@ import io.grpc.stub.ClientCalls;
 import io.lockstep.api.AlarmMember;
 import io.lockstep.api.AlarmRequest;
 import io.lockstep.api.AlarmResponse;
+import io.lockstep.api.CompactionRequest;
+import io.lockstep.api.CompactionResponse;
 import io.lockstep.api.DefragmentRequest;
 import io.lockstep.api.DefragmentResponse;
+import io.lockstep.api.HashKVRequest;
 import io.lockstep.api.HashKVResponse;
+import io.lockstep.api.KVGrpc;
 import io.lockstep.api.MaintenanceGrpc;
 import io.lockstep.api.MoveLeaderRequest;
 import io.lockstep.api.MoveLeaderResponse;
 import io.lockstep.api.SnapshotRequest;
 import io.lockstep.api.SnapshotResponse;
+import io.lockstep.api.StatusRequest;
 import io.lockstep.api.StatusResponse;
+import io.lockstep.client.internal.call.Call;
+import io.lockstep.client.internal.call.Caller;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Iterator;
@@ -24,15 +31,15 @@ import java.util.function.LongConsumer;
 
 /** What operators ask of a cluster and of its members. Any thread; nothing blocks but {@link #snapshot}. */
 public final class Maintenance {
-    private final KvClient client;
+    private final Caller caller;
 
-    Maintenance(KvClient client) {
-        this.client = client;
+    Maintenance(Caller caller) {
+        this.caller = caller;
     }
 
     /** The alarms that are raised; linearizable. */
     public CompletableFuture<AlarmResponse> alarms() {
-        return client.outer(client.read(MaintenanceGrpc.getAlarmMethod(), AlarmRequest.getDefaultInstance()));
+        return caller.outer(caller.read(MaintenanceGrpc.getAlarmMethod(), AlarmRequest.getDefaultInstance()));
     }
 
     /** Ends an alarm; the answer has it, or nothing if it was not raised. */
@@ -42,12 +49,12 @@ public final class Maintenance {
                 .setMemberID(alarm.getMemberID())
                 .setAlarm(alarm.getAlarm())
                 .build();
-        return client.outer(client.write(MaintenanceGrpc.getAlarmMethod(), request));
+        return caller.outer(caller.write(MaintenanceGrpc.getAlarmMethod(), request));
     }
 
     /** Has this member rewrite its files so that they hold only what is live; answers when done. Tried once. */
     public CompletableFuture<DefragmentResponse> defragment(Endpoint member) {
-        return client.outer(client.at(
+        return caller.outer(caller.at(
                 member,
                 MaintenanceGrpc.getDefragmentMethod(),
                 DefragmentRequest.getDefaultInstance(),
@@ -63,17 +70,47 @@ public final class Maintenance {
     public CompletableFuture<MoveLeaderResponse> moveLeader(Endpoint leader, long target) {
         MoveLeaderRequest request =
                 MoveLeaderRequest.newBuilder().setTargetID(target).build();
-        return client.outer(client.at(leader, MaintenanceGrpc.getMoveLeaderMethod(), request, Call.Kind.WRITE));
+        return caller.outer(caller.at(leader, MaintenanceGrpc.getMoveLeaderMethod(), request, Call.Kind.WRITE));
     }
 
-    /** See {@link KvClient#status}. */
+    /** Asks a member for its own view of itself. The call is tried once. */
     public CompletableFuture<StatusResponse> status(Endpoint member) {
-        return client.status(member);
+        return caller.outer(statusInner(member));
     }
 
-    /** See {@link KvClient#hashKv}. */
+    CompletableFuture<StatusResponse> statusInner(Endpoint member) {
+        return caller.at(member, MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance());
+    }
+
+    /**
+     * Asks a member for the hash of its keys up to the revision, which is the same on all members. The call is tried once.
+     *
+     * @param revision 0: the newest
+     */
     public CompletableFuture<HashKVResponse> hashKv(Endpoint member, long revision) {
-        return client.hashKv(member, revision);
+        return caller.outer(hashKvInner(member, revision));
+    }
+
+    CompletableFuture<HashKVResponse> hashKvInner(Endpoint member, long revision) {
+        HashKVRequest request = HashKVRequest.newBuilder().setRevision(revision).build();
+        return caller.at(member, MaintenanceGrpc.getHashKVMethod(), request);
+    }
+
+    /**
+     * Removes from history what was overwritten or deleted before the revision.
+     *
+     * @param physical whether to answer only when the space is released
+     */
+    public CompletableFuture<CompactionResponse> compact(long revision, boolean physical) {
+        return caller.outer(compactInner(revision, physical));
+    }
+
+    CompletableFuture<CompactionResponse> compactInner(long revision, boolean physical) {
+        CompactionRequest request = CompactionRequest.newBuilder()
+                .setRevision(revision)
+                .setPhysical(physical)
+                .build();
+        return caller.write(KVGrpc.getCompactMethod(), request);
     }
 
     /**
@@ -84,13 +121,13 @@ public final class Maintenance {
      * @throws IOException if it can't be written, or the member fails or ends early: one line
      */
     public void snapshot(Endpoint member, OutputStream out, LongConsumer remaining) throws IOException {
-        Status logIn = client.logIn(member).join();
+        Status logIn = caller.logIn(member).join();
         if (!logIn.isOk()) {
             throw new IOException(member + " gives no backup: " + logIn.getDescription());
         }
         try {
             Iterator<SnapshotResponse> pieces = ClientCalls.blockingServerStreamingCall(
-                    client.channel(member),
+                    caller.channel(member),
                     MaintenanceGrpc.getSnapshotMethod(),
                     CallOptions.DEFAULT,
                     SnapshotRequest.getDefaultInstance());

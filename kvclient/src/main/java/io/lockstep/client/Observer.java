@@ -1,134 +1,18 @@
 package io.lockstep.client;
 
-import io.grpc.CallOptions;
-import io.grpc.ClientCall;
-import io.grpc.Metadata;
-import io.grpc.Status;
-import io.lockstep.api.election.ElectionGrpc;
-import io.lockstep.api.election.LeaderRequest;
-import io.lockstep.api.election.LeaderResponse;
-import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
+import io.lockstep.client.internal.stream.ElectionStream;
 
-/**
- * Observes an election over one stream after the other. The listener is notified of each value once. Locked between the
- * event loop and the thread that closes it.
- */
+/** A running observation of an election. Its listener is notified of each value once. Thread safe. */
 public final class Observer implements AutoCloseable {
-    private final Channels channels;
-    private final LeaderRequest request;
-    private final Consumer<LeaderResponse> listener;
-    private final @Nullable Consumer<String> refused;
-    private final Runnable closing = this::close;
-    private @Nullable ClientCall<LeaderRequest, LeaderResponse> call;
-    /** Later leaders have a higher create revision, and later values of a leader a higher mod revision. */
-    private long toldLeader;
+    private final ElectionStream stream;
 
-    private long toldRevision;
-    private boolean closed;
-    /** In a row. The event loop only. */
-    private int refusedTokens;
-
-    Observer(
-            Channels channels,
-            LeaderRequest request,
-            Consumer<LeaderResponse> listener,
-            @Nullable Consumer<String> refused) {
-        this.channels = channels;
-        this.request = request;
-        this.listener = listener;
-        this.refused = refused;
-    }
-
-    void start() {
-        channels.register(closing);
-        begin();
-    }
-
-    private void begin() {
-        Slot slot = channels.current();
-        channels.whenLoggedIn(slot, status -> {
-            if (status.isOk()) {
-                open(slot);
-            } else {
-                goOn(slot, status);
-            }
-        });
-    }
-
-    private void goOn(Slot slot, Status status) {
-        if (isClosed()) {
-            return; // by its own will: the member is well
-        }
-        Consumer<String> told = refused;
-        if (channels.dropsToken(status.getDescription()) && ++refusedTokens <= Watch.MAX_REFUSED_TOKENS) {
-            channels.restart(this::begin);
-        } else if (told != null && Watch.isRefusal(status)) {
-            close();
-            told.accept(Watch.reason(status));
-        } else {
-            channels.moveOn(slot, status.getDescription());
-            channels.restart(this::begin);
-        }
-    }
-
-    private void open(Slot slot) {
-        ClientCall<LeaderRequest, LeaderResponse> next;
-        synchronized (this) {
-            if (closed) {
-                return;
-            }
-            next = slot.channel().newCall(ElectionGrpc.getObserveMethod(), CallOptions.DEFAULT);
-            call = next;
-        }
-        next.start(
-                new ClientCall.Listener<>() {
-                    @Override
-                    public void onMessage(LeaderResponse answer) {
-                        refusedTokens = 0;
-                        tell(answer);
-                        next.request(1);
-                    }
-
-                    @Override
-                    public void onClose(Status status, Metadata trailers) {
-                        goOn(slot, status);
-                    }
-                },
-                new Metadata());
-        next.request(1);
-        next.sendMessage(request);
-        next.halfClose();
-    }
-
-    private void tell(LeaderResponse answer) {
-        synchronized (this) {
-            long leader = answer.getKv().getCreateRevision();
-            long revision = answer.getKv().getModRevision();
-            if (closed || leader < toldLeader || (leader == toldLeader && revision <= toldRevision)) {
-                return;
-            }
-            toldLeader = leader;
-            toldRevision = revision;
-        }
-        listener.accept(answer);
-    }
-
-    private synchronized boolean isClosed() {
-        return closed;
+    Observer(ElectionStream stream) {
+        this.stream = stream;
     }
 
     /** Ends the notifications. One that runs at present continues. */
     @Override
     public void close() {
-        ClientCall<LeaderRequest, LeaderResponse> last;
-        synchronized (this) {
-            closed = true;
-            last = call;
-        }
-        channels.unregister(closing);
-        if (last != null) {
-            last.cancel("no longer observed", null);
-        }
+        stream.close();
     }
 }

@@ -3,13 +3,17 @@ package io.lockstep.client;
 import com.google.protobuf.ByteString;
 import io.lockstep.api.DeleteRangeRequest;
 import io.lockstep.api.PutRequest;
+import io.lockstep.api.RangeRequest;
 import io.lockstep.api.RequestOp;
+import io.lockstep.client.internal.keys.Prefix;
+import java.util.function.Function;
 
 /** One step of a transaction. */
 public final class Op {
-    private final RequestOp message;
+    /** Builds the step for a keyspace with the given prefix. */
+    private final Function<Prefix, RequestOp> message;
 
-    private Op(RequestOp message) {
+    private Op(Function<Prefix, RequestOp> message) {
         this.message = message;
     }
 
@@ -20,7 +24,9 @@ public final class Op {
 
     /** Writes the key; when the transaction is acknowledged, {@link Txn#ack} says. */
     public static Op put(ByteString key, ByteString value, PutOptions options) {
-        return of(options.toRequest(key, value));
+        PutRequest request = options.toRequest(key, value);
+        return new Op(prefix ->
+                RequestOp.newBuilder().setRequestPut(prefix.added(request)).build());
     }
 
     /** Writes the key. */
@@ -35,8 +41,9 @@ public final class Op {
 
     /** @param options its consistency does not matter here: a transaction reads the state it runs on */
     public static Op get(ByteString key, GetOptions options) {
-        return new Op(
-                RequestOp.newBuilder().setRequestRange(options.toRequest(key)).build());
+        RangeRequest request = options.toRequest(key);
+        return new Op(prefix ->
+                RequestOp.newBuilder().setRequestRange(prefix.added(request)).build());
     }
 
     /** Reads the key. */
@@ -66,22 +73,25 @@ public final class Op {
 
     /** Deletes all keys of the range. */
     public static Op delete(KeyRange range) {
-        return new Op(RequestOp.newBuilder()
-                .setRequestDeleteRange(
-                        DeleteRangeRequest.newBuilder().setKey(range.key()).setRangeEnd(range.end()))
+        DeleteRangeRequest request = range.toDeletion();
+        return new Op(prefix -> RequestOp.newBuilder()
+                .setRequestDeleteRange(prefix.added(request))
                 .build());
     }
 
     /** A transaction inside this one; all of it is one revision. */
     public static Op txn(Txn txn) {
-        return new Op(RequestOp.newBuilder().setRequestTxn(txn.toRequest()).build());
+        return new Op(prefix ->
+                RequestOp.newBuilder().setRequestTxn(txn.toRequest(prefix)).build());
     }
 
-    private static Op of(PutRequest put) {
-        return new Op(RequestOp.newBuilder().setRequestPut(put).build());
+    /** Returns the step as a keyspace with this prefix means it. No other keyspace adds its prefix to that. */
+    Op in(Prefix prefix) {
+        RequestOp stored = toMessage(prefix);
+        return new Op(other -> stored);
     }
 
-    RequestOp toMessage() {
-        return message;
+    RequestOp toMessage(Prefix prefix) {
+        return message.apply(prefix);
     }
 }

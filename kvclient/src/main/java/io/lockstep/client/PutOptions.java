@@ -44,7 +44,8 @@ public final class PutOptions {
         return new PutOptions(template.toBuilder().setAck(ack.wire()).build());
     }
 
-    PutRequest toRequest(ByteString key, ByteString value) {
+    /** Returns etcd's message, for {@link RawCalls#put}. */
+    public PutRequest toRequest(ByteString key, ByteString value) {
         return template.toBuilder().setKey(key).setValue(value).build();
     }
 }

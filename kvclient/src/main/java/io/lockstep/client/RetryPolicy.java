@@ -33,10 +33,4 @@ public record RetryPolicy(int maxAttempts, int maxUnreached, Duration firstBacko
     public RetryPolicy withMaxUnreached(int attempts) {
         return new RetryPolicy(maxAttempts, attempts, firstBackoff, maxBackoff);
     }
-
-    /** @param jitter between 0.5 and 1.5, drawn at random */
-    long backoffNanos(int waitsBefore, double jitter) {
-        double middle = Math.min(maxBackoff.toNanos(), firstBackoff.toNanos() * Math.pow(2, waitsBefore));
-        return (long) (middle * jitter);
-    }
 }

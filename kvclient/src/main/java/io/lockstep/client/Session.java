@@ -1,21 +1,12 @@
 package io.lockstep.client;
 
 import com.google.protobuf.ByteString;
-import io.lockstep.api.DeleteRangeRequest;
 import io.lockstep.api.DeleteRangeResponse;
-import io.lockstep.api.KVGrpc;
-import io.lockstep.api.PutRequest;
 import io.lockstep.api.PutResponse;
-import io.lockstep.api.RangeRequest;
 import io.lockstep.api.RangeResponse;
-import io.lockstep.api.ResponseHeader;
-import io.lockstep.api.TxnRequest;
 import io.lockstep.api.TxnResponse;
-import java.util.Objects;
+import io.lockstep.client.internal.keys.SessionPort;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Function;
 
 /**
  * Calls of one user that belong together: each read sees the session's own writes and never less than a read before it,
@@ -29,13 +20,13 @@ import java.util.function.Function;
  *
  * <pre>{@code
  * Session session = client.session();
- * session.sync().put("greeting", "hello");
- * session.sync().getString("greeting");   // sees the value on any member
+ * session.keys().put("greeting", "hello");
+ * session.keys().get("greeting");   // sees the value on any member
  * }</pre>
  */
 public final class Session {
-    private final KvClient client;
-    private final AtomicReference<Token> seen = new AtomicReference<>(Token.NONE);
+    private final Parts parts;
+    private final SessionPort port;
 
     /**
      * What a session has seen: to hand over to another process, or to another session.
@@ -43,8 +34,6 @@ public final class Session {
      * @param clusterId 0: nothing was seen yet
      */
     public record Token(long clusterId, long revision) {
-        static final Token NONE = new Token(0, 0);
-
         /**
          * What {@link #toString} gave.
          *
@@ -68,161 +57,85 @@ public final class Session {
         public String toString() {
             return Long.toHexString(clusterId) + ":" + revision;
         }
-
-        private Token and(ResponseHeader header) {
-            boolean same = clusterId == header.getClusterId();
-            return same && revision >= header.getRevision()
-                    ? this
-                    : new Token(header.getClusterId(), header.getRevision());
-        }
     }
 
-    Session(KvClient client) {
-        this.client = client;
+    Session(Parts parts) {
+        this.parts = parts;
+        this.port = new SessionPort(parts.caller());
     }
 
-    /** What this session has seen so far. */
+    /** Returns the keys as this session sees them. After a lock or an event of a watch, its reads also see what came before that. */
+    public Keyspace keys() {
+        return new Keyspace(parts, port);
+    }
+
+    /** Returns what this session has seen so far. */
     public Token token() {
-        return Objects.requireNonNull(seen.get());
+        return port.token();
     }
 
-    /** From here on, reads see what the other session had seen, too. */
+    /** Makes later reads also see what another session had seen. */
     public void follow(Token other) {
-        boolean sameRevisions = client.channels().knowsStandbys();
-        seen.accumulateAndGet(other, (mine, theirs) -> {
-            boolean comparable = sameRevisions || mine.clusterId() == theirs.clusterId();
-            boolean newer = comparable && mine.revision() >= theirs.revision();
-            return newer || theirs.revision() == 0 ? mine : theirs;
-        });
+        port.follow(other);
     }
 
-    /** The same session with blocking calls. After a lock or an event of a watch, its reads see what came before that, too. */
+    /** @deprecated use {@link #keys} */
+    @Deprecated(since = "0.3.0")
     public Keyspace sync() {
-        KeyCalls calls = new KeyCalls(
-                request -> range(request, true),
-                this::put,
-                this::delete,
-                this::commit,
-                revision -> follow(new Token(token().clusterId(), revision)));
-        return new Keyspace(client, calls, Prefix.NONE);
+        return keys();
     }
 
-    /** A read of one key, on the nearest member, of what this session has seen or newer. */
+    /** @deprecated use {@link #keys} */
+    @Deprecated(since = "0.3.0")
     public CompletableFuture<RangeResponse> get(ByteString key) {
         return get(key, GetOptions.DEFAULT);
     }
 
-    /** Meets the consistency in the options as well; the default one adds nothing to that of the session. */
+    /** @deprecated use {@link #keys} */
+    @Deprecated(since = "0.3.0")
     public CompletableFuture<RangeResponse> get(ByteString key, GetOptions options) {
-        return client.outer(range(options.toRequest(key), true));
+        return parts.caller().outer(port.range(options.toRequest(key)));
     }
 
-    /** A read of one key, on the nearest member, of what this session has seen or newer. */
+    /** @deprecated use {@link #keys} */
+    @Deprecated(since = "0.3.0")
     public CompletableFuture<RangeResponse> get(String key) {
         return get(ByteString.copyFromUtf8(key));
     }
 
-    private CompletableFuture<RangeResponse> range(RangeRequest request, boolean again) {
-        Token now = token();
-        RangeRequest.Builder bound = request.toBuilder();
-        if (now.revision() > 0) {
-            bound.setMinRevision(Math.max(request.getMinRevision(), now.revision()));
-        }
-        CompletableFuture<RangeResponse> answer =
-                client.rangeInner(bound.build()).thenApply(noted(RangeResponse::getHeader));
-        return again ? answer.exceptionallyCompose(failure -> afterRestore(request, now, failure)) : answer;
-    }
-
-    /** The cluster has not reached the revision: either it was restored from a backup, or it has lost data. */
-    private CompletableFuture<RangeResponse> afterRestore(RangeRequest request, Token bound, Throwable failure) {
-        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-        boolean ahead = cause instanceof DefiniteFailure refused
-                && String.valueOf(refused.getMessage()).contains("required revision is a future revision");
-        if (!ahead || bound.revision() == 0) {
-            return CompletableFuture.failedFuture(failure);
-        }
-        RangeRequest count = RangeRequest.newBuilder()
-                .setKey(request.getKey())
-                .setCountOnly(true)
-                .build();
-        return client.rangeInner(count).thenCompose(asked -> {
-            if (asked.getHeader().getClusterId() == bound.clusterId()) {
-                return CompletableFuture.failedFuture(failure);
-            }
-            seen.updateAndGet(token -> token.and(asked.getHeader()));
-            return range(request, false);
-        });
-    }
-
-    /** Writes the key. */
+    /** @deprecated use {@link #keys} */
+    @Deprecated(since = "0.3.0")
     public CompletableFuture<PutResponse> put(ByteString key, ByteString value) {
         return put(key, value, PutOptions.DEFAULT);
     }
 
-    /** Writes the key, as UTF-8. */
+    /** @deprecated use {@link #keys} */
+    @Deprecated(since = "0.3.0")
     public CompletableFuture<PutResponse> put(String key, String value) {
         return put(ByteString.copyFromUtf8(key), ByteString.copyFromUtf8(value));
     }
 
-    /**
-     * @throws IllegalArgumentException if the write is to be acknowledged as {@link Ack#ACCEPTED}, as it may be lost
-     */
+    /** @deprecated use {@link #keys} */
+    @Deprecated(since = "0.3.0")
     public CompletableFuture<PutResponse> put(ByteString key, ByteString value, PutOptions options) {
-        return client.outer(put(options.toRequest(key, value)));
+        return parts.caller().outer(port.put(options.toRequest(key, value)));
     }
 
-    private CompletableFuture<PutResponse> put(PutRequest request) {
-        if (request.getAck() == io.lockstep.api.Ack.ACK_ACCEPTED) {
-            throw new IllegalArgumentException(
-                    "a session reads its own writes, and Ack.ACCEPTED may lose them: use QUORUM or ALL");
-        }
-        return client.write(KVGrpc.getPutMethod(), request).thenApply(noted(PutResponse::getHeader));
-    }
-
-    /** Deletes one key; one that is not there is no failure. */
+    /** @deprecated use {@link #keys} */
+    @Deprecated(since = "0.3.0")
     public CompletableFuture<DeleteRangeResponse> delete(String key) {
         return delete(KeyRange.single(key));
     }
 
-    /** Deletes all keys of the range. */
+    /** @deprecated use {@link #keys} */
+    @Deprecated(since = "0.3.0")
     public CompletableFuture<DeleteRangeResponse> delete(KeyRange range) {
-        return client.outer(delete(DeleteRangeRequest.newBuilder()
-                .setKey(range.key())
-                .setRangeEnd(range.end())
-                .build()));
+        return parts.caller().outer(port.delete(range.toDeletion()));
     }
 
-    private CompletableFuture<DeleteRangeResponse> delete(DeleteRangeRequest request) {
-        return client.write(KVGrpc.getDeleteRangeMethod(), request).thenApply(noted(DeleteRangeResponse::getHeader));
-    }
-
-    /**
-     * Runs the transaction. One that only reads, and may be answered by a member that lags, sees what this session has
-     * seen.
-     */
+    /** @deprecated use {@link #keys} */
+    @Deprecated(since = "0.3.0")
     public CompletableFuture<TxnResponse> commit(Txn txn) {
-        return client.outer(commit(txn.toRequest()));
-    }
-
-    private CompletableFuture<TxnResponse> commit(TxnRequest request) {
-        boolean near = request.hasMaxStalenessMillis() || request.getMinRevision() > 0;
-        long seenRevision = near ? token().revision() : 0;
-        TxnRequest bound = request.toBuilder()
-                .setMinRevision(Math.max(request.getMinRevision(), seenRevision))
-                .build();
-        return client.txnInner(bound).thenApply(noted(TxnResponse::getHeader));
-    }
-
-    private <A> Function<A, A> noted(Function<A, ResponseHeader> header) {
-        return answer -> {
-            note(header.apply(answer));
-            return answer;
-        };
-    }
-
-    private void note(ResponseHeader header) {
-        boolean sameRevisions = client.channels().knowsStandbys();
-        seen.updateAndGet(
-                token -> sameRevisions && token.revision() > header.getRevision() ? token : token.and(header));
+        return parts.caller().outer(port.txn(txn::toRequest));
     }
 }

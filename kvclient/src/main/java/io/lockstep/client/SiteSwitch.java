@@ -6,6 +6,8 @@ import io.lockstep.api.MemberListResponse;
 import io.lockstep.client.SiteStatus.Link;
 import io.lockstep.client.SiteStatus.Role;
 import io.lockstep.client.Sites.Switched;
+import io.lockstep.client.internal.call.Channels;
+import io.lockstep.client.internal.call.Failure;
 import io.lockstep.proto.site.LeadSiteRequest;
 import io.lockstep.proto.site.SitesGrpc;
 import io.lockstep.proto.site.YieldSiteRequest;
@@ -146,14 +148,15 @@ final class SiteSwitch {
     }
 
     private void askToYield(long clusterId) {
-        to.memberListInner(Consistency.stale())
+        to.cluster()
+                .membersInner(Consistency.stale())
                 .thenApply(SiteSwitch::endpoints)
                 .thenCompose(endpoints -> {
                     YieldSiteRequest request = YieldSiteRequest.newBuilder()
                             .setTo(new Site(clusterId, endpoints).wire())
                             .build();
                     askedNanos = askedNanos == null ? System.nanoTime() : askedNanos;
-                    return from.write(SitesGrpc.getYieldMethod(), request);
+                    return from.caller().write(SitesGrpc.getYieldMethod(), request);
                 })
                 .whenComplete((yielded, failure) -> {
                     if (yielded != null) {
@@ -211,7 +214,7 @@ final class SiteSwitch {
     /** Looks at both sites again after a pause, if the failure may pass and there is time. */
     private void again(Throwable failure) {
         boolean late = endNanos - System.nanoTime() < Channels.PAUSE_NANOS;
-        if (!passes(failure) || late || to.channels().later(Channels.PAUSE_NANOS, this::look) == null) {
+        if (!passes(failure) || late || to.caller().channels().later(Channels.PAUSE_NANOS, this::look) == null) {
             done.completeExceptionally(outcome(causeOf(failure)));
         }
     }
@@ -221,11 +224,11 @@ final class SiteSwitch {
     }
 
     private ClientException notYet(String why) {
-        return to.refusal(Status.Code.UNAVAILABLE, why);
+        return to.caller().refusal(Status.Code.UNAVAILABLE, why);
     }
 
     private void refuse(String why) {
-        done.completeExceptionally(outcome(to.refusal(Status.Code.FAILED_PRECONDITION, why)));
+        done.completeExceptionally(outcome(to.caller().refusal(Status.Code.FAILED_PRECONDITION, why)));
     }
 
     /** As the caller sees it: once the other site may have yielded, no failure is definite. */

@@ -1,6 +1,7 @@
 package io.lockstep.client;
 
 import io.grpc.Status;
+import io.lockstep.client.internal.call.Failure;
 import io.lockstep.proto.site.DetachSiteRequest;
 import io.lockstep.proto.site.FinishUpgradeRequest;
 import io.lockstep.proto.site.FollowSiteRequest;
@@ -123,17 +124,18 @@ public final class Sites {
 
     /** How this site stands to others, as the member that answers knows it. */
     public CompletableFuture<SiteStatus> status() {
-        return client.outer(statusInner());
+        return client.caller().outer(statusInner());
     }
 
     CompletableFuture<SiteStatus> statusInner() {
-        return client.localRead(SitesGrpc.getStatusMethod(), SiteStatusRequest.getDefaultInstance())
+        return client.caller()
+                .localRead(SitesGrpc.getStatusMethod(), SiteStatusRequest.getDefaultInstance())
                 .thenApply(SiteStatus::of);
     }
 
     /** Returns the status with everything that this site has committed, and with its leader's link. */
     CompletableFuture<SiteStatusResponse> current() {
-        return client.localRead(SitesGrpc.getStatusMethod(), CURRENT);
+        return client.caller().localRead(SitesGrpc.getStatusMethod(), CURRENT);
     }
 
     /**
@@ -143,17 +145,19 @@ public final class Sites {
      */
     public CompletableFuture<Comparison> compare(KvClient other) {
         // In this order, a standby that follows meanwhile does not seem to be ahead of its source.
-        return client.outer(current()
-                .thenCompose(here -> other.sites().current().thenApply(there -> Comparison.of(here, there))));
+        return client.caller()
+                .outer(current()
+                        .thenCompose(here -> other.sites().current().thenApply(there -> Comparison.of(here, there))));
     }
 
     /** How this site stands to others, as this member knows it. Tried once. */
     public CompletableFuture<SiteStatus> status(Endpoint member) {
-        return client.outer(statusInner(member));
+        return client.caller().outer(statusInner(member));
     }
 
     CompletableFuture<SiteStatus> statusInner(Endpoint member) {
-        return client.at(member, SitesGrpc.getStatusMethod(), SiteStatusRequest.getDefaultInstance())
+        return client.caller()
+                .at(member, SitesGrpc.getStatusMethod(), SiteStatusRequest.getDefaultInstance())
                 .thenApply(SiteStatus::of);
     }
 
@@ -164,7 +168,7 @@ public final class Sites {
      * @param force follow although this site has keys of its own: those that the source lacks are deleted
      */
     public CompletableFuture<SiteStatus> follow(List<Endpoint> source, boolean force) {
-        return client.outer(followInner(source, force));
+        return client.caller().outer(followInner(source, force));
     }
 
     CompletableFuture<SiteStatus> followInner(List<Endpoint> source, boolean force) {
@@ -173,7 +177,7 @@ public final class Sites {
 
     /** As {@link #follow(List, boolean)}, with more options. */
     public CompletableFuture<SiteStatus> follow(List<Endpoint> source, Set<FollowOption> options) {
-        return client.outer(followInner(source, options));
+        return client.caller().outer(followInner(source, options));
     }
 
     private CompletableFuture<SiteStatus> followInner(List<Endpoint> source, Set<FollowOption> options) {
@@ -185,14 +189,17 @@ public final class Sites {
         if (options.contains(FollowOption.WITH_USERS) || options.contains(FollowOption.OWN_USERS)) {
             request.setWithUsers(options.contains(FollowOption.WITH_USERS));
         }
-        return client.write(SitesGrpc.getFollowMethod(), request.build()).thenApply(wire -> {
-            if (request.getWithUsers() && !keeps && !wire.getRecord().getCopiesUsers()) {
-                throw client.refusal(
-                        Status.Code.FAILED_PRECONDITION,
-                        "this site follows, but can't copy users: upgrade all its members to 0.3.0 first");
-            }
-            return SiteStatus.of(wire);
-        });
+        return client.caller()
+                .write(SitesGrpc.getFollowMethod(), request.build())
+                .thenApply(wire -> {
+                    if (request.getWithUsers() && !keeps && !wire.getRecord().getCopiesUsers()) {
+                        throw client.caller()
+                                .refusal(
+                                        Status.Code.FAILED_PRECONDITION,
+                                        "this site follows, but can't copy users: upgrade all its members to 0.3.0 first");
+                    }
+                    return SiteStatus.of(wire);
+                });
     }
 
     /**
@@ -205,7 +212,7 @@ public final class Sites {
      * @return a {@link DefiniteFailure}: the other site still accepts writes; an {@link UnknownOutcome}: perhaps not
      */
     public CompletableFuture<Switched> takeOver(KvClient from, Duration patience) {
-        return client.outer(takeOverInner(from, patience));
+        return client.caller().outer(takeOverInner(from, patience));
     }
 
     CompletableFuture<Switched> takeOverInner(KvClient from, Duration patience) {
@@ -220,7 +227,7 @@ public final class Sites {
      * @return the status of the site that leads again
      */
     public CompletableFuture<SiteStatus> abortSwitch(KvClient other) {
-        return client.outer(SwitchAbort.between(client, other));
+        return client.caller().outer(SwitchAbort.between(client, other));
     }
 
     /**
@@ -228,8 +235,10 @@ public final class Sites {
      * Nothing is merged later. Does nothing at a site that leads.
      */
     public CompletableFuture<SiteStatus> detach() {
-        return client.outer(client.write(SitesGrpc.getDetachMethod(), DetachSiteRequest.getDefaultInstance())
-                .thenApply(SiteStatus::of));
+        return client.caller()
+                .outer(client.caller()
+                        .write(SitesGrpc.getDetachMethod(), DetachSiteRequest.getDefaultInstance())
+                        .thenApply(SiteStatus::of));
     }
 
     /**
@@ -237,8 +246,10 @@ public final class Sites {
      * release afterwards. Refused until all of them are upgraded.
      */
     public CompletableFuture<SiteStatus> finishUpgrade() {
-        return client.outer(client.write(SitesGrpc.getFinishUpgradeMethod(), FinishUpgradeRequest.getDefaultInstance())
-                .thenApply(SiteStatus::of));
+        return client.caller()
+                .outer(client.caller()
+                        .write(SitesGrpc.getFinishUpgradeMethod(), FinishUpgradeRequest.getDefaultInstance())
+                        .thenApply(SiteStatus::of));
     }
 
     /**
@@ -249,7 +260,7 @@ public final class Sites {
      * @param force promote even then, or if this site has received nothing, or while a copy of the other site is incomplete: the copy is undone first
      */
     public CompletableFuture<Promoted> promote(boolean force) {
-        return client.outer(promoteInner(force));
+        return client.caller().outer(promoteInner(force));
     }
 
     CompletableFuture<Promoted> promoteInner(boolean force) {
@@ -274,10 +285,13 @@ public final class Sites {
         RegisterSiteRequest request = RegisterSiteRequest.newBuilder()
                 .setStandby(new Site(clusterId, List.of()).wire())
                 .build();
-        return client.outer(client.write(SitesGrpc.getRegisterMethod(), request).thenApply(SiteStatus::of));
+        return client.caller()
+                .outer(client.caller()
+                        .write(SitesGrpc.getRegisterMethod(), request)
+                        .thenApply(SiteStatus::of));
     }
 
     CompletableFuture<LeadSiteResponse> lead(LeadSiteRequest request) {
-        return client.write(SitesGrpc.getLeadMethod(), request);
+        return client.caller().write(SitesGrpc.getLeadMethod(), request);
     }
 }

@@ -41,8 +41,9 @@ final class SwitchAbort {
             String leader = one.record().getRole() == SiteRecord.Role.LEADS
                     ? ": this site leads"
                     : other.record().getRole() == SiteRecord.Role.LEADS ? ": the other site leads" : "";
-            throw one.client.refusal(
-                    Status.Code.FAILED_PRECONDITION, "no switch between the two sites is under way" + leader);
+            throw one.client
+                    .caller()
+                    .refusal(Status.Code.FAILED_PRECONDITION, "no switch between the two sites is under way" + leader);
         }
         Side higher = one.record().getEpoch() > other.record().getEpoch() ? one : other;
         Side lower = higher == one ? other : one;
@@ -52,7 +53,10 @@ final class SwitchAbort {
         DeclineSiteRequest decline = DeclineSiteRequest.newBuilder()
                 .setEpoch(higher.record().getEpoch())
                 .build();
-        return lower.client.write(SitesGrpc.getDeclineMethod(), decline).thenCompose(declined -> lead(higher.client));
+        return lower.client
+                .caller()
+                .write(SitesGrpc.getDeclineMethod(), decline)
+                .thenCompose(declined -> lead(higher.client));
     }
 
     private static CompletableFuture<SiteStatus> lead(KvClient client) {

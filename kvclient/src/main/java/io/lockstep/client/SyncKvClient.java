@@ -5,7 +5,6 @@ import io.lockstep.api.CompactionResponse;
 import io.lockstep.api.DeleteRangeRequest;
 import io.lockstep.api.DeleteRangeResponse;
 import io.lockstep.api.HashKVResponse;
-import io.lockstep.api.KVGrpc;
 import io.lockstep.api.LeaseGrantResponse;
 import io.lockstep.api.LeaseKeepAliveResponse;
 import io.lockstep.api.LeaseLeasesResponse;
@@ -20,19 +19,18 @@ import io.lockstep.api.StatusResponse;
 import io.lockstep.api.TxnRequest;
 import io.lockstep.api.TxnResponse;
 import io.lockstep.api.mvcc.KeyValue;
+import io.lockstep.client.internal.call.Blocking;
+import io.lockstep.client.internal.lock.LeaseCalls;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CancellationException;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.function.Consumer;
 
 /**
- * Blocking calls of a {@link KvClient}; see there. Each throws a {@link DefiniteFailure} or an {@link UnknownOutcome}. An
- * interrupt cancels the call, keeps the thread's flag and throws {@link CancellationException}: a write may still happen.
- * Not to be used on the event loop. Text keys and values are UTF-8.
+ * The blocking calls of releases 0.1.0 and 0.2.0. They fail as those of a {@link Keyspace}.
+ *
+ * @deprecated use {@link KvClient#keys}. For etcd's messages and an operator's calls, use the other parts of {@link KvClient}
  */
+@Deprecated(since = "0.3.0")
 public final class SyncKvClient {
     private final KvClient client;
 
@@ -57,55 +55,42 @@ public final class SyncKvClient {
 
     /** The value as text; empty: the key does not exist. */
     public Optional<String> getString(String key) {
-        return client.withPrefix("").getString(key);
+        return client.keys().get(key);
     }
 
     /** Reads one key, linearizably; empty: it does not exist. */
     public Optional<io.lockstep.client.KeyValue> find(String key) {
-        return client.withPrefix("").find(key);
+        return client.keys().read(key).first();
     }
 
     /** Reads the value of one key, linearizably; empty: the key does not exist. */
     public <V> Optional<V> find(String key, Codec<V> codec) {
-        return client.withPrefix("").find(key, codec);
+        return client.keys().get(key, codec);
     }
 
     /** Reads all keys that begin so, linearizably and as of one revision; the empty text: all keys. */
     public Found list(String prefix) {
-        return client.withPrefix("").list(prefix);
+        return client.keys().list(prefix);
     }
 
     /** Reads one key; the answer says how stale it may be. */
     public Found read(String key, Consistency consistency) {
-        return client.withPrefix("").read(key, consistency);
+        return client.keys().read(key, consistency);
     }
 
     /** Reads the key, or what the options select; the answer says how stale it may be. */
     public Found read(String key, GetOptions options) {
-        return client.withPrefix("").read(key, options);
+        return client.keys().read(key, options);
     }
 
     /** The request as it goes over the wire. */
     public RangeResponse range(RangeRequest request) {
-        return await(client.rangeInner(request));
-    }
-
-    /** Passes all keys with this prefix to the action, however many they are: see {@link Keyspace#scan(String, GetOptions, Consumer)}. */
-    public void scan(String prefix, Consumer<io.lockstep.client.KeyValue> action) {
-        client.withPrefix("").scan(prefix, action);
-    }
-
-    /**
-     * Reads a range of any length in chunks, as {@link Keyspace#scan(String, GetOptions, Consumer)} does. There is at least one chunk.
-     * Each has the header, the count and {@code more} of the whole answer, and the next of its keys.
-     */
-    public void scan(RangeRequest request, Consumer<RangeResponse> chunks) {
-        RangeScan.run(client, client::rangeInner, request, chunks);
+        return Blocking.await(() -> client.caller().range(request));
     }
 
     /** A read that this member must answer itself. Tried once. */
     public RangeResponse range(Endpoint member, RangeRequest request) {
-        return await(client.rangeInner(member, request));
+        return Blocking.await(() -> client.caller().range(member, request));
     }
 
     /** Writes the key. */
@@ -115,7 +100,7 @@ public final class SyncKvClient {
 
     /** Writes the key. */
     public <V> Acked put(String key, V value, Codec<V> codec) {
-        return client.withPrefix("").put(key, value, codec);
+        return client.keys().put(key, value, codec);
     }
 
     /** Writes the key; {@link Acked#of(PutResponse)} tells what that has reached. */
@@ -125,7 +110,7 @@ public final class SyncKvClient {
 
     /** The request as it goes over the wire. */
     public PutResponse put(PutRequest request) {
-        return await(client.write(KVGrpc.getPutMethod(), request));
+        return Blocking.await(() -> client.caller().put(request));
     }
 
     /** Deletes one key; one that is not there is no failure. */
@@ -143,7 +128,7 @@ public final class SyncKvClient {
 
     /** The request as it goes over the wire. */
     public DeleteRangeResponse delete(DeleteRangeRequest request) {
-        return await(client.write(KVGrpc.getDeleteRangeMethod(), request));
+        return Blocking.await(() -> client.caller().delete(request));
     }
 
     /** Runs the transaction; whether its conditions held is in the answer. */
@@ -153,155 +138,131 @@ public final class SyncKvClient {
 
     /** The request as it goes over the wire. */
     public TxnResponse txn(TxnRequest request) {
-        return await(client.txnInner(request));
+        return Blocking.await(() -> client.caller().txn(request));
     }
 
-    /** See {@link KvClient#compact}. */
+    /** See {@link Maintenance#compact}. */
     public CompactionResponse compact(long revision, boolean physical) {
-        return await(client.compactInner(revision, physical));
+        return Blocking.await(() -> client.maintenance().compactInner(revision, physical));
     }
 
-    /** See {@link KvClient#status}. */
+    /** See {@link Maintenance#status}. */
     public StatusResponse status(Endpoint member) {
-        return await(client.statusInner(member));
+        return Blocking.await(() -> client.maintenance().statusInner(member));
     }
 
-    /** See {@link KvClient#hashKv}. */
+    /** See {@link Maintenance#hashKv}. */
     public HashKVResponse hashKv(Endpoint member, long revision) {
-        return await(client.hashKvInner(member, revision));
+        return Blocking.await(() -> client.maintenance().hashKvInner(member, revision));
     }
 
-    /** See {@link KvClient#memberList}. */
+    /** See {@link Cluster#members}. */
     public MemberListResponse memberList(Consistency consistency) {
-        return await(client.memberListInner(consistency));
+        return Blocking.await(() -> client.cluster().membersInner(consistency));
     }
 
-    /** See {@link KvClient#replica}. */
+    /** See {@link Keyspace#replica}. */
     public Replica replica(String prefix) {
-        return client.withPrefix("").replica(prefix);
+        return client.keys().replica(prefix);
     }
 
-    /** See {@link Leases#open}. */
+    /** See {@link Keyspace#openLease}. */
     public Lease openLease(Duration ttl) {
-        return await(client.leases().openInner(ttl));
+        return client.keys().openLease(ttl);
     }
 
     /** See {@link Leases#grant}. */
     public LeaseGrantResponse grantLease(long ttlSeconds, long id) {
-        return await(client.leases().grantInner(ttlSeconds, id));
+        return Blocking.await(() -> new LeaseCalls(client.caller()).grant(ttlSeconds, id));
     }
 
     /** See {@link Leases#revoke}. */
     public LeaseRevokeResponse revokeLease(long id) {
-        return await(client.leases().revokeInner(id));
+        return Blocking.await(() -> new LeaseCalls(client.caller()).revoke(id));
     }
 
     /** See {@link Leases#timeToLive}. */
     public LeaseTimeToLiveResponse leaseTimeToLive(long id, boolean keys) {
-        return await(client.leases().timeToLiveInner(id, keys));
+        return Blocking.await(() -> new LeaseCalls(client.caller()).timeToLive(id, keys));
     }
 
     /** See {@link Leases#list}. */
     public LeaseLeasesResponse listLeases() {
-        return await(client.leases().listInner());
+        return Blocking.await(() -> new LeaseCalls(client.caller()).list());
     }
 
     /** See {@link Leases#keepAliveOnce}. */
     public LeaseKeepAliveResponse keepAliveOnce(long id) {
-        return await(client.leases().keepAliveOnceInner(id));
+        return Blocking.await(() -> new LeaseCalls(client.caller()).keepAliveOnce(id));
     }
 
-    /** See {@link Locks#acquire}. */
-    public Lock lock(String name, Lease lease, Duration patience) {
-        return await(client.locks().acquireInner(ByteString.copyFromUtf8(name), lease, patience));
+    /** See {@link Keyspace#lock}. */
+    public Lock lock(String name, Lease lease, Duration timeout) {
+        return client.keys().lock(name, lease, timeout);
     }
 
-    /** See {@link Locks#readLock}. */
-    public Lock readLock(String name, Lease lease, Duration patience) {
-        return client.withPrefix("").readLock(name, lease, patience);
+    /** See {@link Keyspace#readLock}. */
+    public Lock readLock(String name, Lease lease, Duration timeout) {
+        return client.keys().readLock(name, lease, timeout);
     }
 
-    /** See {@link Locks#writeLock}. */
-    public Lock writeLock(String name, Lease lease, Duration patience) {
-        return client.withPrefix("").writeLock(name, lease, patience);
+    /** See {@link Keyspace#writeLock}. */
+    public Lock writeLock(String name, Lease lease, Duration timeout) {
+        return client.keys().writeLock(name, lease, timeout);
     }
 
-    /** See {@link Locks#permit}. */
-    public Lock permit(String name, int permits, Lease lease, Duration patience) {
-        return client.withPrefix("").permit(name, permits, lease, patience);
+    /** See {@link Keyspace#permit}. */
+    public Lock permit(String name, int permits, Lease lease, Duration timeout) {
+        return client.keys().permit(name, permits, lease, timeout);
     }
 
     /** See {@link Barrier}. */
     public Barrier barrier(String name, int parties) {
-        return client.withPrefix("").barrier(name, parties);
+        return client.keys().barrier(name, parties);
     }
 
     /** See {@link Keyspace#counter}. */
     public Counter counter(String name) {
-        return client.withPrefix("").counter(name);
+        return client.keys().counter(name);
     }
 
     /** See {@link Keyspace#queue}. */
     public WorkQueue queue(String name) {
-        return client.withPrefix("").queue(name);
+        return client.keys().queue(name);
     }
 
-    /** See {@link Elections#campaign}. */
-    public Leadership campaign(String name, String value, Lease lease, Duration patience) {
-        return await(client.elections()
-                .campaignInner(ByteString.copyFromUtf8(name), ByteString.copyFromUtf8(value), lease, patience));
+    /** See {@link Keyspace#campaign}. */
+    public Leadership campaign(String name, String value, Lease lease, Duration timeout) {
+        return client.keys().campaign(name, value, lease, timeout);
     }
 
-    /** See {@link Elections#leader}. */
+    /** See {@link Keyspace#leader}. */
     public Optional<KeyValue> electedLeader(String name) {
-        return await(client.elections().leaderInner(ByteString.copyFromUtf8(name)));
+        return Blocking.await(() -> client.elections().leaderInner(ByteString.copyFromUtf8(name)));
     }
 
     /** See {@link Sites#status()}. */
     public SiteStatus siteStatus() {
-        return await(client.sites().statusInner());
+        return Blocking.await(() -> client.sites().statusInner());
     }
 
     /** See {@link Sites#status(Endpoint)}. */
     public SiteStatus siteStatus(Endpoint member) {
-        return await(client.sites().statusInner(member));
+        return Blocking.await(() -> client.sites().statusInner(member));
     }
 
     /** See {@link Sites#follow}. */
     public SiteStatus followSite(List<Endpoint> source, boolean force) {
-        return await(client.sites().followInner(source, force));
+        return Blocking.await(() -> client.sites().followInner(source, force));
     }
 
     /** See {@link Sites#takeOver}. */
-    public Sites.Switched takeOver(KvClient from, Duration patience) {
-        return await(client.sites().takeOverInner(from, patience));
+    public Sites.Switched takeOver(KvClient from, Duration timeout) {
+        return Blocking.await(() -> client.sites().takeOverInner(from, timeout));
     }
 
     /** See {@link Sites#promote}. */
     public Sites.Promoted promote(boolean force) {
-        return await(client.sites().promoteInner(force));
-    }
-
-    /** Waits for a call that another class of this package has started. */
-    static <A> A outcome(CompletableFuture<A> inner) {
-        return await(inner);
-    }
-
-    /** Waits for the inner future, so that a caller on a callback thread does not wait for its own pool. */
-    private static <A> A await(CompletableFuture<A> inner) {
-        try {
-            return inner.get();
-        } catch (ExecutionException failed) {
-            if (failed.getCause() instanceof ClientException known) {
-                throw known;
-            }
-            throw new IllegalStateException("a call failed in an unforeseen way", failed.getCause());
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-            if (!inner.cancel(false) && !inner.isCompletedExceptionally()) {
-                return inner.join(); // it has come, and may be a lock that nobody else would release
-            }
-            throw new CancellationException("interrupted; a write may still happen");
-        }
+        return Blocking.await(() -> client.sites().promoteInner(force));
     }
 }

@@ -1,98 +1,97 @@
 package io.lockstep.client;
 
 import io.lockstep.api.RangeRequest;
-import io.lockstep.api.RequestOp;
 import io.lockstep.api.TxnRequest;
+import io.lockstep.client.internal.keys.Prefix;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * A transaction: if all conditions hold, the steps of {@code then} run, else those of {@code otherwise}; whatever they
  * change is one revision. Immutable: each method returns a changed copy.
  *
  * <pre>{@code
- * client.commit(Txn.when(Compare.missing("owner")).then(Op.put("owner", "me")).otherwise(Op.get("owner")));
+ * keys.commit(Txn.when(Compare.missing("owner")).then(Op.put("owner", "me")).otherwise(Op.get("owner")));
  * }</pre>
  */
 public final class Txn {
-    private final TxnRequest request;
+    private final List<Compare> conditions;
+    private final List<Op> success;
+    private final List<Op> failure;
 
-    private Txn(TxnRequest request) {
-        this.request = request;
+    /** The consistency and the acknowledgement. */
+    private final TxnRequest settings;
+
+    private Txn(List<Compare> conditions, List<Op> success, List<Op> failure, TxnRequest settings) {
+        this.conditions = conditions;
+        this.success = success;
+        this.failure = failure;
+        this.settings = settings;
     }
 
-    /** All of these must hold; none given: the steps of {@code then} always run. */
+    /** Starts a transaction whose conditions must all hold. Without any, the steps of {@code then} always run. */
     public static Txn when(Compare... conditions) {
-        TxnRequest.Builder request = TxnRequest.newBuilder();
-        for (Compare condition : conditions) {
-            request.addCompare(condition.toMessage());
-        }
-        return new Txn(request.build());
+        return new Txn(List.of(conditions), List.of(), List.of(), TxnRequest.getDefaultInstance());
     }
 
-    /** A transaction without conditions. */
+    /** Returns a transaction without conditions. */
     public static Txn of(Op... steps) {
         return when().then(steps);
     }
 
-    /** Adds steps for when the conditions hold; they run in this order and see each other's changes. */
+    /** Adds steps for when the conditions hold. They run in this order and see each other's changes. */
     public Txn then(Op... steps) {
-        TxnRequest.Builder changed = request.toBuilder();
-        for (Op step : steps) {
-            changed.addSuccess(step.toMessage());
-        }
-        return new Txn(changed.build());
+        return new Txn(conditions, joined(success, steps), failure, settings);
     }
 
     /** Adds steps for when a condition does not hold. */
     public Txn otherwise(Op... steps) {
-        TxnRequest.Builder changed = request.toBuilder();
-        for (Op step : steps) {
-            changed.addFailure(step.toMessage());
-        }
-        return new Txn(changed.build());
+        return new Txn(conditions, success, joined(failure, steps), settings);
     }
 
-    /** Where a transaction that only reads takes place; on one that may write only the default is allowed. */
+    private static List<Op> joined(List<Op> first, Op... more) {
+        return Stream.concat(first.stream(), List.of(more).stream()).toList();
+    }
+
+    /** Sets the consistency of a transaction that only reads. One that may write allows only the default. */
     public Txn consistency(Consistency consistency) {
         RangeRequest.Builder setting = RangeRequest.newBuilder();
         consistency.applyTo(setting);
-        TxnRequest.Builder changed = request.toBuilder().setMinRevision(setting.getMinRevision());
+        TxnRequest.Builder changed = settings.toBuilder().setMinRevision(setting.getMinRevision());
         if (setting.hasMaxStalenessMillis()) {
             changed.setMaxStalenessMillis(setting.getMaxStalenessMillis());
         }
-        return new Txn(changed.build());
+        return new Txn(conditions, success, failure, changed.build());
     }
 
-    /** When a transaction that writes is acknowledged: {@link Ack#QUORUM} or {@link Ack#ALL}. */
+    /** Sets when a transaction that writes is acknowledged: {@link Ack#QUORUM} or {@link Ack#ALL}. */
     public Txn ack(Ack ack) {
-        return new Txn(request.toBuilder().setAck(ack.wire()).build());
+        return new Txn(
+                conditions,
+                success,
+                failure,
+                settings.toBuilder().setAck(ack.wire()).build());
     }
 
-    /** The same transaction on the keys that begin so. */
+    /** Returns etcd's message, for {@link RawCalls#txn}. */
+    public TxnRequest toRequest() {
+        return toRequest(Prefix.NONE);
+    }
+
+    TxnRequest toRequest(Prefix prefix) {
+        TxnRequest.Builder request = settings.toBuilder();
+        conditions.forEach(condition -> request.addCompare(condition.toMessage(prefix)));
+        success.forEach(step -> request.addSuccess(step.toMessage(prefix)));
+        failure.forEach(step -> request.addFailure(step.toMessage(prefix)));
+        return request.build();
+    }
+
+    /** Returns the transaction as a keyspace with this prefix means it. */
     Txn in(Prefix prefix) {
-        return new Txn(prefix.added(request));
-    }
-
-    TxnRequest toRequest() {
-        return request;
-    }
-
-    /** Whether either branch, nested ones included, changes something: such a transaction must not be repeated blindly. */
-    static boolean mayWrite(TxnRequest txn) {
-        return mayWrite(txn.getSuccessList()) || mayWrite(txn.getFailureList());
-    }
-
-    private static boolean mayWrite(List<RequestOp> steps) {
-        for (RequestOp step : steps) {
-            boolean writes = switch (step.getRequestCase()) {
-                case REQUEST_RANGE -> false;
-                case REQUEST_PUT, REQUEST_DELETE_RANGE, REQUEST_NOT_SET -> true;
-                case REQUEST_TXN -> mayWrite(step.getRequestTxn());
-            };
-            if (writes) {
-                return true;
-            }
-        }
-        return false;
+        return new Txn(
+                conditions.stream().map(condition -> condition.in(prefix)).toList(),
+                success.stream().map(step -> step.in(prefix)).toList(),
+                failure.stream().map(step -> step.in(prefix)).toList(),
+                settings);
     }
 }

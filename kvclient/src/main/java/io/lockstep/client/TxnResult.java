@@ -19,13 +19,8 @@ public record TxnResult(boolean succeeded, List<Found> reads, Acked acked) {
 
     /** Of a transaction. */
     public static TxnResult of(TxnResponse answer) {
-        return of(answer, Prefix.NONE);
-    }
-
-    static TxnResult of(TxnResponse answer, Prefix prefix) {
-        List<Found> reads = reads(answer)
-                .map(read -> Found.of(read, answer.getHeader(), prefix))
-                .toList();
+        List<Found> reads =
+                reads(answer).map(read -> Found.of(read, answer.getHeader())).toList();
         return new TxnResult(answer.getSucceeded(), reads, Acked.of(answer));
     }
 

@@ -1,5 +1,7 @@
 package io.lockstep.client;
 
+import io.lockstep.client.internal.call.Asked;
+import io.lockstep.client.internal.call.Failure;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 public final class UnknownOutcome extends ClientException {
     private static final long serialVersionUID = 1L;
 
-    UnknownOutcome(Failure failure, Attempts made, @Nullable Asked asked) {
+    /** For the client itself. A signature with an internal type is not part of the API. */
+    public UnknownOutcome(Failure failure, Attempts made, @Nullable Asked asked) {
         super(failure, made, asked);
     }
 }

@@ -12,11 +12,12 @@ import java.util.Optional;
  *     revision is compacted
  */
 public record WatchEvent(KeyValue keyValue, boolean deleted, Optional<KeyValue> previous) {
-    static WatchEvent of(Event event, Prefix prefix) {
+    /** Converts etcd's message. */
+    public static WatchEvent of(Event event) {
         return new WatchEvent(
-                KeyValue.of(event.getKv(), prefix),
+                KeyValue.of(event.getKv()),
                 event.getType() == Event.EventType.DELETE,
-                event.hasPrevKv() ? Optional.of(KeyValue.of(event.getPrevKv(), prefix)) : Optional.empty());
+                event.hasPrevKv() ? Optional.of(KeyValue.of(event.getPrevKv())) : Optional.empty());
     }
 
     /** The key as text. */

@@ -60,11 +60,7 @@ public final class WatchOptions {
         return progress;
     }
 
-    WatchCreateRequest toRequest(Prefix prefix) {
-        KeyRange stored = prefix.added(range);
-        return template.toBuilder()
-                .setKey(stored.key())
-                .setRangeEnd(stored.end())
-                .build();
+    WatchCreateRequest toRequest() {
+        return template.toBuilder().setKey(range.key()).setRangeEnd(range.end()).build();
     }
 }

@@ -3,9 +3,19 @@ package io.lockstep.client;
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.lockstep.api.mvcc.KeyValue;
+import io.lockstep.client.internal.call.Blocking;
+import io.lockstep.client.internal.call.Caller;
+import io.lockstep.client.internal.keys.Port;
+import io.lockstep.client.internal.keys.Prefix;
+import io.lockstep.client.internal.once.Mark;
+import io.lockstep.client.internal.once.OnceCaller;
+import io.lockstep.client.internal.once.OnceTxn;
+import io.lockstep.client.internal.queue.QueueKeys;
+import io.lockstep.client.internal.queue.Taking;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /**
  * Items that are each worked on by one taker at a time, the oldest first. An item stays in the queue until its taker has
@@ -23,14 +33,18 @@ public final class WorkQueue {
     private static final ByteString KEPT = ByteString.copyFromUtf8("kept");
 
     private final Keyspace keyspace;
-    private final KvClient client;
+    private final OnceCaller once;
+    private final Caller caller;
+    private final Port port;
     private final Prefix prefix;
     private final QueueKeys keys;
 
-    WorkQueue(Keyspace keyspace, KvClient client, Prefix prefix, String name) {
-        this.keyspace = keyspace;
-        this.client = client;
-        this.prefix = prefix;
+    WorkQueue(Parts parts, Port port, String name) {
+        this.keyspace = new Keyspace(parts, port);
+        this.once = parts.once();
+        this.caller = parts.caller();
+        this.port = port;
+        this.prefix = port.prefix();
         this.keys = QueueKeys.of(prefix, name);
     }
 
@@ -59,13 +73,9 @@ public final class WorkQueue {
             return codec.decode(taken.value().toByteArray());
         }
 
-        /**
-         * A condition that holds as long as the item is this taker's, for transactions of the client or {@link Keyspace} that
-         * the queue belongs to.
-         */
+        /** Returns a condition that is true as long as the item is this taker's. It works in the transactions of every keyspace. */
         public Compare held() {
-            return Compare.createRevision(prefix.removed(keys.claim(taken.id())))
-                    .equalTo(taken.claimed());
+            return isHeld().whole();
         }
 
         /**
@@ -87,17 +97,16 @@ public final class WorkQueue {
          */
         public boolean done(Txn own) {
             Txn stored = own.in(prefix);
-            Optional<KeyValue> finished = await(OnceTxn.run(
-                    client,
+            Optional<KeyValue> finished = await(() -> once.run(
                     keys.marks(),
                     mark -> Txn.when(mark.isUnchanged(), isHeld()).then(finish(stored, mark)),
                     () -> false));
             if (finished.isEmpty()) {
-                throw client.refusal(
+                throw caller.refusal(
                         Status.Code.FAILED_PRECONDITION,
                         "the item is no longer this taker's: the lease has ended, or the item is finished");
             }
-            keyspace.saw(finished.get().getModRevision());
+            port.saw(finished.get().getModRevision());
             return finished.get().getValue().equals(DONE);
         }
 
@@ -113,7 +122,7 @@ public final class WorkQueue {
 
         /** Gives the item back unfinished: it is the next one that is taken. Waits for that for at most a few seconds. */
         public void release() {
-            Farewell.await(Taking.release(client, keys, lease, taken.id(), taken.claimed()));
+            Blocking.farewell(Taking.release(caller, keys, lease.kept(), taken.id(), taken.claimed()));
         }
     }
 
@@ -136,22 +145,24 @@ public final class WorkQueue {
     public void add(ByteString value) {
         GetOptions nothing = GetOptions.DEFAULT.withPrefix().countOnly();
         Optional<KeyValue> added =
-                await(client.rangeInner(nothing.toRequest(keys.marks())).thenCompose(answer -> {
+                await(() -> caller.range(nothing.toRequest(keys.marks())).thenCompose(answer -> {
                     ByteString item =
                             keys.item(QueueKeys.newId(answer.getHeader().getRevision()));
-                    return OnceTxn.run(
-                            client,
+                    return once.run(
                             keys.marks(),
                             mark -> Txn.when(mark.isUnchanged())
                                     .then(Op.put(item, value), mark.change(ByteString.EMPTY)),
                             () -> false);
                 }));
-        keyspace.saw(added.orElseThrow().getModRevision());
+        port.saw(added.orElseThrow().getModRevision());
     }
 
-    private Optional<KeyValue> await(CompletableFuture<Optional<KeyValue>> write) {
-        OnceTxn.endWithClient(client, write);
-        return SyncKvClient.outcome(write);
+    private Optional<KeyValue> await(Supplier<CompletableFuture<Optional<KeyValue>>> start) {
+        return Blocking.await(() -> {
+            CompletableFuture<Optional<KeyValue>> write = start.get();
+            OnceTxn.endWithClient(caller, write);
+            return write;
+        });
     }
 
     /**
@@ -162,8 +173,8 @@ public final class WorkQueue {
      * @return empty: no item came
      */
     public Optional<Item> take(Lease lease, Duration patience) {
-        Optional<Taking.Taken> taken = SyncKvClient.outcome(Taking.start(client, keys, lease, patience));
-        taken.ifPresent(item -> keyspace.saw(item.claimed()));
+        Optional<Taking.Taken> taken = Blocking.await(() -> Taking.start(once, keys, lease.kept(), patience));
+        taken.ifPresent(item -> port.saw(item.claimed()));
         return taken.map(item -> new Item(item, lease));
     }
 

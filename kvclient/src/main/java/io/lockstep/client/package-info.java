@@ -1,9 +1,7 @@
 /**
- * The Java client. Any thread may call it; calls never block but for those of {@link io.lockstep.client.SyncKvClient} and
- * {@link io.lockstep.client.Keyspace}.
- * One event loop thread of the client's own does the network's work, decides about retries and completes the internal
- * futures; what the caller gets is completed on the callback executor. Talks the etcd v3 API, so it works with any server
- * of that API.
+ * The Java client. Start with {@link io.lockstep.client.KvClient} and its {@link io.lockstep.client.Keyspace}. Any thread may call it.
+ * An event loop of the client's own does the network's work and decides about retries; your code runs on other threads. The client
+ * speaks the etcd v3 API, so it works with any server of that API.
  */
 @NullMarked
 package io.lockstep.client;

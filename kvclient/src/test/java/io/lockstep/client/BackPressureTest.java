@@ -9,6 +9,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
+import io.lockstep.client.internal.call.Turnstile;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -213,7 +214,7 @@ final class BackPressureTest {
             for (int i = 0; i < 64; i++) {
                 member.next(before(TOO_MANY));
             }
-            Turnstile turnstile = client.channels().turnstile();
+            Turnstile turnstile = client.caller().channels().turnstile();
             List<CompletableFuture<?>> puts = new ArrayList<>();
             for (int i = 0; i < 64; i++) {
                 puts.add(client.put(KEY, KEY));

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 /** The published documentation is whole: the build checks that what is written is sound, this that something is written. */
 final class DocumentationTest {
     private static final Path SOURCES = Path.of("src/main/java");
+    private static final Path INTERNAL = SOURCES.resolve("io/lockstep/client/internal");
 
     @Test
     void publicApi_eachTypeAndMethod_hasAComment() throws IOException {
@@ -31,8 +32,9 @@ final class DocumentationTest {
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
         try (Stream<Path> files = Files.walk(SOURCES);
                 var manager = compiler.getStandardFileManager(null, null, null)) {
-            List<Path> sources =
-                    files.filter(file -> file.toString().endsWith(".java")).toList();
+            List<Path> sources = files.filter(file -> file.toString().endsWith(".java"))
+                    .filter(file -> !file.startsWith(INTERNAL))
+                    .toList();
             JavacTask task = (JavacTask) compiler.getTask(
                     null, manager, null, List.of("-proc:none"), null, manager.getJavaFileObjectsFromPaths(sources));
             DocTrees docs = DocTrees.instance(task);

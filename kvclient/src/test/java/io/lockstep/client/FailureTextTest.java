@@ -145,7 +145,7 @@ final class FailureTextTest {
     @Test
     void endOfAWatch_whichIsNoCall_hasNoMethodAndNoDeadline() {
         try (KvClient client = builder(member.endpoint()).build()) {
-            ClientException failure = client.refusal(Status.Code.OUT_OF_RANGE, "compacted");
+            ClientException failure = client.caller().refusal(Status.Code.OUT_OF_RANGE, "compacted");
 
             assertThat(failure.method()).isEmpty();
             assertThat(failure.deadline()).isEmpty();

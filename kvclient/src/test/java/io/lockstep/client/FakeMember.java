@@ -17,6 +17,8 @@ import io.lockstep.api.RangeResponse;
 import io.lockstep.api.ResponseHeader;
 import io.lockstep.api.TxnRequest;
 import io.lockstep.api.TxnResponse;
+import io.lockstep.client.internal.call.Attempt;
+import io.lockstep.client.internal.call.Caller;
 import io.lockstep.node.error.KvError;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -194,7 +196,7 @@ final class FakeMember implements AutoCloseable {
 
         @Override
         public void txn(TxnRequest request, StreamObserver<TxnResponse> observer) {
-            answer(Txn.mayWrite(request), observer, TxnResponse.getDefaultInstance());
+            answer(Caller.mayWrite(request), observer, TxnResponse.getDefaultInstance());
         }
 
         private <A> void answerWell(StreamObserver<A> observer, A good) {

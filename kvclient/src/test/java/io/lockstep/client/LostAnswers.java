@@ -11,6 +11,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.lockstep.api.KVGrpc;
 import io.lockstep.api.TxnRequest;
+import io.lockstep.client.internal.call.Caller;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -51,7 +52,7 @@ final class LostAnswers implements ClientInterceptor {
         @Override
         public void sendMessage(Q message) {
             TxnRequest txn = (TxnRequest) message;
-            if (Txn.mayWrite(txn)) {
+            if (Caller.mayWrite(txn)) {
                 copies.add(txn);
                 losing = sent.incrementAndGet() % 2 == 1 || losesAll;
             }

@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import io.lockstep.api.Compare.CompareTarget;
 import io.lockstep.api.RequestOp;
 import io.lockstep.api.TxnRequest;
+import io.lockstep.client.internal.keys.Prefix;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -44,10 +45,10 @@ final class PrefixTest {
     @Test
     void transaction_belowAPrefix_hasItInEveryConditionAndStep() {
         Txn inner = Txn.when(Compare.exists("a")).then(Op.get("b")).otherwise(Op.delete("c"));
-        TxnRequest txn = TEAM.added(Txn.when(Compare.version("d").greaterThan(0).forRange("e"))
+        TxnRequest txn = Txn.when(Compare.version("d").greaterThan(0).forRange("e"))
                 .then(Op.put("f", "1"), Op.txn(inner))
                 .otherwise(Op.delete(KeyRange.prefix("g")))
-                .toRequest());
+                .toRequest(TEAM);
 
         assertThat(txn.getCompare(0).getTarget()).isEqualTo(CompareTarget.VERSION);
         assertThat(txn.getCompare(0).getKey().toStringUtf8()).isEqualTo("team/d");

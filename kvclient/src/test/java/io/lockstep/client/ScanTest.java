@@ -18,6 +18,7 @@ import io.lockstep.api.RangeRequest.SortOrder;
 import io.lockstep.api.RangeRequest.SortTarget;
 import io.lockstep.api.RangeResponse;
 import io.lockstep.api.auth.Permission;
+import io.lockstep.client.internal.keys.RangeScan;
 import io.lockstep.node.embedded.EmbeddedCluster;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -117,7 +118,7 @@ final class ScanTest {
     private void assertScanEqualsRange(RangeRequest.Builder request) {
         RangeResponse expected = plain.sync().range(request.build());
         List<RangeResponse> chunks = new ArrayList<>();
-        client.sync().scan(request.build(), chunk -> {
+        client.raw().scan(request.build(), chunk -> {
             chunks.add(chunk);
             plain.sync().put("list/1199-late", "unseen");
         });
@@ -208,7 +209,7 @@ final class ScanTest {
 
     @Test
     void clientClosedDuringAScan_failsIt() {
-        assertThatThrownBy(() -> client.sync().scan("list/", each -> {
+        assertThatThrownBy(() -> client.keys().scan("list/", each -> {
                     if (each.key().equals("list/1000")) {
                         client.close();
                     }
@@ -228,9 +229,11 @@ final class ScanTest {
                     .mapToObj(each -> Op.put("list/" + each, "v"))
                     .toArray(Op[]::new)));
 
-            assertThatThrownBy(() -> kv.scan(
-                            ALL,
-                            chunk -> kv.compact(kv.put("k", "v").getHeader().getRevision(), false)))
+            assertThatThrownBy(() -> other.raw()
+                            .scan(
+                                    ALL,
+                                    chunk -> kv.compact(
+                                            kv.put("k", "v").getHeader().getRevision(), false)))
                     .isInstanceOfSatisfying(
                             DefiniteFailure.class,
                             failure -> assertThat(failure.code()).isEqualTo(Status.Code.OUT_OF_RANGE));
@@ -257,7 +260,7 @@ final class ScanTest {
             auth.enable().join();
             List<RangeResponse> chunks = new ArrayList<>();
 
-            assertThatThrownBy(() -> ann.sync().scan(ALL, chunk -> {
+            assertThatThrownBy(() -> ann.raw().scan(ALL, chunk -> {
                         chunks.add(chunk);
                         if (chunks.size() == 2) {
                             auth.roleRevokePermission("reader", KeyRange.prefix("list/"))

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.grpc.Status;
+import io.lockstep.client.internal.stream.WatchEvents;
 import io.lockstep.node.embedded.EmbeddedCluster;
 import java.time.Duration;
 import java.util.List;

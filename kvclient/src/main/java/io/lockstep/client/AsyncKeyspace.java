@@ -1,0 +1,267 @@
+package io.lockstep.client;
+
+import com.google.protobuf.ByteString;
+import io.lockstep.api.DeleteRangeResponse;
+import io.lockstep.api.RangeRequest;
+import io.lockstep.api.ResponseHeader;
+import io.lockstep.client.internal.call.Caller;
+import io.lockstep.client.internal.call.Delivery;
+import io.lockstep.client.internal.keys.DirectPort;
+import io.lockstep.client.internal.keys.Port;
+import io.lockstep.client.internal.keys.Prefix;
+import io.lockstep.client.internal.keys.PrefixedPort;
+import io.lockstep.client.internal.keys.ReplicaFeed;
+import io.lockstep.client.internal.lock.Contest;
+import io.lockstep.client.internal.lock.KeptLease;
+import io.lockstep.client.internal.lock.QueuePlace;
+import io.lockstep.client.internal.stream.WatchEvents;
+import io.lockstep.client.internal.stream.WatchPublisher;
+import io.lockstep.client.internal.stream.WatchStream;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Flow;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * The calls of a {@link Keyspace}, with futures. Nothing blocks. Thread safe.
+ *
+ * <p>A future fails with a {@link DefiniteFailure} or an {@link UnknownOutcome}, or with what a codec or an action of yours has thrown.
+ * Cancelling it cancels the call; a write may still happen. Futures complete on the client's callback executor. A dependent may make
+ * blocking calls there, but must not wait for another of these futures, which may need the same threads.
+ */
+public final class AsyncKeyspace {
+    private final Parts parts;
+    private final Caller caller;
+    private final Port port;
+    private final Delivery delivery;
+
+    AsyncKeyspace(Parts parts, Port port, Delivery delivery) {
+        this.parts = parts;
+        this.caller = parts.caller();
+        this.port = port;
+        this.delivery = delivery;
+    }
+
+    /** Returns the same keys, with calls that block. */
+    public Keyspace blocking() {
+        return new Keyspace(parts, port);
+    }
+
+    /** See {@link Keyspace#withPrefix(String)}. */
+    public AsyncKeyspace withPrefix(String prefix) {
+        return new AsyncKeyspace(parts, PrefixedPort.of(port, Prefix.NONE.then(prefix)), delivery);
+    }
+
+    /** See {@link Keyspace#withTimeout(Duration)}. */
+    public AsyncKeyspace withTimeout(Duration timeout) {
+        Parts changed = parts.withTimeout(KvClientBuilder.checkTimeout(timeout));
+        return new AsyncKeyspace(changed, port.with(changed.caller()), delivery);
+    }
+
+    /** See {@link Keyspace#get(String)}. */
+    public CompletableFuture<Optional<String>> get(String key) {
+        return read(single(key), found -> found.first().map(KeyValue::value));
+    }
+
+    /** See {@link Keyspace#get(String, Codec)}. */
+    public <V> CompletableFuture<Optional<V>> get(String key, Codec<V> codec) {
+        return read(single(key), found -> found.first().map(stored -> stored.value(codec)));
+    }
+
+    /** See {@link Keyspace#read(String)}. */
+    public CompletableFuture<Found> read(String key) {
+        return read(key, GetOptions.DEFAULT);
+    }
+
+    /** See {@link Keyspace#read(String, Consistency)}. */
+    public CompletableFuture<Found> read(String key, Consistency consistency) {
+        return read(key, GetOptions.DEFAULT.consistency(consistency));
+    }
+
+    /** See {@link Keyspace#read(String, GetOptions)}. */
+    public CompletableFuture<Found> read(String key, GetOptions options) {
+        return read(ByteString.copyFromUtf8(key), options);
+    }
+
+    /** See {@link Keyspace#read(ByteString, GetOptions)}. */
+    public CompletableFuture<Found> read(ByteString key, GetOptions options) {
+        return read(options.toRequest(key), found -> found);
+    }
+
+    private static RangeRequest single(String key) {
+        return GetOptions.DEFAULT.toRequest(ByteString.copyFromUtf8(key));
+    }
+
+    private <A> CompletableFuture<A> read(RangeRequest request, Function<Found, A> form) {
+        return delivery.of(port.range(request), answer -> form.apply(Found.of(answer)));
+    }
+
+    /** See {@link Keyspace#list(String)}. */
+    public CompletableFuture<Found> list(String prefix) {
+        return read(prefix, GetOptions.DEFAULT.withPrefix());
+    }
+
+    /** See {@link Keyspace#scan(String, Consumer)}. */
+    public CompletableFuture<Served> scan(String prefix, Consumer<KeyValue> action) {
+        return scan(prefix, GetOptions.DEFAULT.withPrefix(), action);
+    }
+
+    /** See {@link Keyspace#scan(String, GetOptions, Consumer)}. */
+    public CompletableFuture<Served> scan(String key, GetOptions options, Consumer<KeyValue> action) {
+        RangeRequest request = options.toRequest(ByteString.copyFromUtf8(key));
+        return delivery.run(wanted -> {
+            ResponseHeader.Builder header = ResponseHeader.newBuilder();
+            port.scan(request, chunk -> {
+                wanted.run();
+                header.mergeFrom(chunk.getHeader());
+                chunk.getKvsList().forEach(each -> action.accept(KeyValue.of(each)));
+            });
+            return Served.of(header.build());
+        });
+    }
+
+    /** See {@link Keyspace#put(String, String)}. */
+    public CompletableFuture<Acked> put(String key, String value) {
+        return put(key, value, PutOptions.DEFAULT);
+    }
+
+    /** See {@link Keyspace#put(String, String, PutOptions)}. */
+    public CompletableFuture<Acked> put(String key, String value, PutOptions options) {
+        return put(key, ByteString.copyFromUtf8(value), options);
+    }
+
+    /** See {@link Keyspace#put(String, ByteString, PutOptions)}. */
+    public CompletableFuture<Acked> put(String key, ByteString value, PutOptions options) {
+        return put(ByteString.copyFromUtf8(key), value, options);
+    }
+
+    /** See {@link Keyspace#put(ByteString, ByteString, PutOptions)}. */
+    public CompletableFuture<Acked> put(ByteString key, ByteString value, PutOptions options) {
+        return delivery.of(port.put(options.toRequest(key, value)), Acked::of);
+    }
+
+    /** See {@link Keyspace#put(String, Object, Codec)}. */
+    public <V> CompletableFuture<Acked> put(String key, V value, Codec<V> codec) {
+        return put(key, ByteString.copyFrom(codec.encode(value)), PutOptions.DEFAULT);
+    }
+
+    /** See {@link Keyspace#delete(String)}. */
+    public CompletableFuture<Boolean> delete(String key) {
+        return delivery.of(port.delete(KeyRange.single(key).toDeletion()), answer -> answer.getDeleted() > 0);
+    }
+
+    /** See {@link Keyspace#delete(KeyRange)}. */
+    public CompletableFuture<Long> delete(KeyRange range) {
+        return delivery.of(port.delete(range.toDeletion()), DeleteRangeResponse::getDeleted);
+    }
+
+    /** See {@link Keyspace#commit(Txn)}. */
+    public CompletableFuture<TxnResult> commit(Txn txn) {
+        return delivery.of(port.txn(txn::toRequest), TxnResult::of);
+    }
+
+    /** See {@link Keyspace#watch(String, Consumer)}. */
+    public CompletableFuture<Watch> watch(String prefix, Consumer<WatchEvent> listener) {
+        return watch(WatchOptions.prefix(prefix), listener, WatchEvents::report);
+    }
+
+    /** See {@link Keyspace#watch(WatchOptions, Consumer, Consumer)}. */
+    public CompletableFuture<Watch> watch(
+            WatchOptions options, Consumer<WatchEvent> listener, Consumer<ClientException> ended) {
+        return CompletableFuture.completedFuture(new Watch(stream(options, listener, ended)));
+    }
+
+    /** See {@link Keyspace#events(WatchOptions)}. */
+    public Flow.Publisher<WatchEvent> events(WatchOptions options) {
+        return new WatchPublisher(
+                (listener, ended) -> stream(options, listener, ended), caller.channels(), caller.listening());
+    }
+
+    private WatchStream stream(WatchOptions options, Consumer<WatchEvent> listener, Consumer<ClientException> ended) {
+        Consumer<WatchEvent> noting = event -> {
+            port.saw(event.revision());
+            listener.accept(event);
+        };
+        return new WatchEvents(caller, options.progress(), noting, ended)
+                .start(events -> port.watch(options.toRequest(), events));
+    }
+
+    /** See {@link Keyspace#replica(String)}. */
+    public CompletableFuture<Replica> replica(String prefix) {
+        Port linearizable = PrefixedPort.of(new DirectPort(caller), port.prefix());
+        return delivery.of(
+                new ReplicaFeed(caller, linearizable, KeyRange.prefix(prefix)).start(),
+                Replica::new,
+                ReplicaFeed::close);
+    }
+
+    /** See {@link Keyspace#openLease(Duration)}. */
+    public CompletableFuture<Lease> openLease(Duration ttl) {
+        return delivery.of(KeptLease.open(caller, parts.keepAliver(), ttl), Lease::new, KeptLease::revoke);
+    }
+
+    /** See {@link Keyspace#lock(String, Lease, Duration)}. */
+    public CompletableFuture<Lock> lock(String name, Lease lease, Duration timeout) {
+        return take(Contest.exclusive(port.prefix().name(name), lease.kept(), ByteString.EMPTY), timeout);
+    }
+
+    /** See {@link Keyspace#readLock(String, Lease, Duration)}. */
+    public CompletableFuture<Lock> readLock(String name, Lease lease, Duration timeout) {
+        return take(Contest.read(port.prefix().name(name), lease.kept()), timeout);
+    }
+
+    /** See {@link Keyspace#writeLock(String, Lease, Duration)}. */
+    public CompletableFuture<Lock> writeLock(String name, Lease lease, Duration timeout) {
+        return take(Contest.write(port.prefix().name(name), lease.kept()), timeout);
+    }
+
+    /** See {@link Keyspace#permit(String, int, Lease, Duration)}. */
+    public CompletableFuture<Lock> permit(String name, int permits, Lease lease, Duration timeout) {
+        return take(Contest.permit(port.prefix().name(name), permits, lease.kept()), timeout);
+    }
+
+    CompletableFuture<Lock> take(Contest contest, Duration timeout) {
+        return delivery.of(
+                contest.enter(caller, timeout),
+                place -> {
+                    port.saw(place.seen().revision());
+                    return new Lock(place, port.prefix());
+                },
+                QueuePlace::leave);
+    }
+
+    /** See {@link Keyspace#campaign(String, String, Lease, Duration)}. */
+    public CompletableFuture<Leadership> campaign(String name, String value, Lease lease, Duration timeout) {
+        ByteString stored = port.prefix().name(name);
+        return new Elections(caller)
+                .campaign(
+                        delivery,
+                        stored,
+                        Contest.exclusive(stored, lease.kept(), ByteString.copyFromUtf8(value)),
+                        timeout);
+    }
+
+    /** See {@link Keyspace#leader(String)}. */
+    public CompletableFuture<Optional<KeyValue>> leader(String name) {
+        return delivery.of(
+                new Elections(caller).leaderInner(port.prefix().name(name)),
+                leader -> leader.map(port.prefix()::removed).map(KeyValue::of));
+    }
+
+    /** See {@link Keyspace#barrier(String, int)}. */
+    public Barrier barrier(String name, int parties) {
+        return new Barrier(caller, port.prefix().name(name), parties, port::saw);
+    }
+
+    /** See {@link Keyspace#counter(String)}. */
+    public Counter counter(String name) {
+        return new Counter(parts, port, name);
+    }
+
+    /** See {@link Keyspace#queue(String)}. */
+    public WorkQueue queue(String name) {
+        return new WorkQueue(parts, port, name);
+    }
+}

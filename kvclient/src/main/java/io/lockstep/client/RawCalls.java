@@ -1,0 +1,70 @@
+package io.lockstep.client;
+
+import io.lockstep.api.DeleteRangeRequest;
+import io.lockstep.api.DeleteRangeResponse;
+import io.lockstep.api.PutRequest;
+import io.lockstep.api.PutResponse;
+import io.lockstep.api.RangeRequest;
+import io.lockstep.api.RangeResponse;
+import io.lockstep.api.TxnRequest;
+import io.lockstep.api.TxnResponse;
+import io.lockstep.api.WatchCreateRequest;
+import io.lockstep.client.internal.call.Caller;
+import io.lockstep.client.internal.keys.RangeScan;
+import io.lockstep.client.internal.stream.WatchStream;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+/**
+ * Calls on keys with etcd's own messages, for tools that need every field. Applications use {@link KvClient#keys}. Retries, failures and
+ * futures work as in an {@link AsyncKeyspace}. Thread safe.
+ */
+public final class RawCalls {
+    private final Caller caller;
+
+    RawCalls(Caller caller) {
+        this.caller = caller;
+    }
+
+    /** Reads keys. */
+    public CompletableFuture<RangeResponse> range(RangeRequest request) {
+        return caller.outer(caller.range(request));
+    }
+
+    /** Reads keys at this member. The call is tried once. */
+    public CompletableFuture<RangeResponse> range(Endpoint member, RangeRequest request) {
+        return caller.outer(caller.range(member, request));
+    }
+
+    /**
+     * Reads a range of any length in chunks, as {@link Keyspace#scan(String, GetOptions, Consumer)} does, and blocks until it ends. There is
+     * at least one chunk. Each has the header, the count and {@code more} of the whole answer, and the next of its keys.
+     */
+    public void scan(RangeRequest request, Consumer<RangeResponse> chunks) {
+        RangeScan.run(caller, caller::range, request, chunks);
+    }
+
+    /** Writes a key. */
+    public CompletableFuture<PutResponse> put(PutRequest request) {
+        return caller.outer(caller.put(request));
+    }
+
+    /** Deletes keys. */
+    public CompletableFuture<DeleteRangeResponse> delete(DeleteRangeRequest request) {
+        return caller.outer(caller.delete(request));
+    }
+
+    /** Runs a transaction. */
+    public CompletableFuture<TxnResponse> txn(TxnRequest request) {
+        return caller.outer(caller.txn(request));
+    }
+
+    /**
+     * Starts a watch, without waiting for the server. The client sets the watch id and the fragments itself.
+     *
+     * @param request with the first revision to be notified of; 0: what happens after the server has created the watch
+     */
+    public Watch watch(WatchCreateRequest request, WatchListener listener) {
+        return new Watch(WatchStream.start(caller, request, listener));
+    }
+}

@@ -1,0 +1,106 @@
+package io.lockstep.client.internal.call;
+
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * Makes a blocking call out of an asynchronous one. While it waits, the caller's thread runs the tasks of the call's {@link Delivery}.
+ * So codecs and functions of the user's run on that thread, and a caller on a callback thread does not wait for its own pool.
+ *
+ * <p>An interrupt cancels the call, keeps the thread's flag and throws {@link CancellationException}.
+ */
+public final class Blocking {
+    private static final long FAREWELL_SECONDS = 5;
+
+    /** Filled by the event loop, emptied by the caller. A call has one task at a time, and one more that announces its end. */
+    private final BlockingQueue<Runnable> tasks = new LinkedBlockingQueue<>();
+
+    /** Set by the caller when it stops waiting, read by the event loop. */
+    private volatile boolean left;
+
+    private Blocking() {}
+
+    /** Starts the call with a delivery to this thread, and returns its result or throws its failure. */
+    public static <A> A call(Function<Delivery, CompletableFuture<A>> start) {
+        refuseEventLoop();
+        Blocking caller = new Blocking();
+        return caller.runUntil(start.apply(new Delivery(caller::add, caller::add)));
+    }
+
+    /** Waits for a future of the event loop. */
+    public static <A> A await(Supplier<CompletableFuture<A>> start) {
+        return call(delivery -> start.get());
+    }
+
+    /** Returns when a release is done, has failed, or takes too long. What was closed ends with its lease in any case. */
+    public static void farewell(CompletableFuture<?> done) {
+        try {
+            var unused = done.get(EventLoop.isCurrentThread() ? 0 : FAREWELL_SECONDS, TimeUnit.SECONDS);
+        } catch (ExecutionException | TimeoutException endsWithItsLease) {
+            // Nobody renews it any more.
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private static void refuseEventLoop() {
+        if (EventLoop.isCurrentThread()) {
+            throw new IllegalStateException("a blocking call on the client's event loop would stop all calls:"
+                    + " use keys().async() here, or make the call on another thread");
+        }
+    }
+
+    private void add(Runnable task) {
+        tasks.add(task);
+        if (left) {
+            drain();
+        }
+    }
+
+    private void drain() {
+        for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
+            task.run();
+        }
+    }
+
+    private <A> A runUntil(CompletableFuture<A> result) {
+        result.whenComplete((answer, failure) -> add(() -> {}));
+        try {
+            while (!result.isDone()) {
+                tasks.take().run();
+            }
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            drain(); // the answer may have come, and may be a lock that nobody else would release
+            if (result.cancel(false)) {
+                throw new CancellationException("interrupted; a write may still happen");
+            }
+        } finally {
+            left = true;
+            drain();
+        }
+        return outcome(result);
+    }
+
+    private static <A> A outcome(CompletableFuture<A> done) {
+        try {
+            return done.join();
+        } catch (CompletionException failed) {
+            if (failed.getCause() instanceof RuntimeException unchecked) {
+                throw unchecked;
+            }
+            if (failed.getCause() instanceof Error error) {
+                throw error;
+            }
+            throw failed;
+        }
+    }
+}

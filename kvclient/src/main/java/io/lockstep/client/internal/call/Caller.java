@@ -1,0 +1,136 @@
+package io.lockstep.client.internal.call;
+
+import io.grpc.Channel;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.lockstep.api.DeleteRangeRequest;
+import io.lockstep.api.DeleteRangeResponse;
+import io.lockstep.api.KVGrpc;
+import io.lockstep.api.PutRequest;
+import io.lockstep.api.PutResponse;
+import io.lockstep.api.RangeRequest;
+import io.lockstep.api.RangeResponse;
+import io.lockstep.api.RequestOp;
+import io.lockstep.api.TxnRequest;
+import io.lockstep.api.TxnResponse;
+import io.lockstep.client.ClientException;
+import io.lockstep.client.Endpoint;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+
+/**
+ * Starts calls with one timeout. Any thread may use it. Its futures complete on the event loop, so they reach users only through
+ * {@link #outer} or a {@link Delivery}. Cancelling one cancels the call.
+ */
+public record Caller(Call.Setting calls, Callbacks callbacks, Duration timeout) {
+    public Caller withTimeout(Duration other) {
+        return new Caller(calls, callbacks, other);
+    }
+
+    public Channels channels() {
+        return calls.channels();
+    }
+
+    /** Returns a failure that the client has decided on itself: nothing was sent. */
+    public ClientException refusal(Status.Code code, String why) {
+        String asked = channels().current().endpoint().toString();
+        return Failure.ofClient(code, why)
+                .toException(new ClientException.Attempts(0, asked, channels().size(), List.of()));
+    }
+
+    public CompletableFuture<RangeResponse> range(RangeRequest request) {
+        return call(KVGrpc.getRangeMethod(), request, isNear(request) ? Call.Kind.NEAR_READ : Call.Kind.READ);
+    }
+
+    public CompletableFuture<RangeResponse> range(Endpoint member, RangeRequest request) {
+        return at(member, KVGrpc.getRangeMethod(), request);
+    }
+
+    /** Whether any member may answer by itself, so that the nearest one is asked. */
+    public static boolean isNear(RangeRequest request) {
+        return request.getSerializable() || request.hasMaxStalenessMillis() || request.getMinRevision() > 0;
+    }
+
+    public CompletableFuture<PutResponse> put(PutRequest request) {
+        return write(KVGrpc.getPutMethod(), request);
+    }
+
+    public CompletableFuture<DeleteRangeResponse> delete(DeleteRangeRequest request) {
+        return write(KVGrpc.getDeleteRangeMethod(), request);
+    }
+
+    public CompletableFuture<TxnResponse> txn(TxnRequest request) {
+        boolean near = request.hasMaxStalenessMillis() || request.getMinRevision() > 0;
+        Call.Kind read = near ? Call.Kind.NEAR_READ : Call.Kind.READ;
+        return call(KVGrpc.getTxnMethod(), request, mayWrite(request) ? Call.Kind.WRITE : read);
+    }
+
+    /** Whether either branch, nested ones included, changes something. Such a transaction must not be repeated blindly. */
+    public static boolean mayWrite(TxnRequest txn) {
+        return mayWrite(txn.getSuccessList()) || mayWrite(txn.getFailureList());
+    }
+
+    private static boolean mayWrite(List<RequestOp> steps) {
+        for (RequestOp step : steps) {
+            boolean writes = switch (step.getRequestCase()) {
+                case REQUEST_RANGE -> false;
+                case REQUEST_PUT, REQUEST_DELETE_RANGE, REQUEST_NOT_SET -> true;
+                case REQUEST_TXN -> mayWrite(step.getRequestTxn());
+            };
+            if (writes) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    public <Q, A> CompletableFuture<A> read(MethodDescriptor<Q, A> method, Q request) {
+        return call(method, request, Call.Kind.READ);
+    }
+
+    /** Asks a question that any member answers from its own state. */
+    public <Q, A> CompletableFuture<A> localRead(MethodDescriptor<Q, A> method, Q request) {
+        return call(method, request, Call.Kind.LOCAL_READ);
+    }
+
+    public <Q, A> CompletableFuture<A> write(MethodDescriptor<Q, A> method, Q request) {
+        return call(method, request, Call.Kind.WRITE);
+    }
+
+    private <Q, A> CompletableFuture<A> call(MethodDescriptor<Q, A> method, Q request, Call.Kind kind) {
+        return new Call<>(calls, new Call.Order<>(method, request, kind, timeout.toNanos())).start();
+    }
+
+    /** Asks this member, once. */
+    public <Q, A> CompletableFuture<A> at(Endpoint member, MethodDescriptor<Q, A> method, Q request) {
+        return at(member, method, request, Call.Kind.READ);
+    }
+
+    public <Q, A> CompletableFuture<A> at(Endpoint member, MethodDescriptor<Q, A> method, Q request, Call.Kind kind) {
+        Call.Order<Q, A> order = new Call.Order<>(method, request, kind, timeout.toNanos());
+        return new Call<>(calls, channels().of(member), order).start();
+    }
+
+    /** Logs in for a stream that the caller starts. Completes within some seconds with the outcome. */
+    public CompletableFuture<Status> logIn(Endpoint member) {
+        CompletableFuture<Status> done = new CompletableFuture<>();
+        channels().whenLoggedIn(channels().of(member), done::complete);
+        return done;
+    }
+
+    public Channel channel(Endpoint member) {
+        return channels().of(member).channel();
+    }
+
+    /** Has a thread for each task, which may block. */
+    public Executor listening() {
+        return callbacks.blocking();
+    }
+
+    /** Returns a future for the user, which completes on the callback executor. */
+    public <A> CompletableFuture<A> outer(CompletableFuture<A> inner) {
+        return callbacks.delivery().of(inner, answer -> answer);
+    }
+}

@@ -1,0 +1,88 @@
+package io.lockstep.client.internal.call;
+
+import io.grpc.ManagedChannel;
+import io.grpc.netty.GrpcSslContexts;
+import io.grpc.netty.NettyChannelBuilder;
+import io.lockstep.client.ClientTls;
+import io.lockstep.client.Endpoint;
+import io.lockstep.proto.pem.Certificates;
+import io.lockstep.proto.pem.CertifiedKey;
+import io.netty.channel.ChannelOption;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** Opens channels over the network, all on the client's own event loop. Any thread. */
+public final class Connector {
+    /** Also applies to a host that drops packets: short enough to try the next endpoint before the deadline. */
+    private static final int CONNECT_TIMEOUT_MILLIS = 1500;
+
+    private final EventLoop eventLoop;
+    private final Executor lookups;
+    private final Duration keepAlive;
+    private final @Nullable SslContext tls;
+
+    /** @param lookups runs name look-ups, which block: never the event loop */
+    public Connector(EventLoop eventLoop, Executor lookups, Duration keepAlive, @Nullable ClientTls tls) {
+        this.eventLoop = eventLoop;
+        this.lookups = lookups;
+        this.keepAlive = keepAlive;
+        this.tls = tls == null ? null : sslContext(tls);
+    }
+
+    ManagedChannel open(Endpoint endpoint) {
+        NettyChannelBuilder builder = eventLoop
+                .channelTo(endpoint)
+                // Listeners only judge and hand on: see Call.
+                .directExecutor()
+                // Looks up names; grpc's own would be a thread that outlives the client.
+                .offloadExecutor(lookups)
+                .disableServiceConfigLookUp()
+                .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS)
+                // A larger answer than a limit here would look like a failed write.
+                .maxInboundMessageSize(Integer.MAX_VALUE);
+        if (!keepAlive.isZero()) {
+            builder.keepAliveTime(keepAlive.toNanos(), TimeUnit.NANOSECONDS)
+                    .keepAliveTimeout(keepAlive.toNanos(), TimeUnit.NANOSECONDS);
+        }
+        SslContext context = tls;
+        if (!endpoint.tls()) {
+            builder.usePlaintext();
+        } else if (context != null) {
+            builder.sslContext(context);
+        }
+        return builder.build();
+    }
+
+    private static SslContext sslContext(ClientTls tls) {
+        for (Path file : List.of(tls.ca(), tls.certificate(), tls.key()).stream()
+                .flatMap(Optional::stream)
+                .toList()) {
+            if (!Files.isReadable(file)) {
+                throw new IllegalArgumentException("cannot read " + file + ": give a PEM file that exists");
+            }
+        }
+        try {
+            SslContextBuilder builder = GrpcSslContexts.forClient();
+            if (tls.ca().isPresent()) {
+                builder.trustManager(Certificates.read(tls.ca().get()));
+            }
+            if (tls.certificate().isPresent() && tls.key().isPresent()) {
+                CertifiedKey own =
+                        CertifiedKey.read(tls.certificate().get(), tls.key().get());
+                builder.keyManager(own.key(), own.chain());
+            }
+            return builder.build();
+        } catch (IOException bad) {
+            throw new IllegalArgumentException("cannot use the TLS files: " + bad.getMessage(), bad);
+        }
+    }
+}

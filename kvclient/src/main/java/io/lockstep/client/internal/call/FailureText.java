@@ -1,0 +1,71 @@
+package io.lockstep.client.internal.call;
+
+import io.grpc.Status;
+import io.lockstep.client.ClientException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** What a person reads of a failed call. Programs match the texts of servers, so these are left as they are. */
+public final class FailureText {
+    private static final Set<Status.Code> WITHOUT_CONNECTION =
+            Set.of(Status.Code.UNAVAILABLE, Status.Code.DEADLINE_EXCEEDED);
+
+    /** Begin grpc's own texts for a connection that ended while an answer was awaited. */
+    private static final List<String> LOST = List.of("Network closed", "Connection closed", "Keepalive failed");
+
+    private FailureText() {}
+
+    /** The server's text, or one line about the endpoints that did not answer. */
+    public static String message(Failure failure, ClientException.Attempts made, @Nullable Asked asked) {
+        return switch (failure.evidence()) {
+            case SERVER -> failure.text();
+            case NO_ANSWER -> noAnswer(failure, made.endpoint(), asked);
+            case NO_CONNECTION -> noConnection(failure, made);
+        };
+    }
+
+    private static String noAnswer(Failure failure, String endpoint, @Nullable Asked asked) {
+        if (failure.text().equals(Failure.NOT_IN_TIME) && asked != null) {
+            return failure.text() + " of " + time(asked.deadline()) + " (" + endpoint + ")";
+        }
+        // Only this side adds a cause. Without one, the text may be that of a server or a proxy.
+        boolean lost = failure.cause() != null || LOST.stream().anyMatch(failure.text()::startsWith);
+        return lost ? "lost the connection to " + endpoint + ": " + failure.text() : failure.text();
+    }
+
+    private static String noConnection(Failure failure, ClientException.Attempts made) {
+        if (!WITHOUT_CONNECTION.contains(failure.code()) || failure.text().startsWith(Failure.NOT_SENT)) {
+            return failure.text();
+        }
+        String text = "cannot connect to " + made.endpoint() + ": " + failure.text();
+        List<String> others = made.unreachable().stream()
+                .filter(each -> !each.equals(made.endpoint()))
+                .toList();
+        return others.isEmpty() ? text : text + "; nor to " + String.join(", ", others);
+    }
+
+    /** What the message leaves out, for logs. */
+    public static String details(ClientException.Attempts made, @Nullable Asked asked) {
+        List<String> parts = new ArrayList<>();
+        parts.add((asked == null ? "" : asked.method() + " ") + "at " + made.endpoint());
+        parts.add(made.count() == 0 ? "nothing was sent" : "attempts: " + made.count());
+        if (asked != null) {
+            parts.add("deadline: " + time(asked.deadline()));
+        }
+        if (made.endpoints() > 1) {
+            parts.add("endpoints: " + made.endpoints());
+        }
+        if (!made.unreachable().isEmpty() && !made.unreachable().contains(made.endpoint())) {
+            parts.add("no connection to " + String.join(" and ", made.unreachable()));
+        }
+        return String.join(", ", parts);
+    }
+
+    private static String time(Duration time) {
+        long millis = time.toMillis();
+        return millis % 1000 == 0 ? millis / 1000 + " s" : millis + " ms";
+    }
+}

@@ -1,0 +1,165 @@
+package io.lockstep.client.internal.call;
+
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.ForwardingClientCall;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.lockstep.api.AuthGrpc;
+import io.lockstep.api.AuthenticateRequest;
+import io.lockstep.api.AuthenticateResponse;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The user of a client: the password, and the token that the servers issued for it. A call that finds no token requests
+ * one first, and all others wait for the same request. A token that is refused is dropped, and the next attempt gets
+ * another. Any thread, hence the lock.
+ */
+public final class LogIn implements ClientInterceptor {
+    private static final Metadata.Key<String> TOKEN = Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
+
+    /** What a server answers to a token that is no longer valid, or to none if auth was turned on since. */
+    private static final Set<String> TOKEN_REFUSED = Set.of(
+            "etcdserver: invalid auth token",
+            "etcdserver: revision of auth store is old",
+            "etcdserver: user name is empty");
+
+    private static final String AUTH_IS_OFF = "etcdserver: authentication is not enabled";
+
+    private static final long PATIENCE_SECONDS = 5;
+
+    private final String user;
+    private final String password;
+    /** Null: no token is known. Empty: auth is off, so none is needed. Locked, like the next one. */
+    private @Nullable String token;
+
+    private @Nullable CompletableFuture<Status> inFlight;
+
+    public LogIn(String user, String password) {
+        this.user = user;
+        this.password = password;
+    }
+
+    synchronized @Nullable String token() {
+        return token;
+    }
+
+    /** The headers of a call with this token. */
+    static Metadata metadata(@Nullable String token) {
+        Metadata metadata = new Metadata();
+        if (token != null && !token.isEmpty()) {
+            metadata.put(TOKEN, token);
+        }
+        return metadata;
+    }
+
+    /** Adds the token to streams, see {@link Channels#whenLoggedIn}. An {@link Attempt} remembers the token that it adds. */
+    @Override
+    public <Q, A> ClientCall<Q, A> interceptCall(MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
+        return new ForwardingClientCall.SimpleForwardingClientCall<>(next.newCall(method, options)) {
+            @Override
+            public void start(ClientCall.Listener<A> listener, Metadata headers) {
+                String known = token();
+                if (!method.getFullMethodName()
+                                .equals(AuthGrpc.getAuthenticateMethod().getFullMethodName())
+                        && !headers.containsKey(TOKEN)
+                        && known != null
+                        && !known.isEmpty()) {
+                    headers.put(TOKEN, known);
+                }
+                super.start(listener, headers);
+            }
+        };
+    }
+
+    /**
+     * Whether a call or stream failed only because its token is no longer valid. If so, the next one gets another
+     * token.
+     *
+     * @param used the token that it carried; null: another call has dropped it already
+     */
+    synchronized boolean dropIfRefused(@Nullable String used, String reason) {
+        boolean refused = TOKEN_REFUSED.stream().anyMatch(reason::contains);
+        if (refused && used != null && used.equals(token)) {
+            token = null;
+        }
+        return refused;
+    }
+
+    /**
+     * Requests a token over the channel, unless a request is in flight already. Completes within some seconds with the
+     * outcome, never exceptionally. The outcome is OK where auth is off.
+     */
+    CompletableFuture<Status> obtain(Channel channel, Metadata headers) {
+        CompletableFuture<Status> mine = new CompletableFuture<>();
+        synchronized (this) {
+            if (token != null) {
+                return CompletableFuture.completedFuture(Status.OK);
+            }
+            if (inFlight != null) {
+                return inFlight;
+            }
+            inFlight = mine;
+        }
+        try {
+            ClientCall<AuthenticateRequest, AuthenticateResponse> call = channel.newCall(
+                    AuthGrpc.getAuthenticateMethod(),
+                    CallOptions.DEFAULT.withDeadlineAfter(PATIENCE_SECONDS, TimeUnit.SECONDS));
+            call.start(new Listener(mine), headers);
+            call.request(2);
+            call.sendMessage(AuthenticateRequest.newBuilder()
+                    .setName(user)
+                    .setPassword(password)
+                    .build());
+            call.halfClose();
+        } catch (RuntimeException mistake) {
+            // Of an interceptor of the user's. Other calls wait for this future.
+            ended(mine, Status.UNAVAILABLE.withDescription("could not log in").withCause(mistake), null);
+        }
+        return mine;
+    }
+
+    private void ended(CompletableFuture<Status> done, Status status, @Nullable String given) {
+        synchronized (this) {
+            if (inFlight == done) {
+                inFlight = null;
+            }
+            if (status.isOk()) {
+                token = given;
+            }
+        }
+        done.complete(status);
+    }
+
+    private final class Listener extends ClientCall.Listener<AuthenticateResponse> {
+        private final CompletableFuture<Status> done;
+        private String given = "";
+
+        Listener(CompletableFuture<Status> done) {
+            this.done = done;
+        }
+
+        @Override
+        public void onMessage(AuthenticateResponse message) {
+            given = message.getToken();
+        }
+
+        @Override
+        public void onClose(Status status, Metadata trailers) {
+            boolean good = status.isOk() || AUTH_IS_OFF.equals(status.getDescription());
+            ended(done, good ? Status.OK : status, given);
+        }
+    }
+
+    /** Without the password. */
+    @Override
+    public String toString() {
+        return "LogIn[" + user + "]";
+    }
+}

@@ -1,0 +1,67 @@
+package io.lockstep.client.internal.call;
+
+import io.grpc.Status;
+import io.lockstep.api.TxnResponse;
+import io.lockstep.client.ClientException;
+import io.lockstep.client.Txn;
+import io.lockstep.client.UnknownOutcome;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs transactions that have the same effect if they happen twice, and repeats each until there is an answer, even
+ * when its outcome is unknown.
+ */
+public final class RepeatedTxn {
+    /** Codes of failures that pass: a member or a leader was lost. */
+    private static final Set<Status.Code> PASSING =
+            Set.of(Status.Code.UNAVAILABLE, Status.Code.DEADLINE_EXCEEDED, Status.Code.CANCELLED, Status.Code.INTERNAL);
+
+    private final Caller caller;
+    /** Written and read on the event loop, which may have several threads. */
+    private volatile boolean mayStillArrive;
+
+    public RepeatedTxn(Caller caller) {
+        this.caller = caller;
+    }
+
+    /** Ends with an answer, or with a failure that does not pass, or that nobody needs to be repeated. */
+    public CompletableFuture<TxnResponse> run(Txn txn, BooleanSupplier isNeeded) {
+        CompletableFuture<TxnResponse> done = new CompletableFuture<>();
+        attempt(txn, isNeeded, done);
+        return done;
+    }
+
+    private void attempt(Txn txn, BooleanSupplier isNeeded, CompletableFuture<TxnResponse> done) {
+        caller.txn(txn.toRequest()).whenComplete((answer, failure) -> {
+            mayStillArrive |= failure instanceof UnknownOutcome;
+            if (answer != null) {
+                done.complete(answer);
+            } else if (!passes(failure)
+                    || !isNeeded.getAsBoolean()
+                    || caller.channels().later(Channels.PAUSE_NANOS, () -> attempt(txn, isNeeded, done)) == null) {
+                done.completeExceptionally(failure);
+            }
+        });
+    }
+
+    /** Whether it makes sense to try again: a member or a leader was lost, or there were too many requests. */
+    public boolean passes(@Nullable Throwable failure) {
+        if (!(failure instanceof ClientException known) || caller.channels().isClosed()) {
+            return false;
+        }
+        // Refused by the client's own limits, or by the server's.
+        boolean tooMany = (known.attempts() == 0 && known.code() == Status.Code.RESOURCE_EXHAUSTED)
+                || Failure.TOO_MANY_REQUESTS.equals(known.getMessage());
+        return tooMany || PASSING.contains(known.code());
+    }
+
+    /** Whether a request that was sent and not answered may reach a server later. Asked once: the next answer is false. */
+    public boolean mayStillArrive() {
+        boolean may = mayStillArrive;
+        mayStillArrive = false;
+        return may;
+    }
+}

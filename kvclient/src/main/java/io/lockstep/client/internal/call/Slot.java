@@ -1,0 +1,86 @@
+package io.lockstep.client.internal.call;
+
+import io.grpc.Channel;
+import io.grpc.ClientInterceptor;
+import io.grpc.ClientInterceptors;
+import io.grpc.ManagedChannel;
+import io.lockstep.client.Endpoint;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An endpoint with its {@link Nearness} and its channel, which is opened at the first use. Locked between the threads
+ * that make calls and the one that closes the client.
+ */
+public final class Slot {
+    private static final long TERMINATION_SECONDS = 5;
+
+    private final Endpoint endpoint;
+    private final Nearness nearness = new Nearness();
+    private final @Nullable Connector connector;
+    private final List<ClientInterceptor> interceptors;
+    private @Nullable Channel channel;
+    private @Nullable ManagedChannel opened;
+    private boolean closed;
+
+    /** Over the network. */
+    public Slot(Endpoint endpoint, Connector connector, List<ClientInterceptor> interceptors) {
+        this.endpoint = endpoint;
+        this.connector = connector;
+        this.interceptors = interceptors;
+    }
+
+    /** A channel of the user's, who also closes it. */
+    public Slot(Endpoint endpoint, Channel given, List<ClientInterceptor> interceptors) {
+        this.endpoint = endpoint;
+        this.connector = null;
+        this.interceptors = interceptors;
+        this.channel = ClientInterceptors.intercept(given, interceptors);
+    }
+
+    public Endpoint endpoint() {
+        return endpoint;
+    }
+
+    Nearness nearness() {
+        return nearness;
+    }
+
+    public synchronized Channel channel() {
+        Channel usable = channel;
+        if (usable == null) {
+            ManagedChannel fresh = Objects.requireNonNull(connector).open(endpoint);
+            if (closed) {
+                fresh.shutdownNow();
+            }
+            opened = fresh;
+            usable = ClientInterceptors.intercept(fresh, interceptors);
+            channel = usable;
+        }
+        return usable;
+    }
+
+    synchronized void shutdown() {
+        closed = true;
+        if (opened != null) {
+            opened.shutdownNow();
+        }
+    }
+
+    void awaitTermination() {
+        ManagedChannel ending;
+        synchronized (this) {
+            ending = opened;
+        }
+        if (ending == null) {
+            return;
+        }
+        try {
+            ending.awaitTermination(TERMINATION_SECONDS, TimeUnit.SECONDS);
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,0 +1,193 @@
+package io.lockstep.client.internal.call;
+
+import io.grpc.Status;
+import io.lockstep.client.CallLimits;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Limits how many calls are in flight; the others wait for their turn in order, see {@link CallLimits}. The limit
+ * adapts as TCP's window does: it grows by one for each round of answers, and is halved when a server answers "too many
+ * requests".
+ *
+ * <p>Locked between the callers' threads, the event loop and the closing thread. Calls are started and ended outside of
+ * the lock.
+ */
+public final class Turnstile {
+    /** Refusals within this time have the same cause and count once. */
+    private static final long HALVING_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    private final CallLimits limits;
+    private final Channels channels;
+    private final Set<Call<?, ?>> inFlight = new HashSet<>();
+    /** In order, each with the timer that ends its wait at its deadline, once that is set. */
+    private final Map<Call<?, ?>, Optional<ScheduledFuture<?>>> waiting = new LinkedHashMap<>();
+
+    private long bytesInFlight;
+    private long bytesWaiting;
+    private double allowed;
+    private long halvedAtNanos;
+    private boolean closed;
+
+    private enum Verdict {
+        GO,
+        WAIT,
+        REFUSED,
+        CLOSED
+    }
+
+    Turnstile(CallLimits limits, Channels channels) {
+        this.limits = limits;
+        this.channels = channels;
+        this.allowed = limits.maxCalls();
+        this.halvedAtNanos = System.nanoTime() - HALVING_PAUSE_NANOS;
+    }
+
+    /** Starts the call, now or when its turn comes, or refuses it. */
+    void enter(Call<?, ?> call) {
+        switch (judge(call)) {
+            case GO -> call.attempt();
+            case WAIT -> endWaitAtDeadline(call);
+            case REFUSED ->
+                call.refuse(
+                        Status.Code.RESOURCE_EXHAUSTED,
+                        "the client has " + limits.maxCalls() + " calls or " + limits.maxBytes()
+                                + " bytes under way and no place to wait: nothing was sent; slow down, or raise the"
+                                + " limits");
+            case CLOSED -> call.clientClosed();
+        }
+    }
+
+    private synchronized Verdict judge(Call<?, ?> call) {
+        if (closed) {
+            return Verdict.CLOSED;
+        }
+        if (waiting.isEmpty() && hasSpaceFor(call)) {
+            admit(call);
+            return Verdict.GO;
+        }
+        if (waiting.size() >= limits.maxWaiting() || bytesWaiting + call.bytes() > limits.maxBytes()) {
+            return Verdict.REFUSED;
+        }
+        waiting.put(call, Optional.empty());
+        bytesWaiting += call.bytes();
+        return Verdict.WAIT;
+    }
+
+    private void endWaitAtDeadline(Call<?, ?> call) {
+        ScheduledFuture<?> timer = channels.later(call.leftNanos(), () -> {
+            if (isWaiting(call)) {
+                call.refuse(
+                        Status.Code.DEADLINE_EXCEEDED,
+                        "other calls were under way until the deadline: nothing was sent");
+            }
+        });
+        if (timer != null && !keeps(call, timer)) {
+            timer.cancel(false);
+        }
+    }
+
+    /** False: the call no longer waits. */
+    private synchronized boolean keeps(Call<?, ?> call, ScheduledFuture<?> timer) {
+        return waiting.replace(call, Optional.of(timer)) != null;
+    }
+
+    private synchronized boolean isWaiting(Call<?, ?> call) {
+        return waiting.containsKey(call);
+    }
+
+    private boolean hasSpaceFor(Call<?, ?> call) {
+        return inFlight.isEmpty()
+                || (inFlight.size() < (int) allowed && bytesInFlight + call.bytes() <= limits.maxBytes());
+    }
+
+    private void admit(Call<?, ?> call) {
+        inFlight.add(call);
+        bytesInFlight += call.bytes();
+    }
+
+    /** The call has ended, whether it was in flight or waiting: the next one may start. */
+    void leave(Call<?, ?> call) {
+        List<Call<?, ?>> next = new ArrayList<>();
+        synchronized (this) {
+            remove(call);
+            while (!closed && !waiting.isEmpty()) {
+                Call<?, ?> first = waiting.keySet().iterator().next();
+                if (!hasSpaceFor(first)) {
+                    break;
+                }
+                remove(first);
+                admit(first);
+                next.add(first);
+            }
+            if (inFlight.isEmpty()) {
+                notifyAll();
+            }
+        }
+        next.forEach(first -> channels.attemptAfter(0, first));
+    }
+
+    private void remove(Call<?, ?> call) {
+        if (inFlight.remove(call)) {
+            bytesInFlight -= call.bytes();
+            return;
+        }
+        Optional<ScheduledFuture<?>> timer = waiting.remove(call);
+        if (timer != null) {
+            bytesWaiting -= call.bytes();
+            timer.ifPresent(set -> set.cancel(false));
+        }
+    }
+
+    /** A server is overloaded. */
+    synchronized void onTooMany() {
+        long now = System.nanoTime();
+        if (now - halvedAtNanos >= HALVING_PAUSE_NANOS) {
+            halvedAtNanos = now;
+            allowed = Math.max(1, Math.min(allowed, inFlight.size()) / 2);
+        }
+    }
+
+    synchronized void onAnswer() {
+        allowed = Math.min(limits.maxCalls(), allowed + 1 / allowed);
+    }
+
+    /** How many calls may be in flight at present. */
+    public synchronized int allowed() {
+        return (int) allowed;
+    }
+
+    /** Refuses all further calls, fails those that wait, and cancels those in flight. */
+    void close() {
+        List<Call<?, ?>> queued;
+        List<Call<?, ?>> running;
+        synchronized (this) {
+            closed = true;
+            queued = List.copyOf(waiting.keySet());
+            running = List.copyOf(inFlight);
+        }
+        queued.forEach(Call::clientClosed);
+        running.forEach(call -> call.cancelAttempt("the client was closed"));
+    }
+
+    /** Waits until the calls that were in flight have ended, for some seconds at most. */
+    synchronized void awaitIdle() {
+        long end = System.nanoTime() + IDLE_NANOS;
+        try {
+            for (long left = IDLE_NANOS; !inFlight.isEmpty() && left > 0; left = end - System.nanoTime()) {
+                TimeUnit.NANOSECONDS.timedWait(this, left);
+            }
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

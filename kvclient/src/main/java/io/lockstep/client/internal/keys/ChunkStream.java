@@ -1,0 +1,107 @@
+package io.lockstep.client.internal.keys;
+
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.Metadata;
+import io.grpc.Status;
+import io.lockstep.api.KVGrpc;
+import io.lockstep.api.RangeRequest;
+import io.lockstep.api.RangeResponse;
+import io.lockstep.api.RangeStreamResponse;
+import io.lockstep.client.internal.call.Channels;
+import io.lockstep.client.internal.call.Slot;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One RangeStream, read by a thread that blocks. The server sends only as fast as that thread takes the chunks. Why a stream ends is not
+ * reported: {@link RangeScan} knows which keys are missing, and asks for them in a way that has errors.
+ */
+final class ChunkStream extends ClientCall.Listener<RangeStreamResponse> implements AutoCloseable {
+    private static final int CHUNKS_AHEAD = 2;
+    private static final CallOptions OPTIONS = CallOptions.DEFAULT.withMaxInboundMessageSize(Integer.MAX_VALUE);
+
+    private final Channels channels;
+    private final Duration timeout;
+
+    /** From the event loop to the reading thread. Empty marks the end. */
+    private final BlockingQueue<Optional<RangeResponse>> arrived = new ArrayBlockingQueue<>(CHUNKS_AHEAD + 1);
+
+    private final Runnable cancel = this::cancel;
+
+    /** Written by the reading thread, read also by the one that closes the client. */
+    private volatile @Nullable ClientCall<RangeRequest, RangeStreamResponse> call;
+
+    /** @param timeout for each chunk */
+    ChunkStream(Channels channels, Duration timeout) {
+        this.channels = channels;
+        this.timeout = timeout;
+    }
+
+    void start(Slot slot, RangeRequest request) {
+        try {
+            ClientCall<RangeRequest, RangeStreamResponse> own =
+                    slot.channel().newCall(KVGrpc.getRangeStreamMethod(), OPTIONS);
+            own.start(this, new Metadata());
+            own.request(CHUNKS_AHEAD);
+            own.sendMessage(request);
+            own.halfClose();
+            call = own;
+            channels.register(cancel);
+        } catch (RuntimeException ofAnInterceptor) {
+            // There is no stream then.
+        }
+    }
+
+    /**
+     * Returns null at the end, after a failure, and if no chunk comes in time.
+     *
+     * @throws CancellationException if the thread is interrupted; its flag is kept
+     */
+    @Nullable
+    RangeResponse next() {
+        ClientCall<RangeRequest, RangeStreamResponse> own = call;
+        if (own == null) {
+            return null;
+        }
+        try {
+            Optional<RangeResponse> chunk = arrived.poll(timeout.toNanos(), TimeUnit.NANOSECONDS);
+            if (chunk == null || chunk.isEmpty()) {
+                return null;
+            }
+            own.request(1);
+            return chunk.get();
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            throw new CancellationException("interrupted");
+        }
+    }
+
+    @Override
+    public void onMessage(RangeStreamResponse message) {
+        arrived.add(Optional.of(message.getRangeResponse()));
+    }
+
+    @Override
+    public void onClose(Status status, Metadata trailers) {
+        arrived.add(Optional.empty());
+    }
+
+    private void cancel() {
+        ClientCall<RangeRequest, RangeStreamResponse> own = call;
+        if (own != null) {
+            own.cancel("the list is no longer read", null);
+        }
+    }
+
+    @Override
+    public void close() {
+        channels.unregister(cancel);
+        cancel();
+    }
+}

@@ -1,0 +1,140 @@
+package io.lockstep.client.internal.keys;
+
+import io.grpc.Status;
+import io.lockstep.api.RangeRequest;
+import io.lockstep.api.RangeResponse;
+import io.lockstep.api.ReadPath;
+import io.lockstep.client.internal.call.Blocking;
+import io.lockstep.client.internal.call.Caller;
+import io.lockstep.client.internal.call.Channels;
+import io.lockstep.proto.range.StreamedRanges;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * Reads a range of any length in chunks, all of one revision. Blocks the caller's thread, which also runs the consumer.
+ *
+ * <p>The first keys come by an ordinary Range with the caller's consistency. So a short list costs one call, and a long one has its
+ * revision and its count from the start. The rest comes by a RangeStream at that revision. Whatever goes wrong with the stream, a page is
+ * read next by an ordinary Range, which finds another member, renews the token, or fails as calls do. A stream that has brought nothing is
+ * not tried again: servers without RangeStream are read page by page.
+ */
+public final class RangeScan {
+    /** Few, since the size of the values is not known yet. */
+    public static final int FIRST_KEYS = 32;
+
+    private static final long PAGE_BYTES = 4L << 20;
+    private static final int MAX_PAGE_KEYS = 10_000;
+
+    private final Caller caller;
+    private final Consumer<RangeResponse> consumer;
+
+    /** The header, count and {@code more} of the whole answer. */
+    private final RangeResponse whole;
+
+    /** The request's limit, or {@link Long#MAX_VALUE}. */
+    private final long limit;
+
+    /** Asks for the keys after those that were delivered. */
+    private RangeRequest rest;
+
+    private long delivered;
+    private boolean complete;
+    private long pageKeys = FIRST_KEYS;
+
+    private RangeScan(Caller caller, RangeRequest request, RangeResponse first, Consumer<RangeResponse> consumer) {
+        this.caller = caller;
+        this.consumer = consumer;
+        this.limit = request.getLimit() > 0 ? request.getLimit() : Long.MAX_VALUE;
+        this.whole =
+                first.toBuilder().clearKvs().setMore(limit < first.getCount()).build();
+        this.rest = atRevisionOf(first, request).build();
+    }
+
+    /** @param firstRead makes the first call, directly or through a session */
+    public static void run(
+            Caller caller,
+            Function<RangeRequest, CompletableFuture<RangeResponse>> firstRead,
+            RangeRequest request,
+            Consumer<RangeResponse> consumer) {
+        boolean inChunks =
+                mayBeLong(request) && StreamedRanges.isInKeyOrder(request) && !StreamedRanges.filtersRevisions(request);
+        // With an order, etcd would read all keys before it applies the limit.
+        RangeRequest asked = inChunks
+                ? request.toBuilder().clearSortOrder().setLimit(FIRST_KEYS).build()
+                : request;
+        RangeResponse first = Blocking.await(() -> firstRead.apply(asked));
+        if (inChunks && first.getMore()) {
+            new RangeScan(caller, request, first, consumer).readAll(first, request);
+        } else {
+            consumer.accept(first);
+        }
+    }
+
+    private static boolean mayBeLong(RangeRequest request) {
+        return !StreamedRanges.isAlwaysShort(request) && (request.getLimit() <= 0 || request.getLimit() > FIRST_KEYS);
+    }
+
+    /** A revision is the same on every member that has it. A member of Lockstep can wait for it; one of etcd needs a quorum for that. */
+    private static RangeRequest.Builder atRevisionOf(RangeResponse first, RangeRequest request) {
+        long newest = first.getHeader().getRevision();
+        boolean ofLockstep = first.getHeader().getServed() != ReadPath.READ_PATH_UNSET;
+        return request.toBuilder()
+                .clearSortOrder()
+                .clearMaxStalenessMillis()
+                .setRevision(request.getRevision() > 0 ? request.getRevision() : newest)
+                .setMinRevision(newest)
+                .setSerializable(ofLockstep || request.getSerializable());
+    }
+
+    private void readAll(RangeResponse first, RangeRequest request) {
+        deliver(first, false);
+        boolean streams = true;
+        while (!complete) {
+            streams = streams && stream(Caller.isNear(request));
+            if (!complete) {
+                readPage();
+            }
+        }
+        if (delivered < Math.min(limit, whole.getCount())) {
+            throw caller.refusal(
+                    Status.Code.ABORTED,
+                    "the list had " + whole.getCount() + " keys at revision " + rest.getRevision()
+                            + ", but ended after " + delivered
+                            + ": the cluster was replaced meanwhile, so read the list again");
+        }
+    }
+
+    /** @return whether it has brought any keys */
+    private boolean stream(boolean near) {
+        long before = delivered;
+        Channels channels = caller.channels();
+        try (ChunkStream chunks = new ChunkStream(channels, caller.timeout())) {
+            chunks.start(near ? channels.nearest(List.of()) : channels.current(), rest);
+            for (RangeResponse chunk = chunks.next(); chunk != null; chunk = chunks.next()) {
+                deliver(chunk, chunk.hasHeader());
+            }
+        }
+        return delivered > before;
+    }
+
+    private void readPage() {
+        RangeResponse page = Blocking.await(() -> caller.range(
+                rest.toBuilder().setLimit(Math.min(pageKeys, limit - delivered)).build()));
+        deliver(page, !page.getMore() || page.getKvsCount() == 0);
+    }
+
+    private void deliver(RangeResponse chunk, boolean last) {
+        int keys = chunk.getKvsCount();
+        delivered += keys;
+        complete = last || delivered >= limit;
+        if (keys > 0) {
+            long bytesEach = Math.max(1, chunk.getSerializedSize() / keys);
+            pageKeys = Math.max(1, Math.min(Math.min(pageKeys * 4, MAX_PAGE_KEYS), PAGE_BYTES / bytesEach));
+            rest = StreamedRanges.after(rest, chunk);
+            consumer.accept(whole.toBuilder().addAllKvs(chunk.getKvsList()).build());
+        }
+    }
+}

@@ -1,0 +1,302 @@
+package io.lockstep.client.internal.keys;
+
+import com.google.protobuf.ByteString;
+import io.grpc.Status;
+import io.lockstep.api.RangeRequest;
+import io.lockstep.api.RangeResponse;
+import io.lockstep.api.ResponseHeader;
+import io.lockstep.api.WatchCreateRequest;
+import io.lockstep.api.WatchResponse;
+import io.lockstep.api.mvcc.Event;
+import io.lockstep.client.ClientException;
+import io.lockstep.client.Found;
+import io.lockstep.client.KeyRange;
+import io.lockstep.client.KeyValue;
+import io.lockstep.client.Replica;
+import io.lockstep.client.WatchEvent;
+import io.lockstep.client.WatchListener;
+import io.lockstep.client.internal.call.Caller;
+import io.lockstep.client.internal.stream.WatchStream;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** Loads the keys of a {@link Replica}, follows their changes, and proves the age of the copy once a second. */
+public final class ReplicaFeed implements AutoCloseable {
+    /** Between two proofs of the age, and before a load is repeated that has failed. */
+    private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private final Caller caller;
+    private final Port port;
+    private final KeyRange range;
+    private final CompletableFuture<ReplicaFeed> ready = new CompletableFuture<>();
+    private final Runnable closing = this::close;
+
+    /** Locked between the client's threads, which change it, and the readers. So are the next ones. */
+    private final ReplicaState state = new ReplicaState();
+
+    /** The watch that the copy follows; null: it is being loaded, or closed. */
+    private @Nullable Feed feed;
+
+    private @Nullable ClientException failure;
+    private boolean closed;
+
+    /** @param port its reads must be linearizable */
+    public ReplicaFeed(Caller caller, Port port, KeyRange range) {
+        this.caller = caller;
+        this.port = port;
+        this.range = range;
+    }
+
+    /** Completes when the copy is there, or fails if the first load does. Cancelling it closes the copy. */
+    public CompletableFuture<ReplicaFeed> start() {
+        caller.channels().register(closing);
+        ready.whenComplete((loaded, failed) -> {
+            if (failed == null) {
+                proveLater();
+            } else {
+                close();
+            }
+        });
+        load();
+        return ready;
+    }
+
+    public synchronized Optional<KeyValue> find(String key) {
+        return state.find(ByteString.copyFromUtf8(key));
+    }
+
+    public synchronized List<KeyValue> list() {
+        return state.list();
+    }
+
+    public synchronized Duration age() {
+        return Duration.ofNanos(state.ageNanos(System.nanoTime()));
+    }
+
+    public synchronized long revision() {
+        return state.revision();
+    }
+
+    public synchronized boolean awaitRevision(long revision, Duration patience) {
+        long end = System.nanoTime() + patience.toNanos();
+        try {
+            for (long left = patience.toNanos();
+                    state.revision() < revision && left > 0;
+                    left = end - System.nanoTime()) {
+                TimeUnit.NANOSECONDS.timedWait(this, left);
+            }
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+        }
+        return state.revision() >= revision;
+    }
+
+    public synchronized Optional<ClientException> failure() {
+        return Optional.ofNullable(failure);
+    }
+
+    @Override
+    public void close() {
+        Feed last;
+        synchronized (this) {
+            closed = true;
+            last = feed;
+            feed = null;
+        }
+        caller.channels().unregister(closing);
+        if (last != null) {
+            last.close();
+        }
+    }
+
+    private synchronized boolean isCurrent(Feed asked) {
+        return asked == feed;
+    }
+
+    /** Ends a watch. Only one caller gets true, and loads the copy again. */
+    private boolean retire(Feed old) {
+        synchronized (this) {
+            if (old != feed) {
+                return false;
+            }
+            feed = null;
+        }
+        old.close();
+        return true;
+    }
+
+    private void load() {
+        long askedNanos = System.nanoTime();
+        RangeRequest request = RangeRequest.newBuilder()
+                .setKey(range.key())
+                .setRangeEnd(range.end())
+                .build();
+        port.range(request)
+                .whenCompleteAsync(
+                        (answer, why) -> {
+                            if (why == null) {
+                                loaded(answer, askedNanos);
+                            } else if (!ready.completeExceptionally(why)) {
+                                failed(why);
+                                loadLater();
+                            }
+                        },
+                        caller.listening());
+    }
+
+    private void loadLater() {
+        var unused = caller.channels().later(PERIOD_NANOS, this::load);
+    }
+
+    private void loaded(RangeResponse answer, long askedNanos) {
+        ResponseHeader header = answer.getHeader();
+        Feed next = new Feed();
+        synchronized (this) {
+            if (closed) {
+                ready.completeExceptionally(caller.refusal(Status.Code.CANCELLED, "the client was closed"));
+                return;
+            }
+            state.load(Found.of(answer), header.getClusterId(), askedNanos);
+            feed = next;
+            failure = null;
+            notifyAll();
+        }
+        next.start(header.getRevision() + 1);
+        ready.complete(this);
+    }
+
+    private synchronized void failed(Throwable why) {
+        if (why instanceof ClientException known) {
+            failure = known;
+        }
+    }
+
+    private void proveLater() {
+        var unused = caller.channels().later(PERIOD_NANOS, this::prove);
+    }
+
+    /** On the event loop. */
+    private void prove() {
+        Feed asked;
+        long revision;
+        boolean behind;
+        synchronized (this) {
+            if (closed) {
+                return;
+            }
+            asked = feed;
+            revision = state.revision();
+            behind = state.isAwaiting();
+        }
+        if (asked == null || behind) {
+            if (asked != null) {
+                asked.askProgress();
+            }
+            proveLater();
+            return;
+        }
+        long askedNanos = System.nanoTime();
+        // A key that whoever may read the range may read.
+        RangeRequest request =
+                RangeRequest.newBuilder().setKey(range.key()).setCountOnly(true).build();
+        port.range(request).whenComplete((answer, why) -> {
+            if (why == null) {
+                compare(asked, answer.getHeader(), revision, askedNanos);
+            } else {
+                failed(why);
+            }
+            proveLater();
+        });
+    }
+
+    private void compare(Feed asked, ResponseHeader header, long revisionThen, long askedNanos) {
+        boolean sameHistory;
+        synchronized (this) {
+            if (asked != feed) {
+                return;
+            }
+            failure = null;
+            sameHistory = state.newest(header, revisionThen, askedNanos);
+        }
+        if (sameHistory) {
+            asked.askProgress();
+        } else if (retire(asked)) {
+            load();
+        }
+    }
+
+    /** One watch. What it delivers after another one has taken its place is ignored. */
+    private final class Feed implements WatchListener {
+        /** Written once the watch is started, read by the event loop and by the thread that closes it. */
+        private volatile @Nullable WatchStream watch;
+
+        void start(long fromRevision) {
+            WatchCreateRequest request = WatchCreateRequest.newBuilder()
+                    .setKey(range.key())
+                    .setRangeEnd(range.end())
+                    .setStartRevision(fromRevision)
+                    .build();
+            try {
+                watch = port.watch(request, this);
+            } catch (RuntimeException mistake) {
+                // Of an interceptor of the user's.
+                if (retire(this)) {
+                    loadLater();
+                }
+            }
+            if (!isCurrent(this)) {
+                close(); // the replica was closed meanwhile
+            }
+        }
+
+        void askProgress() {
+            WatchStream started = watch;
+            if (started != null) {
+                started.askProgress();
+            }
+        }
+
+        void close() {
+            WatchStream started = watch;
+            if (started != null) {
+                started.close();
+            }
+        }
+
+        @Override
+        public void onAnswer(WatchResponse answer) {
+            synchronized (ReplicaFeed.this) {
+                if (!isCurrent(this)) {
+                    return;
+                }
+                long upTo = answer.getHeader().getRevision();
+                for (Event event : answer.getEventsList()) {
+                    WatchEvent change = WatchEvent.of(event);
+                    state.apply(change);
+                    upTo = change.revision();
+                }
+                state.reached(upTo);
+                ReplicaFeed.this.notifyAll();
+            }
+        }
+
+        @Override
+        public void onCompacted(WatchResponse answer) {
+            if (retire(this)) {
+                loadLater();
+            }
+        }
+
+        @Override
+        public void onRefused(String reason) {
+            if (retire(this)) {
+                failed(caller.refusal(Status.Code.FAILED_PRECONDITION, reason));
+                loadLater();
+            }
+        }
+    }
+}

@@ -1,0 +1,159 @@
+package io.lockstep.client.internal.keys;
+
+import io.lockstep.api.DeleteRangeRequest;
+import io.lockstep.api.DeleteRangeResponse;
+import io.lockstep.api.PutRequest;
+import io.lockstep.api.PutResponse;
+import io.lockstep.api.RangeRequest;
+import io.lockstep.api.RangeResponse;
+import io.lockstep.api.ResponseHeader;
+import io.lockstep.api.TxnRequest;
+import io.lockstep.api.TxnResponse;
+import io.lockstep.api.WatchCreateRequest;
+import io.lockstep.client.DefiniteFailure;
+import io.lockstep.client.Session;
+import io.lockstep.client.Session.Token;
+import io.lockstep.client.WatchListener;
+import io.lockstep.client.internal.call.Caller;
+import io.lockstep.client.internal.call.Futures;
+import io.lockstep.client.internal.stream.WatchStream;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/** Notes the revision of each answer, and makes later reads wait for it. See {@link Session} for the guarantees. */
+public final class SessionPort implements Port {
+    private final Caller caller;
+    private final Port inner;
+
+    /** Written by the event loop and by the user's threads. */
+    private final AtomicReference<Token> seen;
+
+    public SessionPort(Caller caller) {
+        this(caller, new AtomicReference<>(new Token(0, 0)));
+    }
+
+    private SessionPort(Caller caller, AtomicReference<Token> seen) {
+        this.seen = seen;
+        this.caller = caller;
+        this.inner = new DirectPort(caller);
+    }
+
+    public Token token() {
+        return Objects.requireNonNull(seen.get());
+    }
+
+    public void follow(Token other) {
+        boolean sameRevisions = caller.channels().knowsStandbys();
+        seen.accumulateAndGet(other, (mine, theirs) -> {
+            boolean comparable = sameRevisions || mine.clusterId() == theirs.clusterId();
+            boolean newer = comparable && mine.revision() >= theirs.revision();
+            return newer || theirs.revision() == 0 ? mine : theirs;
+        });
+    }
+
+    @Override
+    public CompletableFuture<RangeResponse> range(RangeRequest request) {
+        Token now = token();
+        CompletableFuture<RangeResponse> answer = range(request, now);
+        return Futures.cancelling(answer, answer.exceptionallyCompose(failure -> afterRestore(request, now, failure)));
+    }
+
+    @Override
+    public void scan(RangeRequest request, Consumer<RangeResponse> chunks) {
+        RangeScan.run(caller, this::range, request, chunks);
+    }
+
+    @Override
+    public CompletableFuture<PutResponse> put(PutRequest request) {
+        if (request.getAck() == io.lockstep.api.Ack.ACK_ACCEPTED) {
+            throw new IllegalArgumentException(
+                    "a session reads its own writes, and Ack.ACCEPTED may lose them: use QUORUM or ALL");
+        }
+        return noted(inner.put(request), PutResponse::getHeader);
+    }
+
+    @Override
+    public CompletableFuture<DeleteRangeResponse> delete(DeleteRangeRequest request) {
+        return noted(inner.delete(request), DeleteRangeResponse::getHeader);
+    }
+
+    @Override
+    public CompletableFuture<TxnResponse> txn(Function<Prefix, TxnRequest> request) {
+        return noted(inner.txn(prefix -> bound(request.apply(prefix))), TxnResponse::getHeader);
+    }
+
+    @Override
+    public WatchStream watch(WatchCreateRequest request, WatchListener listener) {
+        return inner.watch(request, listener);
+    }
+
+    @Override
+    public Port with(Caller other) {
+        return new SessionPort(other, seen);
+    }
+
+    @Override
+    public Prefix prefix() {
+        return inner.prefix();
+    }
+
+    @Override
+    public void saw(long revision) {
+        follow(new Token(token().clusterId(), revision));
+    }
+
+    private CompletableFuture<RangeResponse> range(RangeRequest request, Token bound) {
+        long revision = Math.max(request.getMinRevision(), bound.revision());
+        return noted(inner.range(request.toBuilder().setMinRevision(revision).build()), RangeResponse::getHeader);
+    }
+
+    /** The cluster has not reached the revision: either it was restored from a backup, or it has lost data. */
+    private CompletableFuture<RangeResponse> afterRestore(RangeRequest request, Token bound, Throwable failure) {
+        boolean ahead = Futures.cause(failure) instanceof DefiniteFailure refused
+                && String.valueOf(refused.getMessage()).contains("required revision is a future revision");
+        if (!ahead || bound.revision() == 0) {
+            return CompletableFuture.failedFuture(failure);
+        }
+        RangeRequest count = RangeRequest.newBuilder()
+                .setKey(request.getKey())
+                .setCountOnly(true)
+                .build();
+        return inner.range(count).thenCompose(asked -> {
+            if (asked.getHeader().getClusterId() == bound.clusterId()) {
+                return CompletableFuture.failedFuture(failure);
+            }
+            seen.updateAndGet(token -> joined(token, asked.getHeader()));
+            return range(request, token());
+        });
+    }
+
+    /** Only a transaction that a lagging member may answer needs the bound. */
+    private TxnRequest bound(TxnRequest request) {
+        boolean near = request.hasMaxStalenessMillis() || request.getMinRevision() > 0;
+        long revision = Math.max(request.getMinRevision(), near ? token().revision() : 0);
+        return request.toBuilder().setMinRevision(revision).build();
+    }
+
+    private <A> CompletableFuture<A> noted(CompletableFuture<A> call, Function<A, ResponseHeader> header) {
+        return Futures.map(call, answer -> {
+            note(header.apply(answer));
+            return answer;
+        });
+    }
+
+    private void note(ResponseHeader header) {
+        boolean sameRevisions = caller.channels().knowsStandbys();
+        seen.updateAndGet(
+                token -> sameRevisions && token.revision() > header.getRevision() ? token : joined(token, header));
+    }
+
+    private static Token joined(Token token, ResponseHeader header) {
+        boolean same = token.clusterId() == header.getClusterId();
+        return same && token.revision() >= header.getRevision()
+                ? token
+                : new Token(header.getClusterId(), header.getRevision());
+    }
+}

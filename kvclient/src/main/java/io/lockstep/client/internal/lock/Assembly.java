@@ -1,0 +1,105 @@
+package io.lockstep.client.internal.lock;
+
+import com.google.protobuf.ByteString;
+import io.lockstep.api.RangeRequest.SortOrder;
+import io.lockstep.api.RangeRequest.SortTarget;
+import io.lockstep.api.RangeResponse;
+import io.lockstep.api.mvcc.KeyValue;
+import io.lockstep.client.Compare;
+import io.lockstep.client.GetOptions;
+import io.lockstep.client.KeyRange;
+import io.lockstep.client.Op;
+import io.lockstep.client.Txn;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * The turn comes when as many parties as needed wait at a barrier, and nobody of the group before is left inside.
+ *
+ * <p>Each party has a key, and the barrier has one more, the door. A write to the door lets a group in, so that all parties
+ * agree about it: the door has a revision, and those whose keys were created up to then are inside. A party that sees
+ * that enough of them wait writes the door for the oldest ones. The newest party always sees it. The others watch only
+ * the door.
+ *
+ * @param parties the range of the parties' keys
+ * @param size how many parties make a group
+ */
+public record Assembly(KeyRange parties, ByteString door, int size) implements Turn {
+    public static Assembly forName(ByteString name, int size) {
+        return new Assembly(
+                KeyRange.prefix(name.concat(ByteString.copyFromUtf8("/" + KIND + "/"))),
+                name.concat(ByteString.copyFromUtf8("/door")),
+                size);
+    }
+
+    /** Between the barrier's name and that of a party. */
+    public static final String KIND = "party";
+
+    @Override
+    public List<Op> question(long created) {
+        GetOptions oldest = GetOptions.DEFAULT
+                .range(parties.end())
+                .sort(SortTarget.CREATE, SortOrder.ASCEND)
+                .limit(2L * size)
+                .keysOnly();
+        return List.of(Op.get(door), Op.get(parties.key(), oldest));
+    }
+
+    @Override
+    public Verdict judge(long created, Look look) {
+        long newestInside = newestInside(look);
+        if (created <= newestInside) {
+            return new Come();
+        }
+        List<KeyValue> all = look.reads().get(1).getKvsList();
+        List<KeyValue> waiting = all.stream()
+                .filter(each -> each.getCreateRevision() > newestInside)
+                .toList();
+        if (waiting.size() < size) {
+            return new AwaitChange(door);
+        }
+        if (waiting.size() < all.size()) {
+            ByteString inside = all.get(all.size() - waiting.size() - 1).getKey();
+            return new AwaitDeletion(KeyRange.single(inside), Set.of(inside));
+        }
+        RangeResponse found = look.reads().get(0);
+        long doorRevision = found.getKvsCount() == 0 ? 0 : found.getKvs(0).getModRevision();
+        String opened = Long.toString(waiting.get(size - 1).getCreateRevision());
+        return new Change(
+                Compare.modRevision(door).equalTo(doorRevision), Op.put(door, ByteString.copyFromUtf8(opened)));
+    }
+
+    /**
+     * The revision that created the newest key of those inside; 0: nobody has been let in. A text that no party can have
+     * written there, such as one copied from another cluster, counts as 0.
+     */
+    public static long newestInside(Look look) {
+        RangeResponse found = look.reads().get(0);
+        if (found.getKvsCount() == 0) {
+            return 0;
+        }
+        KeyValue written = found.getKvs(0);
+        try {
+            long newest = Long.parseLong(written.getValue().toStringUtf8());
+            return newest < written.getModRevision() ? newest : 0;
+        } catch (NumberFormatException notOurs) {
+            return 0;
+        }
+    }
+
+    /** The last one out removes the door. */
+    @Override
+    public List<Op> farewell(ByteString key) {
+        ByteString afterKey = key.concat(ByteString.copyFrom(new byte[1]));
+        Txn removal = Txn.when(
+                        Compare.missing(parties.key()).forRange(key),
+                        Compare.missing(afterKey).forRange(parties.end()))
+                .then(Op.delete(door));
+        return List.of(Op.txn(removal));
+    }
+
+    @Override
+    public String obstacle() {
+        return "the barrier for " + size + " parties stayed closed";
+    }
+}

@@ -1,0 +1,225 @@
+package io.lockstep.client.internal.lock;
+
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.lockstep.api.LeaseGrpc;
+import io.lockstep.api.LeaseKeepAliveRequest;
+import io.lockstep.api.LeaseKeepAliveResponse;
+import io.lockstep.client.internal.call.Channels;
+import io.lockstep.client.internal.call.Slot;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps all leases of a client alive, over one stream to the endpoint in use. Each lease is renewed about three times
+ * per TTL. If a renewal is not answered before the next one is due, the endpoint hangs, and the stream moves to another
+ * one.
+ *
+ * <p>A tick on the client's event loop drives it while there are leases. Locked between that and the user's threads,
+ * which add and remove leases.
+ */
+public final class KeepAliver {
+    /** A keep-alive as a call with one answer: the server ends the stream after the last answer to the last request. */
+    static final MethodDescriptor<LeaseKeepAliveRequest, LeaseKeepAliveResponse> ONCE =
+            LeaseGrpc.getLeaseKeepAliveMethod();
+
+    private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    private final Channels channels;
+    private final Map<Long, KeptLease> leases = new HashMap<>();
+    private @Nullable Stream stream;
+    private boolean ticking;
+    private boolean closed;
+
+    public KeepAliver(Channels channels) {
+        this.channels = channels;
+    }
+
+    static LeaseKeepAliveRequest request(long id) {
+        return LeaseKeepAliveRequest.newBuilder().setID(id).build();
+    }
+
+    void keep(KeptLease lease) {
+        synchronized (this) {
+            if (!closed) {
+                leases.put(lease.id(), lease);
+                if (!ticking) {
+                    ticking = true;
+                    tickLater();
+                }
+                return;
+            }
+        }
+        lease.lose();
+    }
+
+    synchronized void leave(KeptLease lease) {
+        leases.remove(lease.id(), lease);
+    }
+
+    /** The client is closed: nothing is kept alive from now on. */
+    public void close() {
+        List<KeptLease> lost;
+        synchronized (this) {
+            closed = true;
+            lost = new ArrayList<>(leases.values());
+            leases.clear();
+            end(stream);
+        }
+        lost.forEach(KeptLease::lose);
+    }
+
+    private void tickLater() {
+        var unused = channels.later(TICK_NANOS, this::tick);
+    }
+
+    private void tick() {
+        List<KeptLease> lost = new ArrayList<>();
+        synchronized (this) {
+            try {
+                ask(System.nanoTime(), lost);
+            } catch (RuntimeException mistake) {
+                // Of an interceptor of the user's: renewed with the next tick, or lost in the end.
+                end(stream);
+            }
+            lost.forEach(this::leave);
+            if (leases.isEmpty()) {
+                ticking = false;
+                end(stream);
+            } else {
+                tickLater();
+            }
+        }
+        lost.forEach(KeptLease::lose);
+    }
+
+    /**
+     * Renews the leases that are due.
+     *
+     * @param lost receives those that were not renewed in time
+     */
+    private void ask(long nowNanos, List<KeptLease> lost) {
+        boolean hangs = false;
+        for (KeptLease lease : leases.values()) {
+            if (lease.isOverdue(nowNanos)) {
+                lost.add(lease);
+            } else if (nowNanos - lease.dueNanos >= 0) {
+                hangs |= lease.askedNanos != 0;
+            }
+        }
+        if (hangs) {
+            moveOn(stream, null, nowNanos);
+        }
+        if (!channels.isLoggedIn()) {
+            // The next tick asks.
+            Slot slot = channels.current();
+            channels.whenLoggedIn(slot, status -> {
+                if (!status.isOk()) {
+                    channels.moveOn(slot, null);
+                }
+            });
+            return;
+        }
+        for (KeptLease lease : leases.values()) {
+            if (nowNanos - lease.dueNanos >= 0 && !lost.contains(lease)) {
+                lease.askedNanos = nowNanos;
+                lease.dueNanos = nowNanos + lease.renewalNanos();
+                Stream open = opened();
+                // One that could not even be opened is none any more.
+                if (open == stream) {
+                    open.send(lease.id());
+                }
+            }
+        }
+    }
+
+    private Stream opened() {
+        Stream open = stream;
+        if (open == null) {
+            open = new Stream(channels.current());
+            stream = open;
+            open.start();
+        }
+        return open;
+    }
+
+    /** Gives this stream up: its unanswered renewals are sent again to another endpoint. */
+    private void moveOn(@Nullable Stream failed, @Nullable String why, long againNanos) {
+        if (failed == null || failed != stream) {
+            return;
+        }
+        end(failed);
+        channels.moveOn(failed.slot, why);
+        for (KeptLease lease : leases.values()) {
+            if (lease.askedNanos != 0) {
+                lease.askedNanos = 0;
+                lease.dueNanos = againNanos;
+            }
+        }
+    }
+
+    private void end(@Nullable Stream over) {
+        if (over != null) {
+            stream = null;
+            over.call.cancel("no longer needed", null);
+        }
+    }
+
+    private synchronized void failed(Stream which, @Nullable String why) {
+        moveOn(which, why, System.nanoTime() + Channels.PAUSE_NANOS);
+    }
+
+    private void answered(Stream by, LeaseKeepAliveResponse answer) {
+        KeptLease lease;
+        synchronized (this) {
+            lease = leases.get(answer.getID());
+            if (lease == null || by != stream || lease.askedNanos == 0) {
+                return;
+            }
+            if (answer.getTTL() > 0) {
+                lease.renewed(lease.askedNanos);
+                lease.askedNanos = 0;
+                return;
+            }
+            leave(lease);
+        }
+        lease.lose();
+    }
+
+    private final class Stream extends ClientCall.Listener<LeaseKeepAliveResponse> {
+        private final Slot slot;
+        private final ClientCall<LeaseKeepAliveRequest, LeaseKeepAliveResponse> call;
+
+        Stream(Slot slot) {
+            this.slot = slot;
+            this.call = slot.channel().newCall(LeaseGrpc.getLeaseKeepAliveMethod(), CallOptions.DEFAULT);
+        }
+
+        void start() {
+            call.start(this, new Metadata());
+            call.request(Integer.MAX_VALUE);
+        }
+
+        void send(long lease) {
+            call.sendMessage(request(lease));
+        }
+
+        @Override
+        public void onMessage(LeaseKeepAliveResponse answer) {
+            answered(this, answer);
+        }
+
+        @Override
+        public void onClose(Status status, Metadata trailers) {
+            channels.dropsToken(status.getDescription());
+            failed(this, status.getDescription());
+        }
+    }
+}

@@ -1,0 +1,74 @@
+package io.lockstep.client.internal.lock;
+
+import com.google.protobuf.ByteString;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/**
+ * The places of one lease in the queues for locks and elections. Places for the same name share one key. It is deleted
+ * when the last of them is released, and not before, since another one may hold the lock by it. A place that is added
+ * during the deletion waits for its outcome.
+ *
+ * <p>Any thread. No call is started under the lock.
+ */
+final class LeasePlaces {
+    private final Map<ByteString, SameKey> byKey = new HashMap<>();
+    private long numbers;
+
+    private static final class SameKey {
+        private final Set<QueuePlace> places = new HashSet<>();
+        private CompletableFuture<Void> deleted = CompletableFuture.completedFuture(null);
+    }
+
+    /** For a key that no other place of this lease has. */
+    synchronized long nextNumber() {
+        return ++numbers;
+    }
+
+    /** Completes when the place may put its key; never exceptionally. */
+    synchronized CompletableFuture<Void> enter(QueuePlace place) {
+        SameKey same = byKey.computeIfAbsent(place.key(), key -> new SameKey());
+        same.places.add(place);
+        return same.deleted;
+    }
+
+    /** Completes when the key is deleted; at once if other places need it or this one was released before. */
+    CompletableFuture<Void> leave(QueuePlace place, Supplier<CompletableFuture<Void>> delete) {
+        CompletableFuture<Void> deleted = new CompletableFuture<>();
+        CompletableFuture<Void> before;
+        synchronized (this) {
+            SameKey same = byKey.get(place.key());
+            if (same == null || !same.places.remove(place) || !same.places.isEmpty()) {
+                return CompletableFuture.completedFuture(null);
+            }
+            before = same.deleted;
+            same.deleted = deleted;
+        }
+        before.thenCompose(free -> delete.get()).whenComplete((done, failure) -> {
+            forget(place.key(), deleted);
+            deleted.complete(null);
+        });
+        return deleted;
+    }
+
+    private synchronized void forget(ByteString key, CompletableFuture<Void> deleted) {
+        SameKey same = byKey.get(key);
+        if (same != null && same.places.isEmpty() && same.deleted == deleted) {
+            byKey.remove(key);
+        }
+    }
+
+    /** Ends all waits, as the lease has ended. */
+    void end(String why) {
+        List<QueuePlace> all;
+        synchronized (this) {
+            all = byKey.values().stream().flatMap(same -> same.places.stream()).toList();
+        }
+        all.forEach(place -> place.end(why));
+    }
+}

@@ -1,0 +1,40 @@
+package io.lockstep.client.internal.lock;
+
+import com.google.protobuf.ByteString;
+import io.lockstep.client.Compare;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The key by which a participant queues, under its lease.
+ *
+ * @param value what the other participants see
+ * @param tombstone written when the key is deleted while a request that creates it may still arrive, and keeps that from
+ *     happening; null: such a key is deleted again later
+ */
+public record QueueKey(
+        ByteString key, ByteString value, @Nullable ByteString tombstone) {
+    /** As etcd's client libraries name it. All places of a lease for the same name share it. */
+    static QueueKey shared(ByteString name, KeptLease lease, ByteString value) {
+        return new QueueKey(name.concat(ByteString.copyFromUtf8("/" + id(lease))), value, null);
+    }
+
+    /** One that no other place has, so that threads may share a lease. */
+    public static QueueKey unique(ByteString name, String kind, KeptLease lease, ByteString value) {
+        String id = id(lease) + "-" + lease.places().nextNumber();
+        return new QueueKey(
+                name.concat(ByteString.copyFromUtf8("/" + kind + "/" + id)),
+                value,
+                name.concat(ByteString.copyFromUtf8("/gone/" + id)));
+    }
+
+    /** Whether the key may be created. */
+    Compare[] isFree() {
+        Compare isMissing = Compare.missing(key);
+        return tombstone == null ? new Compare[] {isMissing} : new Compare[] {isMissing, Compare.missing(tombstone)};
+    }
+
+    /** As Go prints the number, so that etcd's clients see the same key. */
+    private static String id(KeptLease lease) {
+        return lease.id() < 0 ? "-" + Long.toHexString(-lease.id()) : Long.toHexString(lease.id());
+    }
+}

@@ -1,0 +1,221 @@
+package io.lockstep.client.internal.lock;
+
+import com.google.protobuf.ByteString;
+import io.lockstep.api.ResponseOp;
+import io.lockstep.api.TxnResponse;
+import io.lockstep.api.mvcc.KeyValue;
+import io.lockstep.client.Compare;
+import io.lockstep.client.Op;
+import io.lockstep.client.PutOptions;
+import io.lockstep.client.Txn;
+import io.lockstep.client.internal.call.Caller;
+import io.lockstep.client.internal.call.RepeatedTxn;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * A place in a queue, by the recipe of etcd's client libraries. Each participant puts a key, under its lease. For a lock,
+ * the oldest key holds it, and every other participant watches the key before its own, so that a release wakes only one
+ * of them. The {@link Turn} says what a participant waits for.
+ *
+ * <p>Each step may happen twice without harm. So it is repeated when a member or a leader is lost, as long as the lease
+ * is alive. Places with the same key under the same lease share it, see {@link LeasePlaces}.
+ *
+ * <p>The server follows the same recipe for clients that call its lock service ({@code rpc.Queueing}), but shares no
+ * code with this class: it reads its own state and has one client's deadline, while this one must survive the loss of
+ * any server.
+ */
+public final class QueuePlace {
+    /** After this time, a request that was sent can no longer arrive: no server holds one back for longer. */
+    private static final long LATE_NANOS = TimeUnit.SECONDS.toNanos(15);
+
+    private final Caller caller;
+    private final KeptLease lease;
+    private final QueueKey own;
+    private final ByteString key;
+    private final Turn turn;
+    private final RepeatedTxn steps;
+    private final TurnWait<QueuePlace> wait;
+
+    /** Completes once it is known whether the key exists. */
+    private final CompletableFuture<Void> queued = new CompletableFuture<>();
+
+    private final CompletableFuture<Void> givenUp = new CompletableFuture<>();
+
+    /** The revision that created the key; 0: not known. Written on the event loop, read by any thread, like the next one. */
+    private volatile long created;
+
+    /** What was there when the turn came. */
+    private volatile Turn.Look seen = new Turn.Look(0, List.of());
+
+    /** A request that creates the key may still arrive. Written and read on the event loop, which may have several threads. */
+    private volatile boolean mayComeBack;
+
+    public QueuePlace(Caller caller, Contest contest) {
+        this.caller = caller;
+        this.lease = contest.lease();
+        this.own = contest.key();
+        this.key = own.key();
+        this.turn = contest.turn();
+        this.steps = new RepeatedTxn(caller);
+        this.wait = new TurnWait<>(caller, steps, turn, lease::isAlive, look -> {
+            seen = look;
+            announce(look);
+            return this;
+        });
+    }
+
+    public ByteString key() {
+        return key;
+    }
+
+    public KeptLease lease() {
+        return lease;
+    }
+
+    public long created() {
+        return created;
+    }
+
+    public Turn.Look seen() {
+        return seen;
+    }
+
+    /** Completes on the event loop when the turn comes. If it fails or is cancelled, the place is released. */
+    public CompletableFuture<QueuePlace> take(Duration patience) {
+        CompletableFuture<QueuePlace> result = wait.limitedTo(patience);
+        result.whenComplete((got, failure) -> {
+            if (failure != null) {
+                leave().whenComplete((done, never) -> givenUp.complete(null));
+            }
+        });
+        lease.places().enter(this).thenRun(this::enqueue);
+        return result;
+    }
+
+    /** Completes when a wait that has failed has released its place. */
+    public CompletableFuture<Void> givenUp() {
+        return givenUp;
+    }
+
+    /** Ends the wait, if the turn has not come yet. */
+    void end(String why) {
+        wait.end(why);
+    }
+
+    /** Completes when the key is deleted, or if another place of this lease still needs it. */
+    public CompletableFuture<Void> leave() {
+        return queued.thenCompose(decided -> lease.places().leave(this, this::delete));
+    }
+
+    private void enqueue() {
+        if (wait.isDone()) {
+            queued.complete(null);
+            return;
+        }
+        List<Op> arrival = new ArrayList<>();
+        arrival.add(Op.put(key, own.value(), PutOptions.DEFAULT.lease(lease.id())));
+        arrival.add(Op.get(key));
+        arrival.addAll(turn.question(0));
+        Txn enqueue = Txn.when(own.isFree()).then(arrival.toArray(Op[]::new)).otherwise(Op.get(key));
+        steps.run(enqueue, wait::isWanted).whenComplete((answer, failure) -> {
+            if (answer == null) {
+                queued.complete(null);
+                wait.fail(failure);
+            } else {
+                queued(answer);
+            }
+        });
+    }
+
+    private void queued(TxnResponse answer) {
+        List<ResponseOp> reads = answer.getResponsesList();
+        List<KeyValue> found =
+                reads.get(answer.getSucceeded() ? 1 : 0).getResponseRange().getKvsList();
+        if (!found.isEmpty()) {
+            created = found.get(0).getCreateRevision();
+        }
+        queued.complete(null);
+        if (answer.getSucceeded()) {
+            wait.judge(answer, reads.subList(2, reads.size()), created, isMine());
+        } else if (found.isEmpty()) {
+            wait.end(TurnWait.GONE);
+        } else if (found.get(0).getValue().equals(own.value())) {
+            wait.look(created, isMine());
+        } else {
+            rename();
+        }
+    }
+
+    /** The key existed already, with another value of the same lease. */
+    private void rename() {
+        Txn rename = Txn.when(isMine()).then(Op.put(key, own.value(), PutOptions.DEFAULT.lease(lease.id())));
+        steps.run(rename, wait::isWanted).whenComplete((answer, failure) -> {
+            if (answer == null) {
+                wait.fail(failure);
+            } else {
+                wait.look(created, isMine());
+            }
+        });
+    }
+
+    /** If the turn came at once, nobody can have noticed that this place had to wait. */
+    private void announce(Turn.Look look) {
+        List<Op> announcement = turn.announcement(key);
+        if (look.revision() > created && !announcement.isEmpty()) {
+            var unused = steps.run(Txn.when(isMine()).then(announcement.toArray(Op[]::new)), lease::isAlive);
+        }
+    }
+
+    /** A condition that is true as long as the place exists. */
+    public Compare isMine() {
+        return Compare.createRevision(key).equalTo(created);
+    }
+
+    /** No place of this lease needs the key any more, whichever of them created it. */
+    private CompletableFuture<Void> delete() {
+        mayComeBack |= steps.mayStillArrive();
+        List<Op> farewell = new ArrayList<>(turn.farewell(key));
+        farewell.add(Op.delete(key));
+        if (mayComeBack && own.tombstone() != null) {
+            farewell.add(Op.put(own.tombstone(), ByteString.EMPTY, PutOptions.DEFAULT.lease(lease.id())));
+        }
+        Txn delete = Txn.when(isMine()).then(farewell.toArray(Op[]::new)).otherwise(Op.get(key));
+        return steps.run(delete, lease::isAlive)
+                .handle((answer, failure) -> answer)
+                .thenCompose(answer -> {
+                    if (answer != null
+                            && !answer.getSucceeded()
+                            && answer.getResponses(0).getResponseRange().getKvsCount() > 0) {
+                        created = answer.getResponses(0)
+                                .getResponseRange()
+                                .getKvs(0)
+                                .getCreateRevision();
+                        return delete();
+                    }
+                    sweepLater();
+                    return CompletableFuture.completedFuture(null);
+                });
+    }
+
+    /** For the case that a request that was not answered may still arrive and create the key again. */
+    private void sweepLater() {
+        mayComeBack |= steps.mayStillArrive();
+        boolean needed = mayComeBack;
+        mayComeBack = false;
+        if (needed && lease.isAlive()) {
+            var unused = caller.channels().later(LATE_NANOS, this::sweep);
+        }
+    }
+
+    private void sweep() {
+        if (own.tombstone() == null) {
+            lease.places().enter(this).thenRun(this::leave);
+        } else {
+            var unused = steps.run(Txn.of(Op.delete(own.tombstone())), lease::isAlive);
+        }
+    }
+}

@@ -1,0 +1,41 @@
+package io.lockstep.client.internal.lock;
+
+import com.google.protobuf.ByteString;
+import io.lockstep.api.mvcc.KeyValue;
+import io.lockstep.client.KeyRange;
+import io.lockstep.client.Op;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * The turn comes when no older key is left in the range. Until then, a participant waits for the deletion of the one next
+ * before its own.
+ *
+ * @param range the keys of those that this participant has to wait for; may contain its own
+ * @param obstacle what is the case until the turn comes
+ */
+public record Rivals(KeyRange range, String obstacle) implements Turn {
+    Rivals(KeyRange range) {
+        this(range, "others were before this one");
+    }
+
+    /** Of a lock or an election. */
+    static Rivals forName(ByteString name) {
+        return new Rivals(KeyRange.prefix(name.concat(ByteString.copyFromUtf8("/"))));
+    }
+
+    @Override
+    public List<Op> question(long created) {
+        return List.of(Op.get(range.key(), Turn.before(created, range, 1).keysOnly()));
+    }
+
+    @Override
+    public Verdict judge(long created, Look look) {
+        List<KeyValue> before = look.before(created);
+        if (before.isEmpty()) {
+            return new Come();
+        }
+        ByteString next = before.get(0).getKey();
+        return new AwaitDeletion(KeyRange.single(next), Set.of(next));
+    }
+}

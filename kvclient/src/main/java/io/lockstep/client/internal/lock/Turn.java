@@ -1,0 +1,98 @@
+package io.lockstep.client.internal.lock;
+
+import com.google.protobuf.ByteString;
+import io.lockstep.api.RangeRequest.SortOrder;
+import io.lockstep.api.RangeRequest.SortTarget;
+import io.lockstep.api.RangeResponse;
+import io.lockstep.api.mvcc.KeyValue;
+import io.lockstep.client.Compare;
+import io.lockstep.client.GetOptions;
+import io.lockstep.client.KeyRange;
+import io.lockstep.client.Op;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * What a participant of a lock, a semaphore or a barrier waits for. Decides by what it has read; has no threads and no
+ * I/O.
+ */
+public interface Turn {
+    /**
+     * The reads that the decision needs.
+     *
+     * @param created the revision that created the participant's key; 0: the same transaction creates it
+     */
+    List<Op> question(long created);
+
+    /** Decides by what a look has found. */
+    Verdict judge(long created, Look look);
+
+    /**
+     * Selects the keys next before the participant's own, the newest first.
+     *
+     * @param created as in {@link #question}
+     */
+    static GetOptions before(long created, KeyRange range, long count) {
+        // A key that is created in the same transaction is the newest, and perhaps in the range.
+        int own = created == 0 ? 1 : 0;
+        return GetOptions.DEFAULT
+                .range(range.end())
+                .createRevisions(0, Math.max(0, created - 1))
+                .sort(SortTarget.CREATE, SortOrder.DESCEND)
+                .limit(count + own);
+    }
+
+    /**
+     * What to do when the turn has come after a wait, so that others look again.
+     *
+     * @param key the participant's
+     */
+    default List<Op> announcement(ByteString key) {
+        return List.of();
+    }
+
+    /**
+     * What else to do in the transaction that deletes the participant's key.
+     *
+     * @param key the participant's
+     */
+    default List<Op> farewell(ByteString key) {
+        return List.of();
+    }
+
+    /** What is the case until the turn comes, for the message of a wait that was too long. */
+    String obstacle();
+
+    /**
+     * The state at one revision.
+     *
+     * @param reads the answers to the question
+     */
+    record Look(long revision, List<RangeResponse> reads) {
+        /** Of the keys that the first read has found, those that are older, in its order. */
+        List<KeyValue> before(long created) {
+            return reads.get(0).getKvsList().stream()
+                    .filter(each -> each.getCreateRevision() < created)
+                    .toList();
+        }
+    }
+
+    /** What follows from a look. */
+    sealed interface Verdict {}
+
+    /** The turn has come. */
+    record Come() implements Verdict {}
+
+    /**
+     * Look again when one of these keys is deleted.
+     *
+     * @param watched contains them
+     */
+    record AwaitDeletion(KeyRange watched, Set<ByteString> keys) implements Verdict {}
+
+    /** Look again when this key is written or deleted. */
+    record AwaitChange(ByteString key) implements Verdict {}
+
+    /** Do this if the condition still holds, and look again in any case. */
+    record Change(Compare condition, Op step) implements Verdict {}
+}

@@ -1,0 +1,151 @@
+package io.lockstep.client.internal.once;
+
+import com.google.protobuf.ByteString;
+import io.grpc.Status;
+import io.lockstep.api.RangeResponse;
+import io.lockstep.api.mvcc.KeyValue;
+import io.lockstep.client.Compare;
+import io.lockstep.client.DefiniteFailure;
+import io.lockstep.client.GetOptions;
+import io.lockstep.client.Op;
+import io.lockstep.client.Txn;
+import io.lockstep.client.internal.call.Caller;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Adds to one counter until no addition of this client waits any more. Each transaction has the condition that the number is
+ * still the one it was calculated from. If another client was quicker, this one pauses for a random time, reads the number
+ * and tries again, together with what has been added meanwhile. The pauses grow with each conflict, and with the time that
+ * an attempt takes, so that few of many clients try at the same time.
+ */
+final class Adding {
+    private static final int MAX_DOUBLINGS = 5;
+    private static final long LONGEST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private final OnceCaller once;
+    private final Caller caller;
+    private final Additions.Place place;
+    private final Additions additions;
+
+    /** Those of the next transaction, or of the one in flight. Only one thread at a time uses the fields. */
+    private final List<Additions.Addition> batch = new ArrayList<>();
+
+    /** How often in a row another client was quicker. */
+    private int conflicts;
+
+    private long attemptedNanos;
+
+    Adding(OnceCaller once, Additions.Place place, Additions additions) {
+        this.once = once;
+        this.caller = once.caller();
+        this.place = place;
+        this.additions = additions;
+    }
+
+    void start(List<Additions.Addition> first) {
+        batch.addAll(first);
+        read();
+    }
+
+    private void read() {
+        attemptedNanos = System.nanoTime();
+        caller.range(GetOptions.DEFAULT.toRequest(place.key())).whenComplete((answer, failure) -> {
+            if (answer == null) {
+                fail(failure);
+            } else {
+                calculate(stored(answer));
+            }
+        });
+    }
+
+    private static KeyValue stored(RangeResponse answer) {
+        return answer.getKvsCount() == 0 ? KeyValue.getDefaultInstance() : answer.getKvs(0);
+    }
+
+    private void calculate(KeyValue before) {
+        batch.removeIf(each -> each.sum().isDone()); // cancelled
+        long sum;
+        try {
+            sum = before.getModRevision() == 0 ? 0 : place.number(caller, before.getValue());
+        } catch (DefiniteFailure notANumber) {
+            fail(notANumber);
+            return;
+        }
+        List<Long> sums = new ArrayList<>();
+        for (Additions.Addition each : List.copyOf(batch)) {
+            long next = sum + each.delta();
+            if (((sum ^ next) & (each.delta() ^ next)) < 0) {
+                batch.remove(each);
+                each.sum()
+                        .completeExceptionally(
+                                place.refusal(caller, "is " + sum + ", and can't take " + each.delta() + " more"));
+            } else {
+                sum = next;
+                sums.add(sum);
+            }
+        }
+        if (batch.isEmpty()) {
+            next();
+        } else {
+            write(before, sums);
+        }
+    }
+
+    private void write(KeyValue before, List<Long> sums) {
+        ByteString sum = ByteString.copyFromUtf8(Long.toString(sums.get(sums.size() - 1)));
+        Compare isUnchanged = Compare.modRevision(place.key()).equalTo(before.getModRevision());
+        once.run(
+                        place.marks(),
+                        mark -> Txn.when(mark.isUnchanged(), isUnchanged)
+                                .then(Op.put(place.key(), sum), mark.change(ByteString.EMPTY)),
+                        () -> false)
+                .whenComplete((written, failure) -> {
+                    if (written == null) {
+                        fail(failure);
+                    } else if (written.isEmpty()) {
+                        pause();
+                    } else {
+                        succeed(sums, written.get().getModRevision());
+                    }
+                });
+    }
+
+    private void succeed(List<Long> sums, long revision) {
+        for (int i = 0; i < sums.size(); i++) {
+            batch.get(i).sum().complete(new Additions.Sum(sums.get(i), revision));
+        }
+        conflicts = 0;
+        next();
+    }
+
+    private void pause() {
+        long took = System.nanoTime() - attemptedNanos;
+        long longest = Math.min(took << Math.min(++conflicts, MAX_DOUBLINGS), LONGEST_PAUSE_NANOS) + 1;
+        Runnable again = () -> {
+            batch.addAll(additions.take(place));
+            read();
+        };
+        if (caller.channels().later(ThreadLocalRandom.current().nextLong(longest), again) == null) {
+            fail(caller.refusal(Status.Code.CANCELLED, "the client was closed"));
+        }
+    }
+
+    private void fail(Throwable failure) {
+        batch.forEach(each -> each.sum().completeExceptionally(failure));
+        // A call that the client itself refuses fails at once: another turn of the event loop keeps the stack flat.
+        if (caller.channels().later(0, this::next) == null) {
+            next();
+        }
+    }
+
+    private void next() {
+        batch.clear();
+        batch.addAll(additions.takeOrEnd(place));
+        if (!batch.isEmpty()) {
+            read();
+        }
+    }
+}

@@ -1,0 +1,70 @@
+package io.lockstep.client.internal.stream;
+
+import io.lockstep.api.WatchCreateRequest;
+import io.lockstep.api.WatchResponse;
+import io.lockstep.api.mvcc.Event;
+import io.lockstep.client.WatchListener;
+import io.lockstep.client.internal.call.Caller;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/** Waits for one change of some keys, and calls back once. */
+public final class NextChange implements WatchListener {
+    private final Predicate<Event> matters;
+    private final Consumer<String> refused;
+    private final CompletableFuture<Void> changed = new CompletableFuture<>();
+
+    private NextChange(Predicate<Event> matters, Consumer<String> refused) {
+        this.matters = matters;
+        this.refused = refused;
+    }
+
+    /**
+     * Watches until an event matters, or until the wait is over.
+     *
+     * @param over ends the watch
+     * @param look is called after a change that matters, or that may have been missed, unless the wait is over
+     * @param refused gets the server's reason if it refuses the watch
+     */
+    public static void await(
+            Caller caller,
+            WatchCreateRequest request,
+            Predicate<Event> matters,
+            CompletableFuture<?> over,
+            Runnable look,
+            Consumer<String> refused) {
+        NextChange next = new NextChange(matters, refused);
+        WatchStream watch;
+        try {
+            watch = WatchStream.start(caller, request, next);
+        } catch (RuntimeException mistake) {
+            caller.channels().restart(look); // an interceptor of the user's has thrown
+            return;
+        }
+        over.whenComplete((done, failure) -> next.changed.complete(null));
+        next.changed.thenRun(() -> {
+            watch.close();
+            if (!over.isDone()) {
+                look.run();
+            }
+        });
+    }
+
+    @Override
+    public void onAnswer(WatchResponse answer) {
+        if (answer.getEventsList().stream().anyMatch(matters)) {
+            changed.complete(null);
+        }
+    }
+
+    @Override
+    public void onCompacted(WatchResponse answer) {
+        changed.complete(null); // perhaps nothing has changed: the next look will see
+    }
+
+    @Override
+    public void onRefused(String reason) {
+        refused.accept(reason);
+    }
+}

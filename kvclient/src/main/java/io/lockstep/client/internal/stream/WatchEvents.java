@@ -1,0 +1,86 @@
+package io.lockstep.client.internal.stream;
+
+import io.grpc.Status;
+import io.lockstep.api.WatchResponse;
+import io.lockstep.api.mvcc.Event;
+import io.lockstep.client.ClientException;
+import io.lockstep.client.WatchEvent;
+import io.lockstep.client.WatchListener;
+import io.lockstep.client.internal.call.Caller;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Hands the changes of a watch to the user's functions, one at a time. What such a function throws goes to the thread's
+ * uncaught exception handler, and the next event is delivered all the same.
+ */
+public final class WatchEvents implements WatchListener {
+    /** As etcd says it. */
+    private static final String COMPACTED = "etcdserver: mvcc: required revision has been compacted";
+
+    private final Caller caller;
+    private final Consumer<WatchEvent> listener;
+    private final LongConsumer progress;
+    private final Consumer<ClientException> ended;
+
+    /** Written by the thread that starts the watch, before anybody can close it; read by the one that delivers. */
+    private volatile @Nullable WatchStream watch;
+
+    public WatchEvents(
+            Caller caller, LongConsumer progress, Consumer<WatchEvent> listener, Consumer<ClientException> ended) {
+
+        this.caller = caller;
+        this.progress = progress;
+        this.listener = listener;
+        this.ended = ended;
+    }
+
+    /** @param open starts the watch with this listener */
+    public WatchStream start(Function<WatchListener, WatchStream> open) {
+        WatchStream started = open.apply(this);
+        watch = started;
+        return started;
+    }
+
+    /** What happens to a failure that nobody has asked for: by default, the thread's handler prints it. */
+    public static void report(RuntimeException failure) {
+        Thread thread = Thread.currentThread();
+        thread.getUncaughtExceptionHandler().uncaughtException(thread, failure);
+    }
+
+    @Override
+    public void onAnswer(WatchResponse answer) {
+        long upTo = answer.getHeader().getRevision();
+        for (Event event : answer.getEventsList()) {
+            WatchEvent change = WatchEvent.of(event);
+            deliver(() -> listener.accept(change));
+            upTo = change.revision();
+        }
+        long revision = upTo;
+        deliver(() -> progress.accept(revision));
+    }
+
+    private void deliver(Runnable call) {
+        WatchStream own = watch;
+        if (own != null && own.isOver()) {
+            return; // closed while the events of this answer were delivered
+        }
+        try {
+            call.run();
+        } catch (RuntimeException mistake) {
+            report(mistake);
+        }
+    }
+
+    @Override
+    public void onCompacted(WatchResponse answer) {
+        ended.accept(caller.refusal(Status.Code.OUT_OF_RANGE, COMPACTED));
+    }
+
+    @Override
+    public void onRefused(String reason) {
+        ended.accept(caller.refusal(Status.Code.FAILED_PRECONDITION, reason));
+    }
+}

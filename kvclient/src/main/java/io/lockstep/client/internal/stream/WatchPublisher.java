@@ -1,0 +1,24 @@
+package io.lockstep.client.internal.stream;
+
+import io.lockstep.client.ClientException;
+import io.lockstep.client.WatchEvent;
+import io.lockstep.client.internal.call.Channels;
+import java.util.Objects;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Flow;
+import java.util.function.Consumer;
+
+/** Starts a watch for each subscriber. */
+public record WatchPublisher(Source source, Channels channels, Executor executor)
+        implements Flow.Publisher<WatchEvent> {
+    /** Starts a watch. */
+    @FunctionalInterface
+    public interface Source {
+        WatchStream watch(Consumer<WatchEvent> listener, Consumer<ClientException> ended);
+    }
+
+    @Override
+    public void subscribe(Flow.Subscriber<? super WatchEvent> subscriber) {
+        new WatchSubscription(Objects.requireNonNull(subscriber), this).start();
+    }
+}
