@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
 
 /**
  * The first start of a founder, on a thread of its own: bootstraps the cluster, starts JRaft's node, and holds the
@@ -28,6 +29,7 @@ final class FirstStart implements AutoCloseable {
     private static final String CAN_VOTE = "voting";
     private static final long RETRY_MILLIS = 10;
     private static final long PROBE_MILLIS = 1_000;
+    private static final long CLOSE_TIMEOUT_SECONDS = 5;
 
     private final GroupContext context;
     private final RaftConfig config;
@@ -36,6 +38,12 @@ final class FirstStart implements AutoCloseable {
     private final Lifecycle.Starter node;
     private final Thread thread;
     private final Thread probes;
+
+    /**
+     * Held by the bootstrap thread while it runs JRaft's code, and by the closing thread while it interrupts. An
+     * interrupt closes the file that is being written, which JRaft would report as a broken disk.
+     */
+    private final ReentrantLock inJRaft = new ReentrantLock();
 
     FirstStart(GroupContext context, Bootstrap bootstrap, PeerTransport transport, Lifecycle.Starter node) {
         this.context = context;
@@ -83,7 +91,7 @@ final class FirstStart implements AutoCloseable {
         try {
             String refusal = bootstrap.run(messenger);
             if (refusal == null) {
-                context.life().start(node);
+                startNode();
                 electFirst();
             } else {
                 refused(refusal);
@@ -96,11 +104,25 @@ final class FirstStart implements AutoCloseable {
         }
     }
 
+    private void startNode() throws InterruptedException, RaftStartException {
+        inJRaft.lockInterruptibly();
+        try {
+            context.life().start(node);
+        } finally {
+            inJRaft.unlock();
+        }
+    }
+
     private void electFirst() throws InterruptedException {
         messenger.handle(CAN_VOTE, (from, payload) -> CompletableFuture.completedFuture(ByteString.EMPTY));
         RaftNode started = context.life().node();
         if (started != null && isFirst() && awaitVoters()) {
-            started.requests().standFirst();
+            inJRaft.lockInterruptibly();
+            try {
+                started.requests().standFirst();
+            } finally {
+                inJRaft.unlock();
+            }
         }
     }
 
@@ -139,14 +161,19 @@ final class FirstStart implements AutoCloseable {
         }
     }
 
-    /** Interrupts the bootstrap thread and waits up to 5 s for it to end. */
+    /** Waits up to 5 s for the bootstrap thread to leave JRaft, interrupts it, and waits up to 5 s for it to end. */
     @Override
     public void close() {
         probes.interrupt();
-        thread.interrupt();
         try {
-            thread.join(TimeUnit.SECONDS.toMillis(5));
+            boolean outside = inJRaft.tryLock(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+            thread.interrupt();
+            if (outside) {
+                inJRaft.unlock();
+            }
+            thread.join(TimeUnit.SECONDS.toMillis(CLOSE_TIMEOUT_SECONDS));
         } catch (InterruptedException e) {
+            thread.interrupt();
             Thread.currentThread().interrupt();
         }
     }
