@@ -18,8 +18,8 @@ public final class Greeting {
         try (KvNode node = KvNode.start(config);
                 KvClient client =
                         KvClient.builder().channels(List.of(node.channel())).build()) {
-            client.sync().put("greeting", "hello");
-            System.out.println(client.sync().getString("greeting").orElseThrow());
+            client.keys().put("greeting", "hello");
+            System.out.println(client.keys().get("greeting").orElseThrow());
         }
     }
 }

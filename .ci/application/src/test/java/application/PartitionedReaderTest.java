@@ -23,11 +23,10 @@ class PartitionedReaderTest {
                 KvClient reader = KvClient.builder()
                         .channels(List.of(cluster.channel(2)))
                         .build()) {
-            writer.sync().put("greeting", "hello");
-            reader.sync().get("greeting");
+            writer.keys().put("greeting", "hello");
+            reader.keys().get("greeting");
             cluster.isolate(2);
-            assertEquals(
-                    1, reader.sync().get("greeting", Consistency.stale()).getCount());
+            assertEquals(1, reader.keys().read("greeting", Consistency.stale()).count());
         }
     }
 }

@@ -8,8 +8,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.stream.IntStream;
@@ -30,6 +32,9 @@ import java.util.stream.IntStream;
  *
  * <p>Any thread; one call at a time goes on. Calls block until what they name is done, but not until the cluster has
  * adapted to it: that is what {@link #awaitReady} and {@link #awaitLeader} are for.
+ *
+ * <p>With Logback, the nodes of this JVM log only real faults once a cluster has started. To see more, set a level for
+ * {@code io.lockstep} or {@code com.alipay.sofa.jraft}.
  */
 public final class EmbeddedCluster implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
@@ -42,6 +47,11 @@ public final class EmbeddedCluster implements AutoCloseable {
 
     /** Guarded by this: by node, the nodes that it can't reach. */
     private final List<Set<Integer>> unreachable = new ArrayList<>();
+
+    /** Guarded by this, like the flag. */
+    private final Map<String, ClientLink> links = new HashMap<>();
+
+    private boolean closed;
 
     EmbeddedCluster(Path directory, boolean temporary, List<NodeSlot> slots, long begunNanos) {
         this.directory = directory;
@@ -82,6 +92,20 @@ public final class EmbeddedCluster implements AutoCloseable {
 
     public String endpoint(int node) {
         return slot(node).clientUrl();
+    }
+
+    /**
+     * Returns the link with this name, and opens it if it is new. A client that uses the link's endpoints can be cut off
+     * on its own. In a Spring Boot test, the application uses the link {@code "application"}.
+     *
+     * @throws IllegalStateException if the cluster is closed
+     */
+    public synchronized ClientLink link(String name) {
+        if (closed) {
+            throw new IllegalStateException("the cluster is closed, so it has no link \"" + name + "\"");
+        }
+        QuietLog.install();
+        return links.computeIfAbsent(name, unused -> new ClientLink(slots));
     }
 
     /** The services of this node without TCP; while it is stopped, calls fail as UNAVAILABLE. Outlives restarts. */
@@ -181,9 +205,10 @@ public final class EmbeddedCluster implements AutoCloseable {
         partition(Set.of(node), others);
     }
 
-    /** Ends every partition. */
+    /** Ends every partition, and the cut of every {@linkplain #link link}. */
     public synchronized void heal() {
         partition(everybody());
+        links.values().forEach(ClientLink::heal);
     }
 
     /** Undoes every fault: heals, resumes, restarts; then waits until every node answers. At most 30 s. */
@@ -224,6 +249,7 @@ public final class EmbeddedCluster implements AutoCloseable {
     }
 
     private NodeSlot slot(int node) {
+        QuietLog.install(); // every fault passes here, and the test may have set up its logging since the start
         if (node < 0 || node >= slots.size()) {
             throw new IllegalArgumentException("there is no node " + node + ": they are 0 to " + (slots.size() - 1));
         }
@@ -233,6 +259,9 @@ public final class EmbeddedCluster implements AutoCloseable {
     /** Stops every node; a temporary directory is deleted. */
     @Override
     public synchronized void close() {
+        closed = true;
+        QuietLog.install();
+        links.values().forEach(ClientLink::close);
         NodeSlot.all(slots, temporary ? NodeSlot::crash : NodeSlot::leave);
         if (temporary) {
             delete(directory);

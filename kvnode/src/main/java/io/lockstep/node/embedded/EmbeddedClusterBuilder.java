@@ -82,6 +82,7 @@ public final class EmbeddedClusterBuilder {
      * @throws ClusterStartException if it does not come up within 30 s
      */
     public EmbeddedCluster start() {
+        QuietLog.install();
         Path kept = directory;
         if (kept != null) {
             return startIn(kept, false);

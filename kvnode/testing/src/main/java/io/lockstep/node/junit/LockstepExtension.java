@@ -154,12 +154,6 @@ public final class LockstepExtension
 
     private void start(ExtensionContext context, Optional<Lockstep> wish) {
         EmbeddedCluster cluster = launch(context, wish);
-        System.out.printf(
-                "Lockstep: %d %s ready after %d ms for %s%n",
-                cluster.size(),
-                cluster.size() == 1 ? "node" : "nodes",
-                cluster.startupTime().toMillis(),
-                context.getDisplayName());
         Optional<Class<?>> sharing =
                 context.getTestMethod().isPresent() ? Optional.empty() : Optional.of(context.getRequiredTestClass());
         sharing.ifPresent(tests -> SHARED.put(tests, cluster));

@@ -1,0 +1,43 @@
+package io.lockstep.node.embedded;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * One client's own network path to an {@link EmbeddedCluster}, which a test can cut while other clients continue. Get it
+ * from {@link EmbeddedCluster#link}, and give its {@link #endpoints} to the client. Thread-safe.
+ */
+public final class ClientLink {
+    private final List<Relay> relays = new ArrayList<>();
+
+    ClientLink(List<NodeSlot> slots) {
+        try {
+            slots.forEach(slot -> relays.add(Relay.to(slot.clientUrl())));
+        } catch (RuntimeException e) {
+            close();
+            throw e;
+        }
+    }
+
+    /** One endpoint for each node, in the order of the nodes, like {@code http://127.0.0.1:34567}. */
+    public List<String> endpoints() {
+        return relays.stream().map(Relay::url).toList();
+    }
+
+    /**
+     * Cuts the client off from all nodes, as a network partition does: neither side gets a message or an error, so calls
+     * time out and leases expire. As with TCP, what is sent meanwhile may still arrive once the link has healed.
+     */
+    public void cut() {
+        relays.forEach(Relay::cut);
+    }
+
+    /** Ends the cut. {@link EmbeddedCluster#heal} and {@link EmbeddedCluster#recover} do that for all links. */
+    public void heal() {
+        relays.forEach(Relay::heal);
+    }
+
+    void close() {
+        relays.forEach(Relay::close);
+    }
+}

@@ -1,0 +1,77 @@
+package io.lockstep.node.embedded;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.turbo.TurboFilter;
+import ch.qos.logback.core.spi.FilterReply;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.ILoggerFactory;
+import org.slf4j.Marker;
+
+/**
+ * Drops the lines that nodes and their libraries log when all is well, or when a test takes a member away on purpose.
+ * Lockstep's own warnings and errors pass, and so do JRaft's errors about anything but an unreachable peer.
+ *
+ * <p>A logger for which the application has set a level, other than by the root logger, is left alone.
+ */
+final class RoutineLines extends TurboFilter {
+    private static final String JRAFT = "com.alipay.sofa.jraft.";
+    private static final List<String> OTHERS = List.of("io.lockstep.node.", "io.grpc.", "io.netty.");
+
+    /** Prefixes of warnings and errors. JRaft logs the first ones several times a second while a peer is down. */
+    private static final List<String> HARMLESS = List.of(
+            "Fail to connect ",
+            "Fail to init sending channel to ",
+            "Fail to start replicator to ",
+            "Fail to add a replicator",
+            "Fail to add a learner replicator",
+            "Fail to check replicator connection to ",
+            "Fail to check install snapshot connection to ",
+            "Failed to find a usable hardware address from the network interfaces");
+
+    static void addTo(ILoggerFactory logback) {
+        LoggerContext context = (LoggerContext) logback;
+        if (context.getTurboFilterList().stream().noneMatch(RoutineLines.class::isInstance)) {
+            RoutineLines filter = new RoutineLines();
+            filter.start();
+            context.addTurboFilter(filter);
+        }
+    }
+
+    /** @param format null if the caller only asks whether the level is enabled */
+    @Override
+    public FilterReply decide(
+            @Nullable Marker marker,
+            Logger logger,
+            Level level,
+            @Nullable String format,
+            Object @Nullable [] arguments,
+            @Nullable Throwable thrown) {
+        return isRoutine(logger.getName(), level, format) && !hasOwnLevel(logger)
+                ? FilterReply.DENY
+                : FilterReply.NEUTRAL;
+    }
+
+    private static boolean isRoutine(String logger, Level level, @Nullable String format) {
+        boolean jraft = logger.startsWith(JRAFT);
+        if (!jraft && OTHERS.stream().noneMatch(logger::startsWith)) {
+            return false;
+        }
+        // JRaft warns of ordinary steps of the consensus, such as a vote that comes after the election is won.
+        return !level.isGreaterOrEqual(jraft ? Level.ERROR : Level.WARN)
+                || (format != null && HARMLESS.stream().anyMatch(format::startsWith));
+    }
+
+    private static boolean hasOwnLevel(Logger logger) {
+        String name = logger.getName();
+        for (int end = name.length(); end > 0; end = name.lastIndexOf('.', end - 1)) {
+            Logger ancestor = logger.getLoggerContext().exists(name.substring(0, end));
+            if (ancestor != null && ancestor.getLevel() != null) {
+                return true;
+            }
+        }
+        return false;
+    }
+}
