@@ -31,7 +31,7 @@ class FatJarTest {
     Path temp;
 
     @ParameterizedTest(name = "{0}, jars reversed: {1}")
-    @CsvSource({"http, false", "http, true"})
+    @CsvSource({"http, false", "http, true", "unix, true"})
     void put_withoutMergedServiceFiles_isAnswered(String scheme, boolean reversed) throws Exception {
         boolean tcp = scheme.equals("http");
         String url = tcp ? "http://127.0.0.1:0" : "unix://" + temp.resolve("socket");

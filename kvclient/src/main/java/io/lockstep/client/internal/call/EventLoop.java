@@ -2,6 +2,7 @@ package io.lockstep.client.internal.call;
 
 import io.grpc.netty.NettyChannelBuilder;
 import io.lockstep.client.Endpoint;
+import io.lockstep.proto.host.GrpcProviders;
 import io.lockstep.proto.host.HostChannels;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
@@ -73,6 +74,7 @@ public record EventLoop(EventLoopGroup group, Class<? extends SocketChannel> cha
                     .eventLoopGroup(group)
                     .channelType(channelType);
         }
+        GrpcProviders.addMissing();
         NettyChannelBuilder channel = channelType == NioSocketChannel.class
                 ? NettyChannelBuilder.forAddress(UnixDomainSocketAddress.of(endpoint.host()))
                         .channelType(NioDomainSocketChannel.class, UnixDomainSocketAddress.class)
