@@ -7,6 +7,7 @@ import io.lockstep.client.internal.call.Callbacks;
 import io.lockstep.client.internal.call.Caller;
 import io.lockstep.client.internal.call.Channels;
 import io.lockstep.client.internal.call.Connector;
+import io.lockstep.client.internal.call.Durations;
 import io.lockstep.client.internal.call.EventLoop;
 import io.lockstep.client.internal.call.LogIn;
 import io.lockstep.client.internal.call.Slot;
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 /** Settings of a client; each has a default but the endpoints. Nothing is connected before the first call. */
 public final class KvClientBuilder {
     private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration DEFAULT_LEASE_TTL = Duration.ofSeconds(10);
     private static final Duration DEFAULT_KEEP_ALIVE = Duration.ofSeconds(10);
     /** etcd's servers drop a connection that pings faster. */
     private static final Duration MIN_KEEP_ALIVE = Duration.ofSeconds(5);
@@ -29,6 +31,7 @@ public final class KvClientBuilder {
     private List<Endpoint> endpoints = List.of();
     private Duration timeout = DEFAULT_TIMEOUT;
     private Duration keepAlive = DEFAULT_KEEP_ALIVE;
+    private Duration leaseTtl = DEFAULT_LEASE_TTL;
     private RetryPolicy retries = RetryPolicy.DEFAULT;
     private boolean nativeTransport = true;
     private int ioThreads = 1;
@@ -94,13 +97,27 @@ public final class KvClientBuilder {
         return this;
     }
 
+    /**
+     * Sets the TTL of the lease that the client manages for its mutexes, leader latches and queue workers. If this process dies, others
+     * wait that long for what it held. The default is 10 s.
+     *
+     * @param leaseTtl in whole seconds, at least 1 s; the cluster raises it to its own minimum
+     */
+    public KvClientBuilder leaseTtl(Duration leaseTtl) {
+        if (leaseTtl.toSeconds() < 1) {
+            throw new IllegalArgumentException("leaseTtl is " + leaseTtl + "; it must be at least 1 s");
+        }
+        this.leaseTtl = leaseTtl;
+        return this;
+    }
+
     /** How often a connection with calls in flight is tested, and how long the test may take; zero: never. */
     public KvClientBuilder keepAlive(Duration keepAlive) {
         if (!keepAlive.isZero() && keepAlive.compareTo(MIN_KEEP_ALIVE) < 0) {
             throw new IllegalArgumentException(
                     "keepAlive is " + keepAlive + "; servers allow " + MIN_KEEP_ALIVE + " or more, or zero for never");
         }
-        this.keepAlive = keepAlive;
+        this.keepAlive = Durations.bounded(keepAlive);
         return this;
     }
 
@@ -155,7 +172,8 @@ public final class KvClientBuilder {
             Channels all = new Channels(slots, connector, eventLoop, limits, logIn);
             Caller caller = new Caller(new Call.Setting(all, retries, listener), callbacks, timeout);
             return new KvClient(
-                    new Parts(caller), slots.stream().map(Slot::endpoint).toList());
+                    Parts.of(caller, leaseTtl),
+                    slots.stream().map(Slot::endpoint).toList());
         } catch (IllegalArgumentException badTls) {
             eventLoop.close();
             callbacks.close();
@@ -194,6 +212,6 @@ public final class KvClientBuilder {
         if (timeout.isZero() || timeout.isNegative()) {
             throw new IllegalArgumentException("the time-out is " + timeout + "; it must be above 0");
         }
-        return timeout;
+        return Durations.bounded(timeout);
     }
 }

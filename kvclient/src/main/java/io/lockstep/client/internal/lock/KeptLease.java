@@ -1,6 +1,7 @@
 package io.lockstep.client.internal.lock;
 
 import io.lockstep.client.internal.call.Caller;
+import io.lockstep.client.internal.call.Durations;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
@@ -36,12 +37,14 @@ public final class KeptLease {
     /** Grants a lease and keeps it alive. */
     public static CompletableFuture<KeptLease> open(Caller caller, KeepAliver keepAliver, Duration ttl) {
         long askedNanos = System.nanoTime();
-        return new LeaseCalls(caller).grant(ttl.toSeconds(), 0).thenApply(granted -> {
-            Duration got = Duration.ofSeconds(granted.getTTL());
-            KeptLease lease = new KeptLease(granted.getID(), got, askedNanos, caller, keepAliver);
-            keepAliver.keep(lease);
-            return lease;
-        });
+        return new LeaseCalls(caller)
+                .grant(Durations.bounded(ttl).toSeconds(), 0)
+                .thenApply(granted -> {
+                    Duration got = Duration.ofSeconds(granted.getTTL());
+                    KeptLease lease = new KeptLease(granted.getID(), got, askedNanos, caller, keepAliver);
+                    keepAliver.keep(lease);
+                    return lease;
+                });
     }
 
     public long id() {

@@ -1,0 +1,77 @@
+package io.lockstep.client.internal.lock;
+
+import io.lockstep.client.internal.call.Caller;
+import io.lockstep.client.internal.call.Futures;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The lease that all mutexes, latches and queue workers of a client share. It is opened when it is first needed, and again after a
+ * loss. Any thread; no call is started under the lock.
+ */
+public final class ManagedLease {
+    private final Caller caller;
+    private final KeepAliver keepAliver;
+    private final Duration ttl;
+
+    private @Nullable KeptLease latest;
+    private @Nullable CompletableFuture<KeptLease> opening;
+
+    public ManagedLease(Caller caller, KeepAliver keepAliver, Duration ttl) {
+        this.caller = caller;
+        this.keepAliver = keepAliver;
+        this.ttl = ttl;
+    }
+
+    /**
+     * Returns a live lease, at once or on the event loop. If none is granted within the client's timeout, the future fails with a
+     * {@code DefiniteFailure}, and the next call tries again. Callers must not revoke the lease, but may cancel the future.
+     */
+    public CompletableFuture<KeptLease> get() {
+        CompletableFuture<KeptLease> shared;
+        boolean opens;
+        synchronized (this) {
+            if (latest != null && latest.isAlive()) {
+                return CompletableFuture.completedFuture(latest);
+            }
+            opens = opening == null;
+            shared = opening == null ? new CompletableFuture<>() : opening;
+            opening = shared;
+        }
+        if (opens) {
+            KeptLease.open(caller, keepAliver, ttl).whenComplete((lease, failure) -> {
+                opened(lease);
+                complete(shared, lease, failure);
+            });
+        }
+        CompletableFuture<KeptLease> own = new CompletableFuture<>();
+        shared.whenComplete((lease, failure) -> complete(own, lease, failure));
+        return own;
+    }
+
+    private static void complete(CompletableFuture<KeptLease> future, KeptLease lease, @Nullable Throwable failure) {
+        if (failure == null) {
+            future.complete(lease);
+        } else {
+            future.completeExceptionally(Futures.cause(failure));
+        }
+    }
+
+    private void opened(@Nullable KeptLease lease) {
+        KeptLease before;
+        synchronized (this) {
+            opening = null;
+            if (lease == null) {
+                return;
+            }
+            before = latest;
+            latest = lease;
+        }
+        if (before != null) {
+            // A new leader extends all leases, so the keys of the lost one could keep everybody waiting for another
+            // TTL.
+            var unused = new LeaseCalls(caller).revoke(before.id());
+        }
+    }
+}
