@@ -190,11 +190,17 @@ public final class AsyncKeyspace {
 
     /** See {@link Keyspace#replica(String)}. */
     public CompletableFuture<Replica> replica(String prefix) {
+        return delivery.of(feed(prefix).start(), Replica::new, ReplicaFeed::close);
+    }
+
+    /** See {@link Keyspace#replicaInBackground(String)}. */
+    public Replica replicaInBackground(String prefix) {
+        return new Replica(feed(prefix).startInBackground());
+    }
+
+    private ReplicaFeed feed(String prefix) {
         Port linearizable = PrefixedPort.of(new DirectPort(caller), port.prefix());
-        return delivery.of(
-                new ReplicaFeed(caller, linearizable, KeyRange.prefix(prefix)).start(),
-                Replica::new,
-                ReplicaFeed::close);
+        return new ReplicaFeed(caller, linearizable, KeyRange.prefix(prefix));
     }
 
     /** See {@link Keyspace#openLease(Duration)}. */

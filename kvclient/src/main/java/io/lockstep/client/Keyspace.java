@@ -189,6 +189,14 @@ public final class Keyspace {
     }
 
     /**
+     * Like {@link #replica}, but returns at once and never fails, so that an application can start while the cluster is down. The replica
+     * is empty until it {@linkplain Replica#isLoaded is loaded}, and {@link Replica#failure} says why.
+     */
+    public Replica replicaInBackground(String prefix) {
+        return async().replicaInBackground(prefix);
+    }
+
+    /**
      * Grants a lease, and keeps it alive until it is closed or {@linkplain Lease#lost lost}. It works in every keyspace of this client.
      *
      * @param ttl how long its keys outlive this client, in whole seconds; the cluster raises this to its minimum

@@ -4,13 +4,14 @@ import io.lockstep.client.internal.keys.ReplicaFeed;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
- * A copy, in this process's memory, of all keys that begin with a prefix. It follows their changes, whole revisions at a time.
- * Reading it needs no network and never fails: while the cluster can't be reached, the copy stays as it is, and its
- * {@link #age} grows. It continues by itself, also after a compaction or when the cluster was restored from a backup.
+ * An in-memory copy of all keys with a prefix. It follows their changes, and applies each revision atomically. Reading it needs no network
+ * and never fails: while the cluster can't be reached, the copy stays as it is, and its {@link #age} grows. It recovers by itself, also
+ * after a compaction or when the cluster was restored from a backup.
  *
- * <p>Thread safe. Each copy costs one small linearizable read a second, which proves its age.
+ * <p>Thread safe. Each replica costs one small linearizable read a second, which proves its age.
  */
 public final class Replica implements AutoCloseable {
     private final ReplicaFeed feed;
@@ -19,53 +20,97 @@ public final class Replica implements AutoCloseable {
         this.feed = feed;
     }
 
-    /** The value as text; empty: the copy does not have the key. */
-    public Optional<String> getString(String key) {
+    /** Returns the value of a key. It is empty if the copy does not have the key. */
+    public Optional<String> get(String key) {
         return find(key).map(KeyValue::value);
     }
 
-    /** One key; empty: the copy does not have it. */
+    /** Returns the value of a key as one of your own types, decoded at each call. It is empty if the copy does not have the key. */
+    public <V> Optional<V> get(String key, Codec<V> codec) {
+        return find(key).map(found -> found.value(codec));
+    }
+
+    /** Returns a key with its revisions and its lease. It is empty if the copy does not have the key. */
     public Optional<KeyValue> find(String key) {
         return feed.find(key);
     }
 
-    /** The value of one key, decoded at each call; empty: the copy does not have the key. */
-    public <V> Optional<V> find(String key, Codec<V> codec) {
-        return find(key).map(found -> found.value(codec));
-    }
-
-    /** All keys in their order, as of one revision. */
+    /** Returns all keys in their order, as of one revision. */
     public List<KeyValue> list() {
         return feed.list();
     }
 
-    /** The copy contains every write that was acknowledged at least this long ago. Below about a second while all is well. */
+    /**
+     * Adds a listener for the changes that the copy applies from now on. It gets each change once and in order, with the
+     * {@linkplain WatchEvent#previous previous value}. The copy already contains the change then, and perhaps later ones. To miss nothing,
+     * add the listener first and read the copy afterwards.
+     *
+     * <p>When the copy is loaded, for the first time or again after a compaction or a restore, the listener gets the differences: one event
+     * for each key that is new, changed or gone.
+     *
+     * <p>The listeners of a replica share one thread, which they may block. If they fall 4 MiB behind, the copy waits for them, and its
+     * {@link #age} grows. What a listener throws goes to the thread's uncaught exception handler.
+     */
+    public Registration onChange(Consumer<WatchEvent> listener) {
+        return feed.onChange(listener);
+    }
+
+    /** Returns whether the keys were loaded. Only a {@linkplain Keyspace#replicaInBackground background replica} starts without them. */
+    public boolean isLoaded() {
+        return revision() > 0;
+    }
+
+    /**
+     * Blocks until the keys are loaded.
+     *
+     * @return false if the timeout has passed, the replica was closed, or the thread was interrupted
+     */
+    public boolean awaitLoaded(Duration timeout) {
+        return awaitRevision(1, timeout);
+    }
+
+    /**
+     * Returns how stale the copy may be: it contains every write that was acknowledged at least this long ago. That is about a second or
+     * less while all is well, and {@link Long#MAX_VALUE} nanoseconds before the keys are loaded.
+     */
     public Duration age() {
         return feed.age();
     }
 
-    /** The copy contains all changes up to this revision. */
+    /** Returns the revision up to which the copy contains all changes. It is 0 before the keys are loaded. */
     public long revision() {
         return feed.revision();
     }
 
     /**
-     * Waits until the copy contains this revision, such as that of an own write. Blocks.
+     * Blocks until the copy contains this revision, such as that of your own write.
      *
-     * @return false: it does not after this time, or the thread was interrupted
+     * @return false if the timeout has passed, the replica was closed, or the thread was interrupted
      */
     public boolean awaitRevision(long revision, Duration timeout) {
         return feed.awaitRevision(revision, timeout);
     }
 
-    /** Why the copy could not follow at its latest attempt; empty: it could. */
+    /** Returns why the latest attempt to load or update the copy has failed. It is empty if that attempt succeeded. */
     public Optional<ClientException> failure() {
         return feed.failure();
     }
 
-    /** Ends the updates. What the copy has can still be read. */
+    /** Stops the updates and the notifications. The copy can still be read. */
     @Override
     public void close() {
         feed.close();
+    }
+
+    /** @deprecated use {@link #get(String)} */
+    @Deprecated(since = "0.3.0")
+    public Optional<String> getString(String key) {
+        return get(key);
+    }
+
+    /** @deprecated use {@link #get(String, Codec)} */
+    @Deprecated(since = "0.3.0")
+    public <V> Optional<V> find(String key, Codec<V> codec) {
+        return get(key, codec);
     }
 }

@@ -12,16 +12,20 @@ import io.lockstep.client.ClientException;
 import io.lockstep.client.Found;
 import io.lockstep.client.KeyRange;
 import io.lockstep.client.KeyValue;
+import io.lockstep.client.Registration;
 import io.lockstep.client.Replica;
 import io.lockstep.client.WatchEvent;
 import io.lockstep.client.WatchListener;
 import io.lockstep.client.internal.call.Caller;
+import io.lockstep.client.internal.call.Futures;
+import io.lockstep.client.internal.stream.Listeners;
 import io.lockstep.client.internal.stream.WatchStream;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Loads the keys of a {@link Replica}, follows their changes, and proves the age of the copy once a second. */
@@ -29,9 +33,15 @@ public final class ReplicaFeed implements AutoCloseable {
     /** Between two proofs of the age, and before a load is repeated that has failed. */
     private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+    /** The copy stops following while this much waits for its listeners. One answer or one load may come on top. */
+    private static final long MAX_QUEUED_BYTES = 4 << 20;
+
+    private static final long EVENT_OVERHEAD_BYTES = 256;
+
     private final Caller caller;
     private final Port port;
     private final KeyRange range;
+    private final Listeners<WatchEvent> listeners;
     private final CompletableFuture<ReplicaFeed> ready = new CompletableFuture<>();
     private final Runnable closing = this::close;
 
@@ -49,9 +59,10 @@ public final class ReplicaFeed implements AutoCloseable {
         this.caller = caller;
         this.port = port;
         this.range = range;
+        this.listeners = new Listeners<>(caller.listening(), ReplicaFeed::bytes, MAX_QUEUED_BYTES);
     }
 
-    /** Completes when the copy is there, or fails if the first load does. Cancelling it closes the copy. */
+    /** Completes when the copy is loaded, or fails if the first load does. Cancelling it closes the copy. */
     public CompletableFuture<ReplicaFeed> start() {
         caller.channels().register(closing);
         ready.whenComplete((loaded, failed) -> {
@@ -63,6 +74,23 @@ public final class ReplicaFeed implements AutoCloseable {
         });
         load();
         return ready;
+    }
+
+    /** Returns at once, and repeats the first load until it succeeds. */
+    public ReplicaFeed startInBackground() {
+        ready.complete(this);
+        var unused = start();
+        return this;
+    }
+
+    public Registration onChange(Consumer<WatchEvent> listener) {
+        return listeners.add(listener, null);
+    }
+
+    private static long bytes(WatchEvent change) {
+        KeyValue now = change.keyValue();
+        int before = change.previous().map(old -> old.valueBytes().size()).orElse(0);
+        return EVENT_OVERHEAD_BYTES + now.keyBytes().size() + now.valueBytes().size() + before;
     }
 
     public synchronized Optional<KeyValue> find(String key) {
@@ -81,12 +109,13 @@ public final class ReplicaFeed implements AutoCloseable {
         return state.revision();
     }
 
-    public synchronized boolean awaitRevision(long revision, Duration patience) {
-        long end = System.nanoTime() + patience.toNanos();
+    public synchronized boolean awaitRevision(long revision, Duration timeout) {
+        long start = System.nanoTime();
+        long nanos = TimeUnit.NANOSECONDS.convert(timeout);
         try {
-            for (long left = patience.toNanos();
-                    state.revision() < revision && left > 0;
-                    left = end - System.nanoTime()) {
+            for (long left = nanos;
+                    state.revision() < revision && left > 0 && !closed;
+                    left = nanos - (System.nanoTime() - start)) {
                 TimeUnit.NANOSECONDS.timedWait(this, left);
             }
         } catch (InterruptedException interrupted) {
@@ -106,7 +135,9 @@ public final class ReplicaFeed implements AutoCloseable {
             closed = true;
             last = feed;
             feed = null;
+            notifyAll();
         }
+        listeners.close();
         caller.channels().unregister(closing);
         if (last != null) {
             last.close();
@@ -149,18 +180,27 @@ public final class ReplicaFeed implements AutoCloseable {
     }
 
     private void loadLater() {
-        var unused = caller.channels().later(PERIOD_NANOS, this::load);
+        var unused = caller.channels().later(PERIOD_NANOS, () -> {
+            if (!isClosed()) {
+                load();
+            }
+        });
+    }
+
+    private synchronized boolean isClosed() {
+        return closed;
     }
 
     private void loaded(RangeResponse answer, long askedNanos) {
         ResponseHeader header = answer.getHeader();
         Feed next = new Feed();
+        listeners.awaitSpace();
         synchronized (this) {
             if (closed) {
                 ready.completeExceptionally(caller.refusal(Status.Code.CANCELLED, "the client was closed"));
                 return;
             }
-            state.load(Found.of(answer), header.getClusterId(), askedNanos);
+            state.load(Found.of(answer), header.getClusterId(), askedNanos).forEach(listeners::publish);
             feed = next;
             failure = null;
             notifyAll();
@@ -170,7 +210,7 @@ public final class ReplicaFeed implements AutoCloseable {
     }
 
     private synchronized void failed(Throwable why) {
-        if (why instanceof ClientException known) {
+        if (Futures.cause(why) instanceof ClientException known) {
             failure = known;
         }
     }
@@ -269,6 +309,7 @@ public final class ReplicaFeed implements AutoCloseable {
 
         @Override
         public void onAnswer(WatchResponse answer) {
+            listeners.awaitSpace();
             synchronized (ReplicaFeed.this) {
                 if (!isCurrent(this)) {
                     return;
@@ -276,7 +317,7 @@ public final class ReplicaFeed implements AutoCloseable {
                 long upTo = answer.getHeader().getRevision();
                 for (Event event : answer.getEventsList()) {
                     WatchEvent change = WatchEvent.of(event);
-                    state.apply(change);
+                    listeners.publish(state.apply(change));
                     upTo = change.revision();
                 }
                 state.reached(upTo);

@@ -6,10 +6,13 @@ import io.lockstep.client.Found;
 import io.lockstep.client.KeyValue;
 import io.lockstep.client.Replica;
 import io.lockstep.client.WatchEvent;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The keys of a {@link Replica}, and the proof of their age. Its replica locks it and passes in the time.
@@ -31,22 +34,42 @@ final class ReplicaState {
 
     private long awaitedSinceNanos;
 
-    /** @param askedNanos when the linearizable read was sent */
-    void load(Found all, long fromClusterId, long askedNanos) {
-        keys.clear();
-        all.forEach(each -> keys.put(each.keyBytes(), each));
+    /**
+     * Replaces the keys.
+     *
+     * @param askedNanos when the linearizable read was sent
+     * @return the differences, ordered by revision. A deletion has the revision of the read, since its own is not known
+     */
+    List<WatchEvent> load(Found all, long fromClusterId, long askedNanos) {
         clusterId = fromClusterId;
         revision = all.served().revision();
         provenNanos = askedNanos;
         awaitedRevision = 0;
+        NavigableMap<ByteString, KeyValue> old = new TreeMap<>(keys);
+        keys.clear();
+        List<WatchEvent> differences = new ArrayList<>();
+        for (KeyValue now : all) {
+            keys.put(now.keyBytes(), now);
+            KeyValue before = old.remove(now.keyBytes());
+            if (!now.equals(before)) {
+                differences.add(change(now, false, before));
+            }
+        }
+        old.forEach((key, before) ->
+                differences.add(change(new KeyValue(key, ByteString.EMPTY, 0, revision, 0, 0), true, before)));
+        differences.sort(Comparator.comparingLong(WatchEvent::revision));
+        return differences;
     }
 
-    void apply(WatchEvent change) {
-        if (change.deleted()) {
-            keys.remove(change.keyValue().keyBytes());
-        } else {
-            keys.put(change.keyValue().keyBytes(), change.keyValue());
-        }
+    /** Returns the change, with the key as the copy had it before. */
+    WatchEvent apply(WatchEvent change) {
+        KeyValue now = change.keyValue();
+        KeyValue before = change.deleted() ? keys.remove(now.keyBytes()) : keys.put(now.keyBytes(), now);
+        return change(now, change.deleted(), before);
+    }
+
+    private static WatchEvent change(KeyValue now, boolean deleted, @Nullable KeyValue before) {
+        return new WatchEvent(now, deleted, Optional.ofNullable(before));
     }
 
     /** All changes up to this revision are applied. */
@@ -84,7 +107,7 @@ final class ReplicaState {
     }
 
     long ageNanos(long nowNanos) {
-        return nowNanos - provenNanos;
+        return revision == 0 ? Long.MAX_VALUE : nowNanos - provenNanos;
     }
 
     Optional<KeyValue> find(ByteString key) {

@@ -45,7 +45,7 @@ public final class WatchEvents implements WatchListener {
     }
 
     /** What happens to a failure that nobody has asked for: by default, the thread's handler prints it. */
-    public static void report(RuntimeException failure) {
+    public static void report(Throwable failure) {
         Thread thread = Thread.currentThread();
         thread.getUncaughtExceptionHandler().uncaughtException(thread, failure);
     }

@@ -28,8 +28,8 @@ final class ReplicaStateTest {
         return new KeyValue(ByteString.copyFromUtf8(key), ByteString.copyFromUtf8(value), revision, revision, 1, 0);
     }
 
-    private void load(long revision, long askedNanos, KeyValue... keyValues) {
-        state.load(
+    private List<WatchEvent> load(long revision, long askedNanos, KeyValue... keyValues) {
+        return state.load(
                 new Found(List.of(keyValues), keyValues.length, Served.of(header(CLUSTER, revision))),
                 CLUSTER,
                 askedNanos);
@@ -45,6 +45,21 @@ final class ReplicaStateTest {
 
         assertThat(state.list()).extracting(KeyValue::value).containsExactly("2");
         assertThat(state.revision()).isEqualTo(6);
+    }
+
+    @Test
+    void load_again_returnsTheDifferencesInTheOrderOfRevisions() {
+        load(5, 0, keyValue("changed", "1", 2), keyValue("gone", "1", 3), keyValue("same", "1", 4));
+
+        List<WatchEvent> differences =
+                load(9, 0, keyValue("changed", "2", 8), keyValue("new", "1", 7), keyValue("same", "1", 4));
+
+        assertThat(differences)
+                .extracting(each -> each.key() + (each.deleted() ? " deleted at " : " put at ") + each.revision())
+                .containsExactly("new put at 7", "changed put at 8", "gone deleted at 9");
+        assertThat(differences)
+                .extracting(each -> each.previous().map(KeyValue::value).orElse("none"))
+                .containsExactly("none", "1", "1");
     }
 
     @Test
