@@ -13,6 +13,7 @@ import io.lockstep.client.internal.keys.PrefixedPort;
 import io.lockstep.client.internal.keys.ReplicaFeed;
 import io.lockstep.client.internal.lock.Contest;
 import io.lockstep.client.internal.lock.KeptLease;
+import io.lockstep.client.internal.lock.LeaderFeed;
 import io.lockstep.client.internal.lock.QueuePlace;
 import io.lockstep.client.internal.stream.WatchEvents;
 import io.lockstep.client.internal.stream.WatchPublisher;
@@ -208,9 +209,29 @@ public final class AsyncKeyspace {
         return delivery.of(KeptLease.open(caller, parts.keepAliver(), ttl), Lease::new, KeptLease::revoke);
     }
 
-    /** See {@link Keyspace#lock(String, Lease, Duration)}. */
+    /** See {@link Keyspace#mutex(String)}. Its calls block. */
+    public Mutex mutex(String name) {
+        return new Mutex(parts, port, name);
+    }
+
+    /** See {@link Keyspace#latch(String)}. */
+    public LeaderLatch latch(String name) {
+        return latch(name, "");
+    }
+
+    /** See {@link Keyspace#latch(String, String)}. */
+    public LeaderLatch latch(String name, String value) {
+        return new LeaderLatch(parts, port, name, value);
+    }
+
+    /** See {@link Keyspace#lock(String, Lease, Duration)}. It is not re-entrant here: each call waits for all earlier ones. */
     public CompletableFuture<Lock> lock(String name, Lease lease, Duration timeout) {
-        return take(Contest.exclusive(port.prefix().name(name), lease.kept(), ByteString.EMPTY), timeout);
+        return take(Contest.exclusive(port.prefix().name(name), lease.kept(), ByteString.EMPTY, owner()), timeout);
+    }
+
+    /** The lock of a blocking call belongs to its thread. That of a future belongs to the call. */
+    private Object owner() {
+        return delivery.equals(caller.callbacks().delivery()) ? new Object() : Thread.currentThread();
     }
 
     /** See {@link Keyspace#readLock(String, Lease, Duration)}. */
@@ -238,22 +259,30 @@ public final class AsyncKeyspace {
                 QueuePlace::leave);
     }
 
-    /** See {@link Keyspace#campaign(String, String, Lease, Duration)}. */
+    /** See {@link Keyspace#campaign(String, String, Lease, Duration)}. Each call is a candidate of its own here. */
     public CompletableFuture<Leadership> campaign(String name, String value, Lease lease, Duration timeout) {
         ByteString stored = port.prefix().name(name);
         return new Elections(caller)
                 .campaign(
                         delivery,
                         stored,
-                        Contest.exclusive(stored, lease.kept(), ByteString.copyFromUtf8(value)),
+                        Contest.exclusive(stored, lease.kept(), ByteString.copyFromUtf8(value), owner()),
                         timeout);
     }
 
     /** See {@link Keyspace#leader(String)}. */
     public CompletableFuture<Optional<KeyValue>> leader(String name) {
-        return delivery.of(
-                new Elections(caller).leaderInner(port.prefix().name(name)),
-                leader -> leader.map(port.prefix()::removed).map(KeyValue::of));
+        return delivery.of(new LeaderFeed(caller, port, name).find(), leader -> leader);
+    }
+
+    /** See {@link Keyspace#observeLeader(String, Consumer)}. */
+    public Observer observeLeader(String name, Consumer<Optional<KeyValue>> listener) {
+        return observeLeader(name, listener, WatchEvents::report);
+    }
+
+    /** See {@link Keyspace#observeLeader(String, Consumer, Consumer)}. */
+    public Observer observeLeader(String name, Consumer<Optional<KeyValue>> listener, Consumer<ClientException> ended) {
+        return new Observer(new LeaderFeed(caller, port, name).follow(listener, ended));
     }
 
     /** See {@link Keyspace#barrier(String, int)}. */

@@ -55,12 +55,14 @@ public final class Barrier {
     /**
      * Waits until enough parties are there.
      *
-     * @param lease whose end takes this party away
-     * @param patience how long to wait; after that this party gives up, which takes a few more seconds at most
+     * @param lease this party no longer counts when it ends
+     * @param timeout how long to wait; after that this party gives up, which takes a few more seconds at most
+     * @throws Busy if too few parties have come in time
      * @throws IllegalStateException if this party waits or is inside already
      */
-    public void enter(Lease lease, Duration patience) {
-        Party arrived = arrive(lease, patience);
+    public void enter(Lease lease, Duration timeout) {
+        Blocking.refuseEventLoop();
+        Party arrived = arrive(lease, timeout);
         try {
             var unused = Blocking.await(arrived::entered);
         } catch (ClientException failure) {
@@ -73,18 +75,25 @@ public final class Barrier {
     /**
      * Leaves, and waits until the others of the group have left or are gone.
      *
-     * @param patience how long to wait; this party has left in any case
+     * @param timeout how long to wait; this party has left in any case
+     * @throws Busy if others are still inside after the timeout
      * @throws IllegalStateException if this party is not inside
      */
-    public void leave(Duration patience) {
-        var unused = Blocking.await(() -> leaveInner(patience));
+    public void leave(Duration timeout) {
+        var unused = Blocking.await(() -> leaveInner(timeout));
     }
 
-    CompletableFuture<Barrier> enterInner(Lease lease, Duration patience) {
-        return arrive(lease, patience).entered();
+    /** Like {@link #enter}, with a future of this barrier. If the future is cancelled, the party gives up. */
+    public CompletableFuture<Barrier> enterAsync(Lease lease, Duration timeout) {
+        return caller.callbacks().delivery().of(arrive(lease, timeout).entered(), entered -> entered, Barrier::abandon);
     }
 
-    private synchronized Party arrive(Lease lease, Duration patience) {
+    /** Like {@link #leave}, with a future of this barrier. */
+    public CompletableFuture<Barrier> leaveAsync(Duration timeout) {
+        return caller.outer(leaveInner(timeout));
+    }
+
+    private synchronized Party arrive(Lease lease, Duration timeout) {
         if (party != null && !party.entered().isCompletedExceptionally()) {
             throw new IllegalStateException(
                     "this party waits at the barrier or is inside: leave first, or use another Barrier for another"
@@ -92,7 +101,7 @@ public final class Barrier {
         }
         QueueKey key = QueueKey.unique(name, Assembly.KIND, lease.kept(), ByteString.EMPTY);
         QueuePlace place = new QueuePlace(caller, new Contest(lease.kept(), key, assembly));
-        Party arrived = new Party(place, Futures.map(place.take(patience), entered -> {
+        Party arrived = new Party(place, Futures.map(place.take(timeout), entered -> {
             saw.accept(entered.seen().revision());
             return this;
         }));
@@ -110,14 +119,14 @@ public final class Barrier {
     }
 
     /** Leaves without waiting. */
-    void abandon() {
+    private void abandon() {
         Party was = outside();
         if (was != null) {
             var unused = was.place().leave();
         }
     }
 
-    CompletableFuture<Barrier> leaveInner(Duration patience) {
+    private CompletableFuture<Barrier> leaveInner(Duration timeout) {
         Party was = outside();
         if (was == null) {
             throw new IllegalStateException("this party is not inside the barrier");
@@ -131,7 +140,7 @@ public final class Barrier {
                     saw.accept(look.revision());
                     return this;
                 });
-        CompletableFuture<Barrier> left = others.limitedTo(patience);
+        CompletableFuture<Barrier> left = others.limitedTo(timeout);
         long newest = Assembly.newestInside(was.place().seen());
         was.place().leave().thenRun(() -> others.look(newest + 1));
         return left;

@@ -5,7 +5,7 @@ import io.lockstep.client.internal.call.Failure;
 import org.jspecify.annotations.Nullable;
 
 /** Nothing has happened and nothing will: it is safe to repeat the call. */
-public final class DefiniteFailure extends ClientException {
+public sealed class DefiniteFailure extends ClientException permits Busy {
     private static final long serialVersionUID = 1L;
 
     /** For the client itself. A signature with an internal type is not part of the API. */

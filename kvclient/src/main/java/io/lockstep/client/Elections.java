@@ -20,8 +20,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Elections of a {@link KvClient}. Of all candidates for a name, one leads until it resigns or its lease ends.
- * Candidates may use etcd's client libraries too. Thread safe.
+ * The calls of etcd's election service with its own messages, for tools such as the command line. Applications use
+ * {@link Keyspace#latch(String)}, {@link Keyspace#campaign} and {@link Keyspace#observeLeader(String, Consumer)}. As in etcd, the
+ * service regards the oldest key below the name as the leader, even if it has no lease. Thread safe; nothing blocks.
  */
 public final class Elections {
     private static final String NOBODY = "election: no leader";
@@ -33,14 +34,14 @@ public final class Elections {
     }
 
     /**
-     * Waits until this caller leads.
+     * Waits until this caller leads. Calls that one thread makes with the same lease lead together.
      *
-     * @param value what the others see of the leader
-     * @param lease whose end ends the leadership, or the candidature
-     * @param patience how long to wait; after that the candidature is withdrawn, as it is by cancelling the future
+     * @deprecated use {@link AsyncKeyspace#campaign}
      */
-    public CompletableFuture<Leadership> campaign(ByteString name, ByteString value, Lease lease, Duration patience) {
-        return campaign(caller.callbacks().delivery(), name, Contest.exclusive(name, lease.kept(), value), patience);
+    @Deprecated(since = "0.3.0")
+    public CompletableFuture<Leadership> campaign(ByteString name, ByteString value, Lease lease, Duration timeout) {
+        Contest contest = Contest.exclusive(name, lease.kept(), value, Thread.currentThread());
+        return campaign(caller.callbacks().delivery(), name, contest, timeout);
     }
 
     CompletableFuture<Leadership> campaign(Delivery delivery, ByteString name, Contest contest, Duration timeout) {
@@ -48,7 +49,7 @@ public final class Elections {
                 contest.enter(caller, timeout), place -> new Leadership(place, name, this), QueuePlace::leave);
     }
 
-    /** Who leads, with what it said of itself; empty: nobody. */
+    /** Returns the key and the value of the leader. It is empty if nobody leads. */
     public CompletableFuture<Optional<KeyValue>> leader(ByteString name) {
         return caller.outer(leaderInner(name));
     }
@@ -73,7 +74,7 @@ public final class Elections {
      * observer is closed. Continues at another member when one is lost; of what happened meanwhile, only the last state
      * may be seen.
      *
-     * @param listener runs on the client's event loop: must not block
+     * @param listener runs on a thread that it may block
      */
     public Observer observe(ByteString name, Consumer<LeaderResponse> listener) {
         return observe(name, listener, null);
@@ -82,18 +83,23 @@ public final class Elections {
     /**
      * The same, but it ends if the server refuses it: a wrong password, or no permission.
      *
-     * @param refused gets the reason, on the client's event loop; null: the client keeps trying
+     * @param refused gets the reason, after the listener's last call; null: the client keeps trying
      */
     public Observer observe(ByteString name, Consumer<LeaderResponse> listener, @Nullable Consumer<String> refused) {
         LeaderRequest request = LeaderRequest.newBuilder().setName(name).build();
-        ElectionStream observer = new ElectionStream(caller.channels(), request, listener, refused);
+        ElectionStream observer = new ElectionStream(caller, request, listener, refused);
         observer.start();
-        return new Observer(observer);
+        return new Observer(observer::close);
     }
 
-    CompletableFuture<ProclaimResponse> proclaim(LeaderKey leader, ByteString value) {
+    /** Changes the value that others see of this leader. Fails with "election: not leader" if its leadership has ended. */
+    public CompletableFuture<ProclaimResponse> proclaim(LeaderKey leader, ByteString value) {
+        return caller.outer(proclaimInner(leader, value));
+    }
+
+    CompletableFuture<ProclaimResponse> proclaimInner(LeaderKey leader, ByteString value) {
         ProclaimRequest request =
                 ProclaimRequest.newBuilder().setLeader(leader).setValue(value).build();
-        return caller.outer(caller.write(ElectionGrpc.getProclaimMethod(), request));
+        return caller.write(ElectionGrpc.getProclaimMethod(), request);
     }
 }

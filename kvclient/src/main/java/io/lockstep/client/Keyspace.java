@@ -205,11 +205,29 @@ public final class Keyspace {
         return await(keys -> keys.openLease(ttl));
     }
 
+    /** Returns a re-entrant lock whose lease the client manages. This makes no call. */
+    public Mutex mutex(String name) {
+        return async().mutex(name);
+    }
+
+    /** Returns a candidate of an election that campaigns again after each loss, once it is started. This makes no call. */
+    public LeaderLatch latch(String name) {
+        return async().latch(name);
+    }
+
+    /** Like {@link #latch(String)}, with a value that {@link #leader} shows while this latch leads, such as an address. */
+    public LeaderLatch latch(String name, String value) {
+        return async().latch(name, value);
+    }
+
     /**
-     * Waits for a lock. Callers get it in the order of their calls. etcd's client libraries use the same keys, so they can share it.
+     * Waits for a lock under a lease of your own; see {@link #mutex} for one without. Callers get it in the order of their calls. etcd's
+     * client libraries use the same keys, so they can share it. A thread that holds it with this lease gets it again at once, and must
+     * close both. Other threads wait, even if they use the same lease.
      *
      * @param lease the lock ends with this lease at the latest
-     * @param timeout how long to wait for the others
+     * @param timeout how long to wait for the others; zero acquires a lock that is free
+     * @throws Busy if others still hold it after the timeout
      */
     public Lock lock(String name, Lease lease, Duration timeout) {
         return await(keys -> keys.lock(name, lease, timeout));
@@ -247,7 +265,8 @@ public final class Keyspace {
     }
 
     /**
-     * Waits until this caller is the leader of an election. Candidates may use etcd's client libraries too.
+     * Waits until this caller is the leader of an election. Candidates may use etcd's client libraries too. Like {@link #lock}, it is
+     * re-entrant for a thread, and throws {@link Busy} after the timeout.
      *
      * @param value what the others see of the leader
      * @param lease the leadership, or the candidacy, ends with this lease at the latest
@@ -260,6 +279,20 @@ public final class Keyspace {
     /** Returns the key and the value of the leader of an election. It is empty if nobody leads. */
     public Optional<KeyValue> leader(String name) {
         return await(keys -> keys.leader(name));
+    }
+
+    /**
+     * Notifies the listener of the {@link #leader}: first of the present one, then of each change, also if nobody leads any more. It runs on
+     * a thread that it may block. Of several quick changes it may see only the last. This neither blocks nor fails while the cluster is
+     * down. If the cluster refuses it, the failure goes to that thread's uncaught exception handler.
+     */
+    public Observer observeLeader(String name, Consumer<Optional<KeyValue>> listener) {
+        return async().observeLeader(name, listener);
+    }
+
+    /** Like {@link #observeLeader(String, Consumer)}, but passes a refusal, which ends the observation, to {@code ended}. */
+    public Observer observeLeader(String name, Consumer<Optional<KeyValue>> listener, Consumer<ClientException> ended) {
+        return async().observeLeader(name, listener, ended);
     }
 
     /** Returns one party's view of a barrier. This makes no call. */

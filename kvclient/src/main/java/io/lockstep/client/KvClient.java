@@ -77,6 +77,11 @@ public final class KvClient implements AutoCloseable {
         return new Leases(caller(), keys().async());
     }
 
+    /** Returns the calls of etcd's election service, with its own messages. */
+    public Elections elections() {
+        return new Elections(caller());
+    }
+
     /** Returns the calls for users, roles and permissions. */
     public Auth auth() {
         return new Auth(caller());
@@ -110,7 +115,10 @@ public final class KvClient implements AutoCloseable {
         return new KvClient(parts.withTimeout(KvClientBuilder.checkTimeout(timeout)), endpoints);
     }
 
-    /** Ends the connections and the client's threads. Calls in flight fail. Blocks for at most some seconds. */
+    /**
+     * Revokes the leases that this client keeps alive, which releases their locks, and ends the connections and the client's threads. Calls
+     * in flight fail. Blocks for at most some seconds. If the cluster is down, the leases end after their TTL.
+     */
     @Override
     public void close() {
         parts.close();
@@ -135,13 +143,7 @@ public final class KvClient implements AutoCloseable {
     /** @deprecated use {@link #keys} */
     @Deprecated(since = "0.3.0")
     public Locks locks() {
-        return new Locks(caller(), keys().async());
-    }
-
-    /** @deprecated use {@link #keys} */
-    @Deprecated(since = "0.3.0")
-    public Elections elections() {
-        return new Elections(caller());
+        return new Locks(keys().async());
     }
 
     /** @deprecated use {@link RawCalls#watch} */

@@ -8,17 +8,18 @@ import io.lockstep.client.internal.lock.QueuePlace;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * An election that was won. {@link #isLeader} is reliable by this process's own clock. If a slow process must not write
- * after it has lost the leadership, add the condition {@link #leads} to its transactions.
+ * An election that was won, until it is closed. If a slow process must not write after it has lost the leadership, add the condition
+ * {@link #leads} to its transactions. A {@link LeaderLatch} also campaigns again after a loss. Thread safe.
  */
 public final class Leadership implements AutoCloseable {
     private final QueuePlace place;
     private final LeaderKey leader;
     private final Elections elections;
-    private volatile boolean resigned;
+    private final Compare leads;
 
     Leadership(QueuePlace place, ByteString name, Elections elections) {
-        this.place = place;
+        this.place = place.guard();
+        this.leads = place.isMine().whole();
         this.leader = LeaderKey.newBuilder()
                 .setName(name)
                 .setKey(place.key())
@@ -29,24 +30,42 @@ public final class Leadership implements AutoCloseable {
     }
 
     /**
-     * The key that exists as long as this caller leads, and the revision that created it, which rises from leader to
+     * Returns the stored key that exists as long as this caller leads, and the revision that created it, which rises from leader to
      * leader.
      */
     public LeaderKey key() {
         return leader;
     }
 
-    /** Whether this caller certainly leads still: it has not resigned, nor is its lease lost. */
+    /**
+     * Whether this caller still leads. It turns false before the lease can expire, by this process's own clock, and about a second after
+     * somebody has deleted the key or revoked the lease.
+     */
     public boolean isLeader() {
-        return !resigned && place.lease().isAlive();
+        return place.isHeld();
     }
 
-    /** A condition that holds as long as this caller leads. */
+    /** Completes if the leadership is lost before it is closed. Dependents run on a thread that they may block. */
+    public CompletableFuture<Void> lost() {
+        return place.lostForUser();
+    }
+
+    /** Returns a condition that is true as long as this caller leads. It works in the transactions of every keyspace. */
     public Compare leads() {
-        return place.isMine().whole();
+        return leads;
     }
 
-    /** Changes what the others see of the leader; fails with "election: not leader" once it is another. */
+    /**
+     * Changes the value that others see of the leader, and blocks until that is done.
+     *
+     * @throws DefiniteFailure with "election: not leader" if the leadership has ended
+     */
+    public void proclaim(String value) {
+        var unused = Blocking.await(() -> elections.proclaimInner(leader, ByteString.copyFromUtf8(value)));
+    }
+
+    /** @deprecated use {@link #proclaim(String)}, or {@link Elections#proclaim} for bytes and a future */
+    @Deprecated(since = "0.3.0")
     public CompletableFuture<ProclaimResponse> proclaim(ByteString value) {
         return elections.proclaim(leader, value);
     }
@@ -54,11 +73,6 @@ public final class Leadership implements AutoCloseable {
     /** Resigns. Waits for that for at most a few seconds; the client then continues to try until the lease ends. */
     @Override
     public void close() {
-        Blocking.farewell(resign());
-    }
-
-    CompletableFuture<Void> resign() {
-        resigned = true;
-        return place.leave();
+        Blocking.farewell(place.leave());
     }
 }

@@ -7,40 +7,49 @@ import io.lockstep.client.internal.lock.QueuePlace;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A lock, a read or write lock, or a permit of a semaphore that is held. {@link #isHeld} is reliable by this process's own
- * clock. If a slow process must not write after it has lost the lock, add the condition {@link #held} to its transactions.
+ * A lock, a read or write lock, or a permit of a semaphore, from when it is acquired until it is closed. If a slow process must not write
+ * after it has lost the lock, add the condition {@link #held} to its transactions. Any thread may use and close it.
  */
 public final class Lock implements AutoCloseable {
     private final QueuePlace place;
     private final Prefix prefix;
-    private volatile boolean released;
+    private final Compare held;
 
     Lock(QueuePlace place, Prefix prefix) {
-        this.place = place;
+        this.place = place.guard();
+        this.held = place.isMine().whole();
         this.prefix = prefix;
     }
 
-    /** Exists as long as the lock is held. Without the prefix, if the lock was acquired in a {@link Keyspace}. */
+    /** Returns the key that exists as long as the lock is held, without the prefix of its {@link Keyspace}. */
     public ByteString key() {
         return prefix.removed(place.key());
     }
 
     /**
-     * The store's revision when the lock was known to be held: it rises from holder to holder. Among those who hold read
-     * locks or permits at the same time it says nothing, so don't have a service refuse smaller numbers there.
+     * Returns a fencing token for other systems: the revision at which the lock was acquired. It rises from holder to holder. Holders of
+     * read locks or permits overlap, so a system must not refuse their smaller tokens.
      */
     public long revision() {
         return place.seen().revision();
     }
 
-    /** Whether the lock is certainly still held: neither released, nor its lease lost. */
+    /**
+     * Whether the lock is still held. It turns false before the lease can expire, by this process's own clock, and about a second after
+     * somebody has deleted the key or revoked the lease.
+     */
     public boolean isHeld() {
-        return !released && place.lease().isAlive();
+        return place.isHeld();
+    }
+
+    /** Completes if the lock is lost before it is closed. Dependents run on a thread that they may block. */
+    public CompletableFuture<Void> lost() {
+        return place.lostForUser();
     }
 
     /** Returns a condition that is true as long as the lock is held. It works in the transactions of every keyspace. */
     public Compare held() {
-        return place.isMine().whole();
+        return held;
     }
 
     /**
@@ -49,12 +58,6 @@ public final class Lock implements AutoCloseable {
      */
     @Override
     public void close() {
-        Blocking.farewell(release());
-    }
-
-    /** Completes when others may get the lock, or if somebody else holds it under the same lease. */
-    CompletableFuture<Void> release() {
-        released = true;
-        return place.leave();
+        Blocking.farewell(place.leave());
     }
 }

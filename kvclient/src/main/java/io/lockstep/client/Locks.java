@@ -1,7 +1,6 @@
 package io.lockstep.client;
 
 import com.google.protobuf.ByteString;
-import io.lockstep.client.internal.call.Caller;
 import io.lockstep.client.internal.lock.Contest;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -13,20 +12,18 @@ import java.util.concurrent.CompletableFuture;
  */
 @Deprecated(since = "0.3.0")
 public final class Locks {
-    private final Caller caller;
     private final AsyncKeyspace keys;
 
-    Locks(Caller caller, AsyncKeyspace keys) {
-        this.caller = caller;
+    Locks(AsyncKeyspace keys) {
         this.keys = keys;
     }
 
-    /** See {@link AsyncKeyspace#lock}. */
+    /** Like {@link AsyncKeyspace#lock}, but re-entrant: calls that one thread makes with the same lease hold the lock together. */
     public CompletableFuture<Lock> acquire(ByteString name, Lease lease, Duration timeout) {
-        return keys.take(Contest.exclusive(name, lease.kept(), ByteString.EMPTY), timeout);
+        return keys.take(Contest.exclusive(name, lease.kept(), ByteString.EMPTY, Thread.currentThread()), timeout);
     }
 
-    /** See {@link AsyncKeyspace#lock}. */
+    /** See {@link #acquire(ByteString, Lease, Duration)}. */
     public CompletableFuture<Lock> acquire(String name, Lease lease, Duration timeout) {
         return acquire(ByteString.copyFromUtf8(name), lease, timeout);
     }
@@ -51,15 +48,13 @@ public final class Locks {
         return keys.barrier(name, parties);
     }
 
-    /** {@link Barrier#enter} with a future. If it is cancelled, the party gives up. */
+    /** See {@link Barrier#enterAsync}. */
     public CompletableFuture<Barrier> enter(Barrier barrier, Lease lease, Duration timeout) {
-        return caller.callbacks()
-                .delivery()
-                .of(barrier.enterInner(lease, timeout), entered -> entered, Barrier::abandon);
+        return barrier.enterAsync(lease, timeout);
     }
 
-    /** {@link Barrier#leave} with a future. */
+    /** See {@link Barrier#leaveAsync}. */
     public CompletableFuture<Barrier> leave(Barrier barrier, Duration timeout) {
-        return caller.outer(barrier.leaveInner(timeout));
+        return barrier.leaveAsync(timeout);
     }
 }

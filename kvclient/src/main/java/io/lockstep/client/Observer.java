@@ -1,18 +1,16 @@
 package io.lockstep.client;
 
-import io.lockstep.client.internal.stream.ElectionStream;
-
-/** A running observation of an election. Its listener is notified of each value once. Thread safe. */
+/** A running observation of an election. Thread safe. */
 public final class Observer implements AutoCloseable {
-    private final ElectionStream stream;
+    private final Runnable end;
 
-    Observer(ElectionStream stream) {
-        this.stream = stream;
+    Observer(Runnable end) {
+        this.end = end;
     }
 
-    /** Ends the notifications. One that runs at present continues. */
+    /** Ends the notifications. One that is running continues. */
     @Override
     public void close() {
-        stream.close();
+        end.run();
     }
 }

@@ -1,6 +1,7 @@
 package io.lockstep.client;
 
 import io.lockstep.client.internal.call.Caller;
+import io.lockstep.client.internal.lock.Gates;
 import io.lockstep.client.internal.lock.KeepAliver;
 import io.lockstep.client.internal.lock.ManagedLease;
 import io.lockstep.client.internal.once.Additions;
@@ -9,16 +10,27 @@ import io.lockstep.client.internal.once.OnceCaller;
 import java.time.Duration;
 
 /** What all views of one client share, and the timeout of one of them. */
-record Parts(Caller caller, KeepAliver keepAliver, ManagedLease managedLease, Marks marks, Additions additions) {
+record Parts(
+        Caller caller,
+        KeepAliver keepAliver,
+        ManagedLease managedLease,
+        Gates gates,
+        Marks marks,
+        Additions additions) {
     /** @param leaseTtl of the managed lease */
     static Parts of(Caller caller, Duration leaseTtl) {
         KeepAliver keepAliver = new KeepAliver(caller.channels());
         return new Parts(
-                caller, keepAliver, new ManagedLease(caller, keepAliver, leaseTtl), new Marks(), new Additions());
+                caller,
+                keepAliver,
+                new ManagedLease(caller, keepAliver, leaseTtl),
+                new Gates(),
+                new Marks(),
+                new Additions());
     }
 
     Parts withTimeout(Duration timeout) {
-        return new Parts(caller.withTimeout(timeout), keepAliver, managedLease, marks, additions);
+        return new Parts(caller.withTimeout(timeout), keepAliver, managedLease, gates, marks, additions);
     }
 
     OnceCaller once() {
@@ -26,7 +38,7 @@ record Parts(Caller caller, KeepAliver keepAliver, ManagedLease managedLease, Ma
     }
 
     void close() {
-        keepAliver.close();
+        keepAliver.close(caller);
         caller.channels().close();
         caller.callbacks().close();
     }

@@ -51,7 +51,8 @@ public final class Blocking {
         }
     }
 
-    private static void refuseEventLoop() {
+    /** For calls that block in another way. */
+    public static void refuseEventLoop() {
         if (EventLoop.isCurrentThread()) {
             throw new IllegalStateException("a blocking call on the client's event loop would stop all calls:"
                     + " use keys().async() here, or make the call on another thread");

@@ -93,7 +93,7 @@ public record Failure(
             Status.Code.UNKNOWN);
 
     /** The client's own decision, with nothing in flight. */
-    static Failure ofClient(Status.Code code, String why) {
+    public static Failure ofClient(Status.Code code, String why) {
         return new Failure(code, why, Effect.DEFINITE, Retry.NEVER, Evidence.SERVER, null);
     }
 

@@ -23,6 +23,9 @@ public final class RepeatedTxn {
     /** Written and read on the event loop, which may have several threads. */
     private volatile boolean mayStillArrive;
 
+    /** Written on the event loop, like the one before. */
+    private volatile @Nullable Throwable lastFailure;
+
     public RepeatedTxn(Caller caller) {
         this.caller = caller;
     }
@@ -37,6 +40,7 @@ public final class RepeatedTxn {
     private void attempt(Txn txn, BooleanSupplier isNeeded, CompletableFuture<TxnResponse> done) {
         caller.txn(txn.toRequest()).whenComplete((answer, failure) -> {
             mayStillArrive |= failure instanceof UnknownOutcome;
+            lastFailure = failure;
             if (answer != null) {
                 done.complete(answer);
             } else if (!passes(failure)
@@ -56,6 +60,11 @@ public final class RepeatedTxn {
         boolean tooMany = (known.attempts() == 0 && known.code() == Status.Code.RESOURCE_EXHAUSTED)
                 || Failure.TOO_MANY_REQUESTS.equals(known.getMessage());
         return tooMany || PASSING.contains(known.code());
+    }
+
+    /** Why the latest attempt has failed; null: it was answered, or none has ended yet. */
+    public @Nullable Throwable lastFailure() {
+        return lastFailure;
     }
 
     /** Whether a request that was sent and not answered may reach a server later. Asked once: the next answer is false. */

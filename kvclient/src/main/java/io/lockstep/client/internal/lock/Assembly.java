@@ -36,12 +36,11 @@ public record Assembly(KeyRange parties, ByteString door, int size) implements T
     public static final String KIND = "party";
 
     @Override
-    public List<Op> question(long created) {
+    public List<Op> question(long created, int depth) {
         GetOptions oldest = GetOptions.DEFAULT
                 .range(parties.end())
                 .sort(SortTarget.CREATE, SortOrder.ASCEND)
-                .limit(2L * size)
-                .keysOnly();
+                .limit(2L * size * depth);
         return List.of(Op.get(door), Op.get(parties.key(), oldest));
     }
 
@@ -51,7 +50,10 @@ public record Assembly(KeyRange parties, ByteString door, int size) implements T
         if (created <= newestInside) {
             return new Come();
         }
-        List<KeyValue> all = look.reads().get(1).getKvsList();
+        List<KeyValue> all = Look.leased(look.reads().get(1));
+        if (all.size() < 2L * size && look.hasMore()) {
+            return new LookDeeper(parties);
+        }
         List<KeyValue> waiting = all.stream()
                 .filter(each -> each.getCreateRevision() > newestInside)
                 .toList();

@@ -8,9 +8,13 @@ import java.util.concurrent.CompletableFuture;
 
 /** What a caller competes for: the key that it queues with, and the rule that gives it its turn. Names are stored keys. */
 public record Contest(KeptLease lease, QueueKey key, Turn turn) {
-    /** A lock or an election, with the keys of etcd's client libraries. */
-    public static Contest exclusive(ByteString name, KeptLease lease, ByteString value) {
-        return new Contest(lease, QueueKey.shared(name, lease, value), Rivals.forName(name));
+    /**
+     * A lock or an election, with the keys of etcd's client libraries.
+     *
+     * @param owner places with the same lease and owner have their turn together
+     */
+    public static Contest exclusive(ByteString name, KeptLease lease, ByteString value, Object owner) {
+        return new Contest(lease, QueueKey.owned(name, lease, value, owner), Rivals.forName(name));
     }
 
     public static Contest read(ByteString name, KeptLease lease) {

@@ -8,12 +8,16 @@ import io.grpc.Status;
 import io.lockstep.api.LeaseGrpc;
 import io.lockstep.api.LeaseKeepAliveRequest;
 import io.lockstep.api.LeaseKeepAliveResponse;
+import io.lockstep.client.internal.call.Blocking;
+import io.lockstep.client.internal.call.Caller;
 import io.lockstep.client.internal.call.Channels;
 import io.lockstep.client.internal.call.Slot;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +35,8 @@ public final class KeepAliver {
             LeaseGrpc.getLeaseKeepAliveMethod();
 
     private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    private static final Duration REVOKE_TIMEOUT = Duration.ofSeconds(2);
 
     private final Channels channels;
     private final Map<Long, KeptLease> leases = new HashMap<>();
@@ -64,8 +70,12 @@ public final class KeepAliver {
         leases.remove(lease.id(), lease);
     }
 
-    /** The client is closed: nothing is kept alive from now on. */
-    public void close() {
+    synchronized boolean isClosed() {
+        return closed;
+    }
+
+    /** The client is being closed. Revokes all leases, and blocks until that is done, for at most {@link #REVOKE_TIMEOUT}. */
+    public void close(Caller caller) {
         List<KeptLease> lost;
         synchronized (this) {
             closed = true;
@@ -73,7 +83,11 @@ public final class KeepAliver {
             leases.clear();
             end(stream);
         }
+        // First, so that no holder believes in its lock when another process gets it.
         lost.forEach(KeptLease::lose);
+        LeaseCalls calls = new LeaseCalls(caller.withTimeout(REVOKE_TIMEOUT));
+        Blocking.farewell(CompletableFuture.allOf(
+                lost.stream().map(lease -> calls.revoke(lease.id())).toArray(CompletableFuture<?>[]::new)));
     }
 
     private void tickLater() {
@@ -183,7 +197,8 @@ public final class KeepAliver {
             if (lease == null || by != stream || lease.askedNanos == 0) {
                 return;
             }
-            if (answer.getTTL() > 0) {
+            // A lease that has counted as dead stays so: its holders may have been replaced.
+            if (answer.getTTL() > 0 && !lease.isOverdue(System.nanoTime())) {
                 lease.renewed(lease.askedNanos);
                 lease.askedNanos = 0;
                 return;

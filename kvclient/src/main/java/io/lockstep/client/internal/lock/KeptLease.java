@@ -1,7 +1,11 @@
 package io.lockstep.client.internal.lock;
 
+import io.grpc.Status;
+import io.lockstep.client.UnknownOutcome;
 import io.lockstep.client.internal.call.Caller;
+import io.lockstep.client.internal.call.Channels;
 import io.lockstep.client.internal.call.Durations;
+import io.lockstep.client.internal.call.RepeatedTxn;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
@@ -11,7 +15,8 @@ public final class KeptLease {
     private final Duration ttl;
     private final Caller caller;
     private final KeepAliver keepAliver;
-    private final CompletableFuture<Void> lost = new CompletableFuture<>();
+    private final Loss loss;
+    private final KeyChecks checks;
     private final LeasePlaces places = new LeasePlaces();
 
     /** When the next renewal is due. Locked by the keep-aliver, like the next one. */
@@ -30,21 +35,46 @@ public final class KeptLease {
         this.ttl = ttl;
         this.caller = caller;
         this.keepAliver = keepAliver;
+        this.loss = new Loss(caller.listening());
+        this.checks = new KeyChecks(caller, this);
         this.aliveUntilNanos = askedNanos + ttl.toNanos();
         this.dueNanos = askedNanos + renewalNanos();
     }
 
-    /** Grants a lease and keeps it alive. */
+    /**
+     * Grants a lease and keeps it alive. Every failure is definite: a lease whose grant was not answered has no keys, and ends by itself.
+     * So the grant is repeated within the caller's timeout.
+     */
     public static CompletableFuture<KeptLease> open(Caller caller, KeepAliver keepAliver, Duration ttl) {
+        Wait<KeptLease> wait = Wait.start(caller);
+        if (keepAliver.isClosed()) {
+            wait.fail(Status.Code.CANCELLED, Wait.CLOSED);
+        } else {
+            grant(wait, keepAliver, Durations.bounded(ttl), caller.timeout());
+        }
+        return wait.result();
+    }
+
+    private static void grant(Wait<KeptLease> wait, KeepAliver keepAliver, Duration ttl, Duration left) {
         long askedNanos = System.nanoTime();
-        return new LeaseCalls(caller)
-                .grant(Durations.bounded(ttl).toSeconds(), 0)
-                .thenApply(granted -> {
-                    Duration got = Duration.ofSeconds(granted.getTTL());
-                    KeptLease lease = new KeptLease(granted.getID(), got, askedNanos, caller, keepAliver);
-                    keepAliver.keep(lease);
-                    return lease;
-                });
+        Caller caller = wait.caller();
+        new LeaseCalls(caller.withTimeout(left)).grant(ttl.toSeconds(), 0).whenComplete((granted, failure) -> {
+            Duration afterPause = left.minusNanos(System.nanoTime() - askedNanos + Channels.PAUSE_NANOS);
+            if (granted != null) {
+                Duration got = Duration.ofSeconds(granted.getTTL());
+                KeptLease lease = new KeptLease(granted.getID(), got, askedNanos, caller, keepAliver);
+                keepAliver.keep(lease);
+                if (!wait.result().complete(lease)) {
+                    var unused = lease.revoke();
+                }
+            } else if (!(failure instanceof UnknownOutcome unknown)) {
+                wait.result().completeExceptionally(failure);
+            } else if (afterPause.toNanos() > 0 && new RepeatedTxn(caller).passes(unknown)) {
+                wait.after(Channels.PAUSE_NANOS, () -> grant(wait, keepAliver, ttl, afterPause));
+            } else {
+                wait.fail(unknown.code(), String.valueOf(unknown.getMessage()));
+            }
+        });
     }
 
     public long id() {
@@ -56,11 +86,17 @@ public final class KeptLease {
     }
 
     public boolean isAlive() {
-        return !closed && !lost.isDone() && System.nanoTime() - aliveUntilNanos < 0;
+        return !closed && !loss.hasHappened() && System.nanoTime() - aliveUntilNanos < 0;
     }
 
+    /** Completes on the event loop. */
     public CompletableFuture<Void> lost() {
-        return lost.copy();
+        return loss.inner();
+    }
+
+    /** Completes on a thread that the user may block. */
+    public CompletableFuture<Void> lostForUser() {
+        return loss.outer();
     }
 
     public void leave() {
@@ -70,7 +106,7 @@ public final class KeptLease {
 
     /** Completes when the lease is revoked, or that has failed. */
     public CompletableFuture<?> revoke() {
-        boolean ended = closed || lost.isDone();
+        boolean ended = closed || loss.hasHappened();
         leave();
         if (ended) {
             return CompletableFuture.completedFuture(null);
@@ -100,8 +136,20 @@ public final class KeptLease {
         return places;
     }
 
+    KeyChecks checks() {
+        return checks;
+    }
+
+    /** The cluster does not know the lease. It is not alive from now on, and {@link #lose} must follow. */
+    void expire() {
+        keepAliver.leave(this);
+        aliveUntilNanos = System.nanoTime();
+    }
+
     void lose() {
-        lost.complete(null);
+        if (!closed) {
+            loss.happen();
+        }
         places.end("its lease was lost");
     }
 }

@@ -8,19 +8,27 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The places of one lease in the queues for locks and elections. Places for the same name share one key. It is deleted
- * when the last of them is released, and not before, since another one may hold the lock by it. A place that is added
- * during the deletion waits for its outcome.
+ * The places of one lease in the queues for locks and elections. Places with the same name and owner share one key, which makes a lock
+ * re-entrant. The key is deleted when the last of them is released, and not before, since another one may hold the lock by it. A place
+ * that is added during the deletion waits for its outcome.
+ *
+ * <p>The first owner gets the key that etcd's libraries would use. While that is in use, other owners get it with a number appended, and
+ * so queue like callers with another lease.
  *
  * <p>Any thread. No call is started under the lock.
  */
 final class LeasePlaces {
     private final Map<ByteString, SameKey> byKey = new HashMap<>();
+    private final Map<Owned, ByteString> byOwner = new HashMap<>();
     private long numbers;
 
+    private record Owned(ByteString plainKey, Object owner) {}
+
     private static final class SameKey {
+        private @Nullable Owned owned;
         private final Set<QueuePlace> places = new HashSet<>();
         private CompletableFuture<Void> deleted = CompletableFuture.completedFuture(null);
     }
@@ -30,7 +38,29 @@ final class LeasePlaces {
         return ++numbers;
     }
 
-    /** Completes when the place may put its key; never exceptionally. */
+    /**
+     * Gives the place its key. Completes when the place may put it; never exceptionally.
+     *
+     * @param wanted is changed only if another owner has it
+     */
+    synchronized CompletableFuture<Void> admit(QueuePlace place, QueueKey wanted) {
+        Object owner = wanted.owner();
+        if (owner == null) {
+            return enter(place);
+        }
+        Owned owned = new Owned(wanted.key(), owner);
+        place.assign(byOwner.computeIfAbsent(owned, first -> unused(wanted.key())));
+        byKey.computeIfAbsent(place.key(), key -> new SameKey()).owned = owned;
+        return enter(place);
+    }
+
+    private ByteString unused(ByteString plainKey) {
+        SameKey same = byKey.get(plainKey);
+        boolean isFree = same == null || same.places.isEmpty();
+        return isFree ? plainKey : plainKey.concat(ByteString.copyFromUtf8("-" + nextNumber()));
+    }
+
+    /** Like {@link #admit}, for a place that has its key. */
     synchronized CompletableFuture<Void> enter(QueuePlace place) {
         SameKey same = byKey.computeIfAbsent(place.key(), key -> new SameKey());
         same.places.add(place);
@@ -46,6 +76,8 @@ final class LeasePlaces {
             if (same == null || !same.places.remove(place) || !same.places.isEmpty()) {
                 return CompletableFuture.completedFuture(null);
             }
+            byOwner.remove(same.owned);
+            same.owned = null;
             before = same.deleted;
             same.deleted = deleted;
         }
@@ -63,7 +95,7 @@ final class LeasePlaces {
         }
     }
 
-    /** Ends all waits, as the lease has ended. */
+    /** Ends all waits and holds, as the lease has ended. */
     void end(String why) {
         List<QueuePlace> all;
         synchronized (this) {

@@ -50,6 +50,11 @@ public final class ManagedLease {
         return own;
     }
 
+    /** Whether the client is closed, or is being closed. */
+    boolean isClosed() {
+        return keepAliver.isClosed();
+    }
+
     private static void complete(CompletableFuture<KeptLease> future, KeptLease lease, @Nullable Throwable failure) {
         if (failure == null) {
             future.complete(lease);

@@ -26,15 +26,15 @@ import java.util.stream.Collectors;
  */
 record Permits(KeyRange range, int permits, ByteString number) implements Turn {
     @Override
-    public List<Op> question(long created) {
-        return List.of(Op.get(range.key(), Turn.before(created, range, 2L * permits)));
+    public List<Op> question(long created, int depth) {
+        return List.of(Op.get(range.key(), Turn.before(created, range, 2L * permits * depth)));
     }
 
     @Override
     public Verdict judge(long created, Look look) {
         List<KeyValue> before = look.before(created);
         if (before.size() < permits) {
-            return new Come();
+            return look.hasMore() ? new LookDeeper(range) : new Come();
         }
         KeyValue ahead = before.get(permits - 1);
         if (before.size() >= 2L * permits && ahead.getValue().equals(number)) {
@@ -49,6 +49,11 @@ record Permits(KeyRange range, int permits, ByteString number) implements Turn {
     public List<Op> announcement(ByteString key) {
         PutOptions unchanged = PutOptions.DEFAULT.keepValue().keepLease();
         return List.of(Op.put(key, ByteString.EMPTY, unchanged));
+    }
+
+    @Override
+    public String holder(long created, Look look) {
+        return look.oldestBefore(created);
     }
 
     @Override

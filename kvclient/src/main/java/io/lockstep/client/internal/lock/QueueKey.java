@@ -10,12 +10,16 @@ import org.jspecify.annotations.Nullable;
  * @param value what the other participants see
  * @param tombstone written when the key is deleted while a request that creates it may still arrive, and keeps that from
  *     happening; null: such a key is deleted again later
+ * @param owner the thread or the call that the key of a lock or an election belongs to; null: no other place has this key
  */
 public record QueueKey(
-        ByteString key, ByteString value, @Nullable ByteString tombstone) {
-    /** As etcd's client libraries name it. All places of a lease for the same name share it. */
-    static QueueKey shared(ByteString name, KeptLease lease, ByteString value) {
-        return new QueueKey(name.concat(ByteString.copyFromUtf8("/" + id(lease))), value, null);
+        ByteString key,
+        ByteString value,
+        @Nullable ByteString tombstone,
+        @Nullable Object owner) {
+    /** As etcd's client libraries name it. The places of one owner share it, see {@link LeasePlaces}. */
+    static QueueKey owned(ByteString name, KeptLease lease, ByteString value, Object owner) {
+        return new QueueKey(name.concat(ByteString.copyFromUtf8("/" + id(lease))), value, null, owner);
     }
 
     /** One that no other place has, so that threads may share a lease. */
@@ -24,7 +28,8 @@ public record QueueKey(
         return new QueueKey(
                 name.concat(ByteString.copyFromUtf8("/" + kind + "/" + id)),
                 value,
-                name.concat(ByteString.copyFromUtf8("/gone/" + id)));
+                name.concat(ByteString.copyFromUtf8("/gone/" + id)),
+                null);
     }
 
     /** Whether the key may be created. */

@@ -1,9 +1,11 @@
 package io.lockstep.client.internal.lock;
 
 import com.google.protobuf.ByteString;
+import io.grpc.Status;
 import io.lockstep.api.ResponseOp;
 import io.lockstep.api.TxnResponse;
 import io.lockstep.api.mvcc.KeyValue;
+import io.lockstep.client.ClientException;
 import io.lockstep.client.Compare;
 import io.lockstep.client.Op;
 import io.lockstep.client.PutOptions;
@@ -35,7 +37,6 @@ public final class QueuePlace {
     private final Caller caller;
     private final KeptLease lease;
     private final QueueKey own;
-    private final ByteString key;
     private final Turn turn;
     private final RepeatedTxn steps;
     private final TurnWait<QueuePlace> wait;
@@ -44,6 +45,17 @@ public final class QueuePlace {
     private final CompletableFuture<Void> queued = new CompletableFuture<>();
 
     private final CompletableFuture<Void> givenUp = new CompletableFuture<>();
+
+    private final Loss loss;
+
+    /** Assigned before the first call, by the thread that takes the place; read by any thread. */
+    private volatile ByteString key;
+
+    /** Set by the thread that releases the place, read by any thread. */
+    private volatile boolean left;
+
+    /** Something other than this client has removed the key. Written on the event loop, read by any thread. */
+    private volatile boolean deleted;
 
     /** The revision that created the key; 0: not known. Written on the event loop, read by any thread, like the next one. */
     private volatile long created;
@@ -60,6 +72,7 @@ public final class QueuePlace {
         this.own = contest.key();
         this.key = own.key();
         this.turn = contest.turn();
+        this.loss = new Loss(caller.listening());
         this.steps = new RepeatedTxn(caller);
         this.wait = new TurnWait<>(caller, steps, turn, lease::isAlive, look -> {
             seen = look;
@@ -70,6 +83,10 @@ public final class QueuePlace {
 
     public ByteString key() {
         return key;
+    }
+
+    void assign(ByteString free) {
+        key = free;
     }
 
     public KeptLease lease() {
@@ -85,14 +102,15 @@ public final class QueuePlace {
     }
 
     /** Completes on the event loop when the turn comes. If it fails or is cancelled, the place is released. */
-    public CompletableFuture<QueuePlace> take(Duration patience) {
-        CompletableFuture<QueuePlace> result = wait.limitedTo(patience);
+    public CompletableFuture<QueuePlace> take(Duration timeout) {
+        CompletableFuture<Void> admitted = lease.places().admit(this, own);
+        CompletableFuture<QueuePlace> result = wait.limitedTo(timeout, this::leave);
         result.whenComplete((got, failure) -> {
             if (failure != null) {
                 leave().whenComplete((done, never) -> givenUp.complete(null));
             }
         });
-        lease.places().enter(this).thenRun(this::enqueue);
+        admitted.thenRun(this::enqueue);
         return result;
     }
 
@@ -101,13 +119,58 @@ public final class QueuePlace {
         return givenUp;
     }
 
-    /** Ends the wait, if the turn has not come yet. */
+    /** From now on, a place whose turn has come notices if its key is deleted. Returns this place. */
+    public QueuePlace guard() {
+        lease.checks().add(this);
+        return this;
+    }
+
+    /** Whether a place whose turn has come still has it, as far as this client knows. */
+    public boolean isHeld() {
+        return !left && !loss.hasHappened() && lease.isAlive();
+    }
+
+    /** Whether the key was gone before this place was released. */
+    public boolean wasDeleted() {
+        return deleted;
+    }
+
+    public String whyLost() {
+        return deleted
+                ? "its key was deleted, or its lease was revoked"
+                : "its lease has ended, or could not be renewed in time";
+    }
+
+    /** Completes on the event loop if the lease ends or the key is gone before the place is released. */
+    CompletableFuture<Void> lost() {
+        return loss.inner();
+    }
+
+    /** Like {@link #lost}, on a thread that the user may block. */
+    public CompletableFuture<Void> lostForUser() {
+        return loss.outer();
+    }
+
+    /** The lease has ended. */
     void end(String why) {
         wait.end(why);
+        if (!left) {
+            loss.happen();
+        }
+    }
+
+    void keyIsGone() {
+        if (!left) {
+            deleted = true;
+            var unused = leave(); // otherwise it would keep a later key of its owner from being deleted
+            loss.happen();
+        }
     }
 
     /** Completes when the key is deleted, or if another place of this lease still needs it. */
     public CompletableFuture<Void> leave() {
+        left = true;
+        lease.checks().remove(this);
         return queued.thenCompose(decided -> lease.places().leave(this, this::delete));
     }
 
@@ -119,16 +182,27 @@ public final class QueuePlace {
         List<Op> arrival = new ArrayList<>();
         arrival.add(Op.put(key, own.value(), PutOptions.DEFAULT.lease(lease.id())));
         arrival.add(Op.get(key));
-        arrival.addAll(turn.question(0));
+        arrival.addAll(turn.question(0, 1));
         Txn enqueue = Txn.when(own.isFree()).then(arrival.toArray(Op[]::new)).otherwise(Op.get(key));
         steps.run(enqueue, wait::isWanted).whenComplete((answer, failure) -> {
             if (answer == null) {
                 queued.complete(null);
-                wait.fail(failure);
+                refused(failure);
             } else {
                 queued(answer);
             }
         });
+    }
+
+    private void refused(Throwable failure) {
+        boolean leaseIsGone = failure instanceof ClientException known && known.code() == Status.Code.NOT_FOUND;
+        if (leaseIsGone) {
+            lease.expire(); // first, so that the caller sees a dead lease together with the server's reason
+        }
+        wait.fail(failure);
+        if (leaseIsGone) {
+            lease.lose();
+        }
     }
 
     private void queued(TxnResponse answer) {
@@ -195,6 +269,11 @@ public final class QueuePlace {
                                 .getKvs(0)
                                 .getCreateRevision();
                         return delete();
+                    }
+                    boolean inDoubt = steps.mayStillArrive(); // an earlier attempt may have deleted the key
+                    mayComeBack |= inDoubt;
+                    if (answer != null && !answer.getSucceeded() && !inDoubt) {
+                        deleted = true;
                     }
                     sweepLater();
                     return CompletableFuture.completedFuture(null);

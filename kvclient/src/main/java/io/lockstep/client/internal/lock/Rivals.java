@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The turn comes when no older key is left in the range. Until then, a participant waits for the deletion of the one next
+ * The turn comes when no older key with a lease is left in the range. Until then, a participant waits for the deletion of the one next
  * before its own.
  *
  * @param range the keys of those that this participant has to wait for; may contain its own
@@ -25,17 +25,22 @@ public record Rivals(KeyRange range, String obstacle) implements Turn {
     }
 
     @Override
-    public List<Op> question(long created) {
-        return List.of(Op.get(range.key(), Turn.before(created, range, 1).keysOnly()));
+    public List<Op> question(long created, int depth) {
+        return List.of(Op.get(range.key(), Turn.before(created, range, depth)));
     }
 
     @Override
     public Verdict judge(long created, Look look) {
         List<KeyValue> before = look.before(created);
         if (before.isEmpty()) {
-            return new Come();
+            return look.hasMore() ? new LookDeeper(range) : new Come();
         }
         ByteString next = before.get(0).getKey();
         return new AwaitDeletion(KeyRange.single(next), Set.of(next));
+    }
+
+    @Override
+    public String holder(long created, Look look) {
+        return look.oldestBefore(created);
     }
 }

@@ -17,12 +17,26 @@ import java.util.Set;
  * I/O.
  */
 public interface Turn {
+    /** The factor by which the depth grows when a look has found too many keys without a lease. */
+    int DEEPER = 32;
+
+    /** Bounds the size of an answer. */
+    int MAX_DEPTH = DEEPER * DEEPER * DEEPER;
+
     /**
-     * The reads that the decision needs.
+     * The reads that the decision needs. They include the values: whether a key has a lease decides about the lock, and etcd 3.7 does not
+     * report that in a read of keys only.
      *
      * @param created the revision that created the participant's key; 0: the same transaction creates it
+     * @param depth how many times more keys to read than are needed if all of them have a lease
      */
-    List<Op> question(long created);
+    List<Op> question(long created, int depth);
+
+    /** The message for a look that is too deep. */
+    static String tooMuchData(KeyRange range) {
+        return "at least " + MAX_DEPTH + " keys without a lease are in the way, from \""
+                + range.key().toStringUtf8() + "\" on: use a name that is not a prefix of your data";
+    }
 
     /** Decides by what a look has found. */
     Verdict judge(long created, Look look);
@@ -63,17 +77,42 @@ public interface Turn {
     /** What is the case until the turn comes, for the message of a wait that was too long. */
     String obstacle();
 
+    /** Continues that message with who is in the way, if this look shows it. */
+    default String holder(long created, Look look) {
+        return "";
+    }
+
     /**
      * The state at one revision.
      *
      * @param reads the answers to the question
      */
     record Look(long revision, List<RangeResponse> reads) {
-        /** Of the keys that the first read has found, those that are older, in its order. */
+        /** Only these take part. A key without a lease is data that happens to have the same prefix. */
+        static List<KeyValue> leased(RangeResponse found) {
+            return found.getKvsList().stream()
+                    .filter(each -> each.getLease() != 0)
+                    .toList();
+        }
+
+        /** Of the participants that the first read has found, those that are older, in its order. */
         List<KeyValue> before(long created) {
-            return reads.get(0).getKvsList().stream()
+            return leased(reads.get(0)).stream()
                     .filter(each -> each.getCreateRevision() < created)
                     .toList();
+        }
+
+        /** Whether a limit has cut a read short. */
+        boolean hasMore() {
+            return reads.stream().anyMatch(RangeResponse::getMore);
+        }
+
+        /** Names the oldest of {@link #before}, for a message. Its value may be a secret. */
+        String oldestBefore(long created) {
+            List<KeyValue> before = before(created);
+            KeyValue oldest = before.get(before.size() - 1);
+            return (hasMore() ? "; one of them has" : "; the holder has") + " the key \""
+                    + oldest.getKey().toStringUtf8() + "\" and the lease " + Long.toHexString(oldest.getLease());
         }
     }
 
@@ -89,6 +128,9 @@ public interface Turn {
      * @param watched contains them
      */
     record AwaitDeletion(KeyRange watched, Set<ByteString> keys) implements Verdict {}
+
+    /** Look again with a greater depth: keys without a lease may hide participants in this range. */
+    record LookDeeper(KeyRange range) implements Verdict {}
 
     /** Look again when this key is written or deleted. */
     record AwaitChange(ByteString key) implements Verdict {}

@@ -5,37 +5,55 @@ import io.lockstep.api.ResponseOp;
 import io.lockstep.api.TxnResponse;
 import io.lockstep.api.WatchCreateRequest;
 import io.lockstep.api.mvcc.Event;
+import io.lockstep.client.Busy;
 import io.lockstep.client.Compare;
+import io.lockstep.client.KeyRange;
 import io.lockstep.client.Op;
 import io.lockstep.client.Txn;
 import io.lockstep.client.internal.call.Caller;
+import io.lockstep.client.internal.call.Durations;
+import io.lockstep.client.internal.call.Failure;
 import io.lockstep.client.internal.call.RepeatedTxn;
-import io.lockstep.client.internal.stream.NextChange;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ScheduledFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Waits for a {@link Turn}: looks, waits for a change of what was in the way, and looks again. Each step may happen twice
  * without harm. So it is repeated when a member or a leader is lost.
  *
+ * <p>The timeout ends only the waiting for others. A look that is in flight still counts, and otherwise a last one is made. So a free
+ * lock is acquired with a timeout of zero, and {@link Busy} always rests on an answer of the cluster. If that answer takes longer than a
+ * call may, the wait ends with another failure.
+ *
  * @param <R> what the caller gets when the turn comes
  */
 public final class TurnWait<R> {
     static final String GONE = "the place in the queue is gone: its lease has ended, or somebody deleted its key";
+
+    /** A last look reads this far to find the holder. */
+    private static final int HOLDER_DEPTH = Turn.DEEPER * Turn.DEEPER;
 
     private final Caller caller;
     private final RepeatedTxn steps;
     private final Turn turn;
     private final Function<Turn.Look, R> won;
     private final BooleanSupplier isPossible;
-    private final CompletableFuture<R> result = new CompletableFuture<>();
-    private final Runnable closing = () -> end("the client was closed");
+    private final Wait<R> wait;
+    private final Sleep sleep;
+
+    /** Written by the caller's thread before the first look, read on the event loop, like the next one. */
+    private volatile Duration timeout = Duration.ZERO;
+
+    private volatile Supplier<CompletableFuture<Void>> withdraw = () -> CompletableFuture.completedFuture(null);
+
+    /** Written and read on the event loop, which may have several threads. */
+    private volatile int depth = 1;
 
     /**
      * @param isPossible whether the turn can still come
@@ -48,53 +66,57 @@ public final class TurnWait<R> {
         this.turn = turn;
         this.isPossible = isPossible;
         this.won = won;
+        this.wait = Wait.start(caller);
+        this.sleep = new Sleep(caller);
+        wait.result().whenComplete((got, failure) -> sleep.end());
     }
 
-    /** Completes on the event loop when the turn comes, or fails after this time. */
-    public CompletableFuture<R> limitedTo(Duration patience) {
-        ScheduledFuture<?> timer = caller.channels()
-                .later(
-                        patience.toNanos(),
-                        () -> fail(
-                                Status.Code.DEADLINE_EXCEEDED,
-                                turn.obstacle() + " for " + patience.toMillis() + " ms"));
-        caller.channels().register(closing);
-        result.whenComplete((got, failure) -> {
-            if (timer != null) {
-                timer.cancel(false);
-            }
-            caller.channels().unregister(closing);
-        });
-        return result;
+    /** Completes on the event loop when the turn comes, or fails after the timeout. */
+    public CompletableFuture<R> limitedTo(Duration limit) {
+        timeout = Durations.bounded(limit);
+        if (timeout.isZero()) {
+            timeIsUp();
+        } else {
+            wait.after(timeout.toNanos(), this::timeIsUp);
+        }
+        return wait.result();
+    }
+
+    /** @param first completes before the caller learns of {@link Busy}, so that nobody has to wait for a caller that has given up */
+    CompletableFuture<R> limitedTo(Duration limit, Supplier<CompletableFuture<Void>> first) {
+        withdraw = first;
+        return limitedTo(limit);
+    }
+
+    private void timeIsUp() {
+        wait.after(caller.timeout().toNanos(), () -> wait.failUnanswered(steps.lastFailure()));
+        sleep.end();
     }
 
     /** Ends the wait, if the turn has not come yet. */
     void end(String why) {
-        fail(Status.Code.CANCELLED, why);
-    }
-
-    private void fail(Status.Code code, String why) {
-        if (!result.isDone()) {
-            result.completeExceptionally(caller.refusal(code, why));
-        }
+        wait.fail(Status.Code.CANCELLED, why);
     }
 
     void fail(@Nullable Throwable failure) {
-        result.completeExceptionally(failure);
+        wait.result().completeExceptionally(failure);
     }
 
     boolean isDone() {
-        return result.isDone();
+        return wait.isDone();
     }
 
     /** Whether a step is worth a repetition. */
     boolean isWanted() {
-        return !result.isDone() && isPossible.getAsBoolean();
+        return !wait.isDone() && isPossible.getAsBoolean();
     }
 
     /** @param conditions are true as long as this participant has its place */
     public void look(long created, Compare... conditions) {
-        Txn question = Txn.when(conditions).then(turn.question(created).toArray(Op[]::new));
+        if (wait.isDone()) {
+            return;
+        }
+        Txn question = Txn.when(conditions).then(turn.question(created, depth).toArray(Op[]::new));
         steps.run(question, this::isWanted).whenComplete((answer, failure) -> {
             if (answer == null) {
                 fail(failure);
@@ -114,18 +136,22 @@ public final class TurnWait<R> {
         Runnable again = () -> look(created, conditions);
         Turn.Verdict verdict = turn.judge(created, look);
         if (verdict instanceof Turn.Come) {
-            result.complete(won.apply(look));
-        } else if (verdict instanceof Turn.AwaitDeletion wait) {
+            wait.result().complete(won.apply(look));
+        } else if (verdict instanceof Turn.LookDeeper deeper) {
+            lookDeeper(deeper.range(), again);
+        } else if (sleep.hasEnded() && !(verdict instanceof Turn.Change)) {
+            giveUp(created, look, again);
+        } else if (verdict instanceof Turn.AwaitDeletion deletion) {
             WatchCreateRequest.Builder request = WatchCreateRequest.newBuilder()
-                    .setKey(wait.watched().key())
-                    .setRangeEnd(wait.watched().end())
+                    .setKey(deletion.watched().key())
+                    .setRangeEnd(deletion.watched().end())
                     .addFilters(WatchCreateRequest.FilterType.NOPUT);
             await(
                     request.setStartRevision(revision + 1),
-                    event -> wait.keys().contains(event.getKv().getKey()),
+                    event -> deletion.keys().contains(event.getKv().getKey()),
                     again);
-        } else if (verdict instanceof Turn.AwaitChange wait) {
-            WatchCreateRequest.Builder request = WatchCreateRequest.newBuilder().setKey(wait.key());
+        } else if (verdict instanceof Turn.AwaitChange change) {
+            WatchCreateRequest.Builder request = WatchCreateRequest.newBuilder().setKey(change.key());
             await(request.setStartRevision(revision + 1), event -> true, again);
         } else if (verdict instanceof Turn.Change change) {
             Txn step = Txn.when(with(change.condition(), conditions)).then(change.step());
@@ -142,6 +168,29 @@ public final class TurnWait<R> {
         }
     }
 
+    private void lookDeeper(KeyRange range, Runnable again) {
+        int before = depth;
+        if (before < Turn.MAX_DEPTH) {
+            depth = before * Turn.DEEPER;
+            again.run();
+        } else {
+            wait.fail(Status.Code.FAILED_PRECONDITION, Turn.tooMuchData(range));
+        }
+    }
+
+    private void giveUp(long created, Turn.Look look, Runnable again) {
+        if (look.hasMore() && depth < HOLDER_DEPTH) {
+            depth = HOLDER_DEPTH;
+            again.run();
+            return;
+        }
+        Status.Code code = Status.Code.DEADLINE_EXCEEDED;
+        String why = turn.obstacle() + " for " + timeout.toMillis() + " ms" + turn.holder(created, look);
+        Busy busy =
+                new Busy(Failure.ofClient(code, why), caller.refusal(code, why).made());
+        withdraw.get().thenRun(() -> fail(busy));
+    }
+
     private static Compare[] with(Compare first, Compare... others) {
         Compare[] all = new Compare[others.length + 1];
         all[0] = first;
@@ -150,12 +199,6 @@ public final class TurnWait<R> {
     }
 
     private void await(WatchCreateRequest.Builder request, Predicate<Event> matters, Runnable again) {
-        NextChange.await(
-                caller,
-                request.build(),
-                matters,
-                result,
-                again,
-                reason -> fail(Status.Code.FAILED_PRECONDITION, reason));
+        sleep.until(request.build(), matters, again, reason -> wait.fail(Status.Code.FAILED_PRECONDITION, reason));
     }
 }

@@ -7,17 +7,22 @@ import io.grpc.Status;
 import io.lockstep.api.election.ElectionGrpc;
 import io.lockstep.api.election.LeaderRequest;
 import io.lockstep.api.election.LeaderResponse;
+import io.lockstep.client.internal.call.Caller;
 import io.lockstep.client.internal.call.Channels;
 import io.lockstep.client.internal.call.Slot;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Observes an election over one stream after the other. The listener is notified of each value once. Locked between the
- * event loop and the thread that closes it.
+ * Observes an election over one stream after the other. The listener is notified of each value once, in order, on a thread that it may
+ * block. Locked between the event loop, that thread, and the one that closes it.
  */
 public final class ElectionStream implements AutoCloseable {
     private final Channels channels;
+    private final Executor listening;
     private final LeaderRequest request;
     private final Consumer<LeaderResponse> listener;
     private final @Nullable Consumer<String> refused;
@@ -28,15 +33,19 @@ public final class ElectionStream implements AutoCloseable {
 
     private long toldRevision;
     private boolean closed;
-    /** In a row. The event loop only. */
-    private int refusedTokens;
+    /** Completes when the listener has returned. A stream waits for that before it asks for the next answer or is replaced. */
+    private CompletableFuture<Void> delivered = CompletableFuture.completedFuture(null);
+
+    /** In a row. */
+    private final AtomicInteger refusedTokens = new AtomicInteger();
 
     public ElectionStream(
-            Channels channels,
+            Caller caller,
             LeaderRequest request,
             Consumer<LeaderResponse> listener,
             @Nullable Consumer<String> refused) {
-        this.channels = channels;
+        this.channels = caller.channels();
+        this.listening = caller.listening();
         this.request = request;
         this.listener = listener;
         this.refused = refused;
@@ -53,7 +62,7 @@ public final class ElectionStream implements AutoCloseable {
             if (status.isOk()) {
                 open(slot);
             } else {
-                goOn(slot, status);
+                var unused = inOrder(() -> goOn(slot, status));
             }
         });
     }
@@ -63,7 +72,8 @@ public final class ElectionStream implements AutoCloseable {
             return; // by its own will: the member is well
         }
         Consumer<String> told = refused;
-        if (channels.dropsToken(status.getDescription()) && ++refusedTokens <= WatchStream.MAX_REFUSED_TOKENS) {
+        if (channels.dropsToken(status.getDescription())
+                && refusedTokens.incrementAndGet() <= WatchStream.MAX_REFUSED_TOKENS) {
             channels.restart(this::begin);
         } else if (told != null && WatchStream.isRefusal(status)) {
             close();
@@ -87,20 +97,38 @@ public final class ElectionStream implements AutoCloseable {
                 new ClientCall.Listener<>() {
                     @Override
                     public void onMessage(LeaderResponse answer) {
-                        refusedTokens = 0;
-                        tell(answer);
-                        next.request(1);
+                        refusedTokens.set(0);
+                        inOrder(() -> tell(answer)).thenRun(() -> next.request(1));
                     }
 
                     @Override
                     public void onClose(Status status, Metadata trailers) {
-                        goOn(slot, status);
+                        var unused = inOrder(() -> goOn(slot, status));
                     }
                 },
                 new Metadata());
         next.request(1);
         next.sendMessage(request);
         next.halfClose();
+    }
+
+    private CompletableFuture<Void> inOrder(Runnable task) {
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        CompletableFuture<Void> before;
+        synchronized (this) {
+            before = delivered;
+            delivered = done;
+        }
+        before.thenRun(() -> listening.execute(() -> {
+            try {
+                task.run();
+            } catch (RuntimeException mistake) {
+                WatchEvents.report(mistake);
+            } finally {
+                done.complete(null);
+            }
+        }));
+        return done;
     }
 
     private void tell(LeaderResponse answer) {

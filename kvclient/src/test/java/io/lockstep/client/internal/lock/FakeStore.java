@@ -33,6 +33,7 @@ final class FakeStore {
                 KeyValue.newBuilder()
                         .setKey(key)
                         .setValue(value)
+                        .setLease(1)
                         .setCreateRevision(created)
                         .setModRevision(revision)
                         .build());
@@ -92,7 +93,7 @@ final class FakeStore {
 
     Turn.Look look(Turn turn, long created) {
         List<RangeResponse> reads = new ArrayList<>();
-        for (Op read : turn.question(created)) {
+        for (Op read : turn.question(created, 1)) {
             reads.add(range(Txn.of(read).toRequest().getSuccess(0).getRequestRange()));
         }
         return new Turn.Look(revision, reads);

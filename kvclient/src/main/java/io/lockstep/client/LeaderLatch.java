@@ -1,0 +1,97 @@
+package io.lockstep.client;
+
+import com.google.protobuf.ByteString;
+import io.lockstep.client.internal.call.Blocking;
+import io.lockstep.client.internal.keys.Port;
+import io.lockstep.client.internal.lock.Candidate;
+import io.lockstep.client.internal.lock.Claim;
+import io.lockstep.client.internal.lock.QueuePlace;
+import java.time.Duration;
+import java.util.function.Consumer;
+
+/**
+ * A candidate of an election that campaigns for as long as it runs, and again after each loss. Of all latches with the same name, one
+ * leads. The client manages the lease, see {@link KvClientBuilder#leaseTtl}.
+ *
+ * <pre>{@code
+ * LeaderLatch latch = keys.latch("reporter").start();
+ * if (latch.isLeader()) {
+ *     keys.commit(Txn.when(latch.leads()).then(Op.put("report", "done")));
+ * }
+ * }</pre>
+ *
+ * <p>If the cluster refuses the campaign, for example for lack of a permission, the latch keeps trying. It passes the failure once to the
+ * uncaught exception handler of a client thread, which prints it by default. Closing the client stops the latch. Thread safe.
+ */
+public final class LeaderLatch implements AutoCloseable {
+    private final Candidate candidate;
+    private final Compare never;
+
+    LeaderLatch(Parts parts, Port port, String name, String value) {
+        ByteString stored = port.prefix().name(name);
+        Claim claim = new Claim(parts.caller(), parts.managedLease(), stored, ByteString.copyFromUtf8(value));
+        this.candidate = new Candidate(claim, port::saw);
+        // The key is one that candidates have the permission to read.
+        this.never = Compare.createRevision(stored.concat(ByteString.copyFromUtf8("/")))
+                .lessThan(0)
+                .whole();
+    }
+
+    /** Starts to campaign, unless it runs already, and returns this latch. It neither blocks nor fails while the cluster is down. */
+    public LeaderLatch start() {
+        candidate.start();
+        return this;
+    }
+
+    /**
+     * Resigns and stops campaigning; it may be started again. A leader waits for the cluster for at most a few seconds, and the client then
+     * continues to try until the lease ends.
+     */
+    public void stop() {
+        Blocking.farewell(candidate.stop());
+    }
+
+    /** The same as {@link #stop}. */
+    @Override
+    public void close() {
+        stop();
+    }
+
+    /** Whether it campaigns or leads. */
+    public boolean isRunning() {
+        return candidate.isRunning();
+    }
+
+    /**
+     * Whether this latch leads. This makes no call. It turns false before the lease can expire, by this process's own clock, and about a
+     * second after somebody has deleted the key or revoked the lease.
+     */
+    public boolean isLeader() {
+        return candidate.leading() != null;
+    }
+
+    /**
+     * Returns a condition that is true until the present leadership ends. If this latch does not lead now, the condition is never true. It
+     * works in the transactions of every keyspace.
+     */
+    public Compare leads() {
+        QueuePlace place = candidate.leading();
+        return place == null ? never : place.isMine().whole();
+    }
+
+    /** Waits until this latch leads. Returns false after the timeout, or if the latch is stopped meanwhile. */
+    public boolean await(Duration timeout) throws InterruptedException {
+        Blocking.refuseEventLoop();
+        return candidate.await(timeout);
+    }
+
+    /**
+     * Adds a listener, and returns this latch. It gets true when the latch becomes the leader, or leads already, and false when that ends.
+     * Each listener gets every change in order, on a thread that it may block. What it throws goes to that thread's uncaught exception
+     * handler.
+     */
+    public LeaderLatch onChange(Consumer<Boolean> listener) {
+        candidate.onChange(listener);
+        return this;
+    }
+}

@@ -1,0 +1,229 @@
+package io.lockstep.client;
+
+import com.google.protobuf.ByteString;
+import io.lockstep.client.internal.call.Blocking;
+import io.lockstep.client.internal.call.Durations;
+import io.lockstep.client.internal.call.Futures;
+import io.lockstep.client.internal.keys.Port;
+import io.lockstep.client.internal.lock.Claim;
+import io.lockstep.client.internal.lock.Gates;
+import io.lockstep.client.internal.lock.QueuePlace;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Condition;
+
+/**
+ * A lock that one thread of all processes holds at a time. The client manages its lease, see {@link KvClientBuilder#leaseTtl}.
+ *
+ * <pre>{@code
+ * Mutex mutex = keys.mutex("stock");
+ * mutex.lock();
+ * try {
+ *     keys.commit(Txn.when(mutex.held()).then(Op.put("ink", "4")));
+ * } finally {
+ *     mutex.unlock();
+ * }
+ * }</pre>
+ *
+ * <p>It is re-entrant. All mutexes of one client with the same name are the same lock, so you need not keep the object. Unlike a lock in
+ * memory, it can be lost: when the process is paused or cut off for longer than the lease's TTL, or when somebody deletes its key.
+ * {@link #held} protects writes against that, and {@link #unlock} reports it.
+ *
+ * <p>The methods that acquire it throw a {@link ClientException} if the cluster refuses the lock or the client is closed, and
+ * {@link LockLost} if this thread has lost the lock and not unlocked it yet. Thread safe.
+ */
+public final class Mutex implements java.util.concurrent.locks.Lock {
+    private final Parts parts;
+    private final Port port;
+    private final String name;
+    private final ByteString stored;
+
+    Mutex(Parts parts, Port port, String name) {
+        this.parts = parts;
+        this.port = port;
+        this.name = name;
+        this.stored = port.prefix().name(name);
+    }
+
+    /** Waits for the lock without a time limit, also while the cluster is down. An interrupt only sets the thread's flag. */
+    @Override
+    public void lock() {
+        var unused = acquireUninterruptibly(Durations.FOREVER);
+    }
+
+    /** Like {@link #lock}, but an interrupt ends the wait. */
+    @Override
+    public void lockInterruptibly() throws InterruptedException {
+        var unused = tryLock(Durations.FOREVER);
+    }
+
+    /**
+     * Acquires the lock if it is free, and returns false if another thread or process holds it or waits for it.
+     *
+     * @throws DefiniteFailure if the cluster does not answer within the client's timeout
+     */
+    @Override
+    public boolean tryLock() {
+        return acquireUninterruptibly(Duration.ZERO);
+    }
+
+    /** See {@link #tryLock(Duration)}. */
+    @Override
+    public boolean tryLock(long time, TimeUnit unit) throws InterruptedException {
+        return tryLock(Duration.ofNanos(unit.toNanos(time)));
+    }
+
+    /**
+     * Waits for the lock, and returns false if others still hold it after the timeout.
+     *
+     * @throws DefiniteFailure if the cluster does not answer at the end of the wait, within the client's timeout
+     */
+    public boolean tryLock(Duration timeout) throws InterruptedException {
+        if (Thread.interrupted()) {
+            throw new InterruptedException();
+        }
+        return acquire(timeout, true);
+    }
+
+    private boolean acquireUninterruptibly(Duration timeout) {
+        try {
+            return acquire(timeout, false);
+        } catch (InterruptedException impossible) {
+            throw new AssertionError(impossible);
+        }
+    }
+
+    private boolean acquire(Duration timeout, boolean interruptible) throws InterruptedException {
+        Blocking.refuseEventLoop();
+        long endNanos = System.nanoTime() + Durations.nanos(timeout);
+        Gates.Gate own = parts.gates().ofThisThread(stored);
+        if (own != null) {
+            if (!own.place().isHeld()) {
+                throw new LockLost(name, own.place().whyLost());
+            }
+            own.reenter();
+            return true;
+        }
+        Gates.Gate gate = parts.gates().pass(stored, Durations.nanos(timeout), interruptible);
+        if (gate == null) {
+            confirmBusy();
+            return false;
+        }
+        try {
+            QueuePlace place = claim(Duration.ofNanos(endNanos - System.nanoTime()), interruptible);
+            port.saw(place.seen().revision());
+            gate.hold(place);
+            return true;
+        } catch (Busy others) {
+            return false;
+        } finally {
+            if (!gate.hasPlace()) {
+                gate.exit();
+            }
+        }
+    }
+
+    /** The thread before this one may not hold the lock, but wait for a cluster that is down. Then this read throws. */
+    private void confirmBusy() {
+        if (!parts.gates().isHeld(stored)) {
+            ByteString key = stored.concat(ByteString.copyFromUtf8("/"));
+            var unused =
+                    join(parts.caller().range(GetOptions.DEFAULT.countOnly().toRequest(key)));
+        }
+    }
+
+    private QueuePlace claim(Duration timeout, boolean interruptible) throws InterruptedException {
+        CompletableFuture<QueuePlace> claim =
+                new Claim(parts.caller(), parts.managedLease(), stored, ByteString.EMPTY).start(timeout);
+        if (interruptible) {
+            try {
+                return claim.get();
+            } catch (InterruptedException interrupted) {
+                claim.cancel(false);
+                claim.thenAccept(QueuePlace::leave);
+                throw interrupted;
+            } catch (ExecutionException failed) {
+                // Thrown below, with its own type.
+            }
+        }
+        return join(claim);
+    }
+
+    private static <A> A join(CompletableFuture<A> call) {
+        try {
+            return call.join();
+        } catch (RuntimeException failed) {
+            throw Futures.cause(failed) instanceof ClientException known ? known : failed;
+        }
+    }
+
+    /**
+     * Releases the lock, once this thread has unlocked it as often as it has locked it. Waits for the cluster for at most a few seconds;
+     * the client then continues to try until the lease ends.
+     *
+     * @throws LockLost from the last unlock, if the lock was lost meanwhile. The thread has unlocked it all the same
+     * @throws IllegalMonitorStateException if this thread has not locked it
+     */
+    @Override
+    public void unlock() {
+        Gates.Gate gate = own();
+        if (gate.isReentered()) {
+            gate.exit();
+            return;
+        }
+        QueuePlace place = gate.place();
+        boolean held = place.isHeld();
+        CompletableFuture<Void> released = place.leave();
+        gate.exit();
+        if (held) {
+            Blocking.farewell(released);
+        }
+        if (!held || place.wasDeleted()) {
+            throw new LockLost(name, place.whyLost());
+        }
+    }
+
+    /**
+     * Whether this thread holds the lock. This makes no call. It turns false before the lease can expire, by this process's own clock, and
+     * about a second after somebody has deleted the key or revoked the lease.
+     */
+    public boolean isHeld() {
+        Gates.Gate gate = parts.gates().ofThisThread(stored);
+        return gate != null && gate.place().isHeld();
+    }
+
+    /**
+     * Returns a condition that is true until this thread unlocks or loses the lock. It works in the transactions of every keyspace and
+     * thread.
+     *
+     * @throws IllegalMonitorStateException if this thread has not locked it
+     */
+    public Compare held() {
+        return own().place().isMine().whole();
+    }
+
+    /**
+     * Returns a fencing token for other systems: it rises from holder to holder.
+     *
+     * @throws IllegalMonitorStateException if this thread has not locked it
+     */
+    public long revision() {
+        return own().place().seen().revision();
+    }
+
+    private Gates.Gate own() {
+        Gates.Gate gate = parts.gates().ofThisThread(stored);
+        if (gate == null) {
+            throw new IllegalMonitorStateException("this thread has not locked the mutex \"" + name + "\"");
+        }
+        return gate;
+    }
+
+    /** Always throws {@link UnsupportedOperationException}. */
+    @Override
+    public Condition newCondition() {
+        throw new UnsupportedOperationException("a mutex has no conditions: watch a key instead");
+    }
+}

@@ -1,0 +1,189 @@
+package io.lockstep.client.internal.lock;
+
+import io.lockstep.client.internal.call.Caller;
+import io.lockstep.client.internal.call.Durations;
+import io.lockstep.client.internal.stream.WatchEvents;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Campaigns again and again, from a start to the next stop. Locked between the user's threads and the event loop. No call is started and
+ * no listener runs under the lock.
+ */
+public final class Candidate {
+    private static final long REFUSED_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    private final Claim claim;
+    private final Caller caller;
+    private final LongConsumer saw;
+    private final List<Alternation> listeners = new ArrayList<>();
+
+    /** Completes at the next stop; null: it is stopped. */
+    private @Nullable CompletableFuture<Void> run;
+
+    private CompletableFuture<?> campaign = CompletableFuture.completedFuture(null);
+    private @Nullable QueuePlace place;
+    private @Nullable String reported;
+    private long stops;
+
+    /** @param saw gets the revision of each victory */
+    public Candidate(Claim claim, LongConsumer saw) {
+        this.claim = claim;
+        this.caller = claim.caller();
+        this.saw = saw;
+    }
+
+    public void start() {
+        CompletableFuture<Void> started = new CompletableFuture<>();
+        synchronized (this) {
+            if (run != null) {
+                return;
+            }
+            run = started;
+            reported = null;
+        }
+        Runnable closing = this::stop;
+        caller.channels().register(closing);
+        started.thenRun(() -> caller.channels().unregister(closing));
+        campaign(started);
+    }
+
+    /** Completes when a leader has resigned. */
+    public CompletableFuture<Void> stop() {
+        CompletableFuture<Void> stopped;
+        CompletableFuture<?> unwanted;
+        QueuePlace held;
+        List<Alternation> notified;
+        synchronized (this) {
+            stopped = run;
+            unwanted = campaign;
+            held = place;
+            run = null;
+            notified = change(null);
+            stops++;
+            notifyAll();
+        }
+        if (stopped != null) {
+            stopped.complete(null);
+        }
+        unwanted.cancel(false);
+        notified.forEach(Alternation::flip);
+        return held == null ? CompletableFuture.completedFuture(null) : held.leave();
+    }
+
+    private void campaign(CompletableFuture<Void> of) {
+        if (of.isDone()) {
+            return;
+        }
+        CompletableFuture<QueuePlace> next = claim.start(Durations.FOREVER);
+        if (!adopt(of, next)) {
+            next.cancel(false);
+        }
+        next.whenComplete((won, failure) -> {
+            if (won != null) {
+                won(of, won);
+            } else if (!next.isCancelled()) {
+                refused(of, failure);
+            }
+        });
+    }
+
+    private synchronized boolean adopt(CompletableFuture<Void> of, CompletableFuture<QueuePlace> next) {
+        if (run == of) {
+            campaign = next;
+        }
+        return run == of;
+    }
+
+    private void won(CompletableFuture<Void> of, QueuePlace won) {
+        saw.accept(won.seen().revision());
+        if (!announce(of, won)) {
+            var unused = won.leave();
+            return;
+        }
+        won.lost().thenRun(() -> {
+            if (announce(of, null)) {
+                caller.channels().restart(() -> campaign(of));
+            }
+        });
+    }
+
+    /** Returns false if that run is over. */
+    private boolean announce(CompletableFuture<Void> of, @Nullable QueuePlace now) {
+        List<Alternation> notified;
+        synchronized (this) {
+            if (run != of) {
+                return false;
+            }
+            reported = null;
+            notified = change(now);
+            notifyAll();
+        }
+        notified.forEach(Alternation::flip);
+        return true;
+    }
+
+    /** Returns the listeners that must be notified. */
+    private synchronized List<Alternation> change(@Nullable QueuePlace now) {
+        boolean changes = (place == null) != (now == null);
+        place = now;
+        return changes ? List.copyOf(listeners) : List.of();
+    }
+
+    private void refused(CompletableFuture<Void> of, Throwable failure) {
+        if (isNews(of, failure)) {
+            String text = "the latch \"" + claim.name().toStringUtf8() + "\" can't campaign, and keeps trying: ";
+            RuntimeException report = new IllegalStateException(text + failure.getMessage(), failure);
+            caller.listening().execute(() -> WatchEvents.report(report));
+        }
+        var unused = caller.channels().later(REFUSED_PAUSE_NANOS, () -> campaign(of));
+    }
+
+    private synchronized boolean isNews(CompletableFuture<Void> of, Throwable failure) {
+        if (run != of || claim.leases().isClosed() || Objects.equals(reported, failure.getMessage())) {
+            return false;
+        }
+        reported = failure.getMessage();
+        return true;
+    }
+
+    public synchronized boolean isRunning() {
+        return run != null;
+    }
+
+    /** Returns the place by which it leads; null: it does not lead. */
+    public synchronized @Nullable QueuePlace leading() {
+        return place != null && place.isHeld() ? place : null;
+    }
+
+    public synchronized boolean await(Duration timeout) throws InterruptedException {
+        long endNanos = System.nanoTime() + Durations.nanos(timeout);
+        long stopsBefore = stops;
+        while (leading() == null) {
+            long leftNanos = endNanos - System.nanoTime();
+            if (leftNanos <= 0 || stops != stopsBefore) {
+                return false;
+            }
+            TimeUnit.NANOSECONDS.timedWait(this, leftNanos);
+        }
+        return true;
+    }
+
+    public void onChange(Consumer<Boolean> listener) {
+        Alternation added = new Alternation(caller.listening(), listener);
+        synchronized (this) {
+            listeners.add(added);
+            if (place == null) {
+                return;
+            }
+        }
+        added.flip();
+    }
+}

@@ -1,0 +1,89 @@
+package io.lockstep.client.internal.lock;
+
+import io.lockstep.api.RangeResponse;
+import io.lockstep.api.TxnResponse;
+import io.lockstep.client.GetOptions;
+import io.lockstep.client.Op;
+import io.lockstep.client.Txn;
+import io.lockstep.client.internal.call.Caller;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Notices when the key of a holder is gone although its lease lives: somebody has deleted it, or a promoted site never had it. It reads
+ * the keys of all holders of one lease about once a second. A watch would be quicker, but would cost each lock a stream. This way, a lock
+ * that is held briefly costs no call at all.
+ *
+ * <p>Locked between the threads that add and remove holders, and the event loop.
+ */
+final class KeyChecks {
+    private static final long MAX_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /** Well below the 128 steps that a server allows a transaction by default. */
+    private static final int KEYS_PER_READ = 32;
+
+    private final Caller caller;
+    private final KeptLease lease;
+    private final Set<QueuePlace> holders = new HashSet<>();
+    private boolean running;
+
+    KeyChecks(Caller caller, KeptLease lease) {
+        this.caller = caller;
+        this.lease = lease;
+    }
+
+    synchronized void add(QueuePlace holder) {
+        holders.add(holder);
+        if (!running) {
+            running = true;
+            checkLater();
+        }
+    }
+
+    synchronized void remove(QueuePlace holder) {
+        holders.remove(holder);
+    }
+
+    private void checkLater() {
+        var unused = caller.channels().later(Math.min(MAX_PAUSE_NANOS, lease.renewalNanos()), () -> {
+            List<QueuePlace> all = nextRound();
+            if (!all.isEmpty()) {
+                check(all, 0);
+            }
+        });
+    }
+
+    private synchronized List<QueuePlace> nextRound() {
+        running = !holders.isEmpty() && lease.isAlive();
+        return running ? List.copyOf(holders) : List.of();
+    }
+
+    private void check(List<QueuePlace> all, int from) {
+        List<QueuePlace> some = all.subList(from, Math.min(all.size(), from + KEYS_PER_READ));
+        Op[] reads = some.stream()
+                .map(holder -> Op.get(holder.key(), GetOptions.DEFAULT.keysOnly()))
+                .toArray(Op[]::new);
+        caller.txn(Txn.of(reads).toRequest()).whenComplete((answer, failure) -> {
+            if (answer != null) {
+                judge(some, answer);
+            }
+            if (answer != null && from + some.size() < all.size()) {
+                check(all, from + some.size());
+            } else {
+                checkLater();
+            }
+        });
+    }
+
+    private static void judge(List<QueuePlace> some, TxnResponse answer) {
+        for (int i = 0; i < some.size(); i++) {
+            RangeResponse found = answer.getResponses(i).getResponseRange();
+            if (found.getKvsCount() == 0
+                    || found.getKvs(0).getCreateRevision() != some.get(i).created()) {
+                some.get(i).keyIsGone();
+            }
+        }
+    }
+}

@@ -1,0 +1,154 @@
+package io.lockstep.client.internal.lock;
+
+import io.grpc.Status;
+import io.lockstep.api.RangeRequest.SortOrder;
+import io.lockstep.api.RangeRequest.SortTarget;
+import io.lockstep.api.RangeResponse;
+import io.lockstep.api.WatchCreateRequest;
+import io.lockstep.api.mvcc.KeyValue;
+import io.lockstep.client.ClientException;
+import io.lockstep.client.GetOptions;
+import io.lockstep.client.KeyRange;
+import io.lockstep.client.internal.call.Caller;
+import io.lockstep.client.internal.call.Futures;
+import io.lockstep.client.internal.call.RepeatedTxn;
+import io.lockstep.client.internal.keys.Port;
+import io.lockstep.client.internal.stream.WatchEvents;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds and follows the leader of an election: the oldest key with a lease. The server's election service does not fit: it mistakes
+ * keys without a lease for leaders, and never reports that nobody leads.
+ *
+ * <p>It reads, notifies the listener, waits for a change, and reads again. One step runs at a time, so a slow listener skips states.
+ */
+public final class LeaderFeed {
+    private final Caller caller;
+    private final Port port;
+    private final KeyRange range;
+
+    /** The key is as stored; null: nobody leads. */
+    private record Seen(@Nullable KeyValue leader, long revision) {}
+
+    public LeaderFeed(Caller caller, Port port, String name) {
+        this.caller = caller;
+        this.port = port;
+        this.range = Rivals.forName(port.prefix().name(name)).range();
+    }
+
+    /** Completes on the event loop. */
+    public CompletableFuture<Optional<io.lockstep.client.KeyValue>> find() {
+        return Futures.map(read(1), this::show);
+    }
+
+    private Optional<io.lockstep.client.KeyValue> show(Seen seen) {
+        port.saw(seen.revision());
+        return Optional.ofNullable(seen.leader()).map(port.prefix()::removed).map(io.lockstep.client.KeyValue::of);
+    }
+
+    private CompletableFuture<Seen> read(int depth) {
+        GetOptions oldest = GetOptions.DEFAULT
+                .range(range.end())
+                .sort(SortTarget.CREATE, SortOrder.ASCEND)
+                .limit(depth);
+        return caller.range(oldest.toRequest(range.key())).thenCompose(found -> judge(found, depth));
+    }
+
+    private CompletableFuture<Seen> judge(RangeResponse found, int depth) {
+        KeyValue leader = Turn.Look.leased(found).stream().findFirst().orElse(null);
+        if (leader != null || !found.getMore()) {
+            return CompletableFuture.completedFuture(
+                    new Seen(leader, found.getHeader().getRevision()));
+        }
+        return depth < Turn.MAX_DEPTH
+                ? read(depth * Turn.DEEPER)
+                : CompletableFuture.failedFuture(
+                        caller.refusal(Status.Code.FAILED_PRECONDITION, Turn.tooMuchData(range)));
+    }
+
+    /** Notifies the listener until the returned task is run, the client is closed, or the cluster refuses a step. */
+    public Runnable follow(Consumer<Optional<io.lockstep.client.KeyValue>> listener, Consumer<ClientException> ended) {
+        Following following = new Following(listener, ended);
+        following.look();
+        return following::close;
+    }
+
+    private final class Following {
+        private final Consumer<Optional<io.lockstep.client.KeyValue>> listener;
+        private final Consumer<ClientException> ended;
+        private final Sleep sleep = new Sleep(caller);
+        private final Wait<Void> wait = Wait.start(caller);
+
+        /** Written and read by the listener's threads, one after the other. */
+        private volatile @Nullable Seen shown;
+
+        Following(Consumer<Optional<io.lockstep.client.KeyValue>> listener, Consumer<ClientException> ended) {
+            this.listener = listener;
+            this.ended = ended;
+            wait.result().whenComplete((done, failure) -> sleep.end());
+        }
+
+        void close() {
+            wait.result().complete(null);
+        }
+
+        void look() {
+            if (wait.isDone()) {
+                return;
+            }
+            read(1).whenComplete((seen, failure) -> {
+                if (seen != null) {
+                    caller.listening().execute(() -> deliver(seen));
+                } else if (Futures.cause(failure) instanceof ClientException known && isRefusal(known)) {
+                    end(known);
+                } else {
+                    caller.channels().restart(this::look);
+                }
+            });
+        }
+
+        private boolean isRefusal(ClientException failure) {
+            return failure.code() != Status.Code.CANCELLED && !new RepeatedTxn(caller).passes(failure);
+        }
+
+        private void end(ClientException failure) {
+            if (wait.result().complete(null)) {
+                caller.listening().execute(() -> ended.accept(failure));
+            }
+        }
+
+        private void deliver(Seen seen) {
+            Seen before = shown;
+            shown = seen;
+            try {
+                if (!wait.isDone() && (before == null || !Objects.equals(before.leader(), seen.leader()))) {
+                    listener.accept(show(seen));
+                }
+            } catch (RuntimeException mistake) {
+                WatchEvents.report(mistake);
+            } finally {
+                await(seen);
+            }
+        }
+
+        private void await(Seen seen) {
+            KeyRange watched = seen.leader() == null
+                    ? range
+                    : KeyRange.single(seen.leader().getKey());
+            WatchCreateRequest request = WatchCreateRequest.newBuilder()
+                    .setKey(watched.key())
+                    .setRangeEnd(watched.end())
+                    .setStartRevision(seen.revision() + 1)
+                    .build();
+            sleep.until(
+                    request,
+                    event -> seen.leader() != null || event.getKv().getLease() != 0,
+                    this::look,
+                    reason -> end(caller.refusal(Status.Code.FAILED_PRECONDITION, reason)));
+        }
+    }
+}

@@ -1,0 +1,44 @@
+package io.lockstep.client.internal.lock;
+
+import io.grpc.Status;
+import io.lockstep.client.internal.call.Caller;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ScheduledFuture;
+import org.jspecify.annotations.Nullable;
+
+/** The outcome of work that takes several calls. It fails when the client is closed, and its timers end with it. Any thread. */
+record Wait<R>(Caller caller, CompletableFuture<R> result) {
+    static final String CLOSED = "the client was closed";
+
+    static <R> Wait<R> start(Caller caller) {
+        Wait<R> wait = new Wait<>(caller, new CompletableFuture<>());
+        Runnable closing = () -> wait.fail(Status.Code.CANCELLED, CLOSED);
+        caller.channels().register(closing);
+        wait.result.whenComplete((got, failure) -> caller.channels().unregister(closing));
+        return wait;
+    }
+
+    /** Runs the task on the event loop after this time, unless the wait is over. */
+    void after(long nanos, Runnable task) {
+        ScheduledFuture<?> timer = caller.channels().later(nanos, task);
+        if (timer != null) {
+            result.whenComplete((got, failure) -> timer.cancel(false));
+        }
+    }
+
+    boolean isDone() {
+        return result.isDone();
+    }
+
+    void fail(Status.Code code, String why) {
+        if (!result.isDone()) {
+            result.completeExceptionally(caller.refusal(code, why));
+        }
+    }
+
+    /** @param last the latest failure of a call, if there was one */
+    void failUnanswered(@Nullable Throwable last) {
+        String cause = last == null ? "" : ": " + last.getMessage();
+        fail(Status.Code.DEADLINE_EXCEEDED, "the cluster did not answer before the wait was over" + cause);
+    }
+}
