@@ -10,14 +10,15 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The threads on which the user's futures complete. They may block, unlike the event loop, and end when idle. When the
- * queue is full, the event loop runs the completion itself, which slows the answers down to the speed of the user's
- * code. Listeners may block for long, so they have threads of their own: otherwise a few of them would hold up all
- * futures.
+ * The threads on which the user's futures complete. They may block, unlike the event loop, and end when idle. Listeners may block for
+ * long, so they have threads of their own: otherwise a few of them would hold up all futures.
+ *
+ * <p>The event loop never runs a completion unless the user's executor is a direct one, since user code that blocked there would stop all
+ * calls and keep-alives. So the queue can't reject anything. It has one entry for each future that the user has asked for and that is
+ * not complete yet, and only the user can limit those.
  */
 public final class Callbacks implements AutoCloseable {
     private static final int MAX_THREADS = 4;
-    private static final int MAX_QUEUED = 10_000;
     private static final long IDLE_SECONDS = 10;
     private static final long TERMINATION_SECONDS = 5;
 
@@ -31,9 +32,9 @@ public final class Callbacks implements AutoCloseable {
                 MAX_THREADS,
                 IDLE_SECONDS,
                 TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(MAX_QUEUED),
+                new LinkedBlockingQueue<>(),
                 task -> new CallbackThread(this, task),
-                (task, pool) -> task.run());
+                this::runAfterClose);
         own.allowCoreThreadTimeOut(true);
         this.blocking = new ThreadPoolExecutor(
                 0,
@@ -42,19 +43,51 @@ public final class Callbacks implements AutoCloseable {
                 TimeUnit.SECONDS,
                 new SynchronousQueue<>(),
                 task -> new CallbackThread(this, task),
-                (task, pool) -> task.run());
-        this.delivery = new Delivery(users == null ? own : orHere(users), blocking);
+                this::runAfterClose);
+        this.delivery = new Delivery(users == null ? own : new Guarded(users), blocking);
     }
 
-    /** Runs what the user's executor rejects on the present thread: somebody waits for the future. */
-    private static Executor orHere(Executor users) {
-        return task -> {
+    /** The client is closed, and somebody may still wait for a future. */
+    private void runAfterClose(Runnable task, ThreadPoolExecutor closed) {
+        if (EventLoop.isCurrentThread()) {
+            new CallbackThread(this, task).start();
+        } else {
+            task.run();
+        }
+    }
+
+    /** The user's executor. What it rejects, or hands back to the event loop because it is full, runs on the client's own threads. */
+    private final class Guarded implements Executor {
+        private final Executor users;
+
+        /** It is not a direct executor. Set by its threads, read by the event loop. */
+        private volatile boolean hasThreads;
+
+        Guarded(Executor users) {
+            this.users = users;
+            this.hasThreads = users instanceof ThreadPoolExecutor;
+        }
+
+        @Override
+        public void execute(Runnable task) {
+            Thread submitter = Thread.currentThread();
             try {
-                users.execute(task);
+                users.execute(() -> run(task, submitter));
             } catch (RejectedExecutionException full) {
+                own.execute(task);
+            }
+        }
+
+        private void run(Runnable task, Thread submitter) {
+            if (!hasThreads && !Thread.currentThread().equals(submitter)) {
+                hasThreads = true;
+            }
+            if (hasThreads && EventLoop.isCurrentThread()) {
+                own.execute(task);
+            } else {
                 task.run();
             }
-        };
+        }
     }
 
     /** Has one thread for each listener that runs and for each host name that is looked up. */
