@@ -2,6 +2,8 @@ package io.lockstep.client;
 
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -48,6 +50,8 @@ public record Endpoint(String host, int port, boolean tls) {
     }
 
     /**
+     * Parses one endpoint. The default port is 2379.
+     *
      * @throws IllegalArgumentException with one line that names the text and what is allowed
      */
     public static Endpoint parse(String text) {
@@ -94,6 +98,17 @@ public record Endpoint(String host, int port, boolean tls) {
             }
         }
         return new Endpoint(host, number, tls);
+    }
+
+    /** Parses endpoints that commas separate. Spaces around them and empty entries are ignored. */
+    static List<Endpoint> parseAll(String text) {
+        if (text.contains("@") && !text.strip().startsWith("unix")) {
+            return List.of(parse(text)); // fails without showing the password, which may contain a comma
+        }
+        return Arrays.stream(text.split(","))
+                .filter(each -> !each.isBlank())
+                .map(each -> parse(each.strip()))
+                .toList();
     }
 
     private static Endpoint unixSocket(String text) {

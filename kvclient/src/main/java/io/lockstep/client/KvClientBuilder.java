@@ -14,13 +14,15 @@ import io.lockstep.client.internal.call.Slot;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Settings of a client; each has a default but the endpoints. Nothing is connected before the first call. */
+/** The settings of a client. Only the endpoints are required. The client does not connect before its first call. */
 public final class KvClientBuilder {
     private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration DEFAULT_LEASE_TTL = Duration.ofSeconds(10);
@@ -46,24 +48,37 @@ public final class KvClientBuilder {
     KvClientBuilder() {}
 
     /**
-     * Where the members' client ports are: {@code host:port}, {@code http://...} or {@code https://...}. Writes and
-     * linearizable reads use the first until it fails, then the next; reads that a member may answer by itself (stale,
-     * with a bound, of a revision or a session) go to the nearest, which the client finds out.
+     * Sets the members' client ports: {@code host:port}, {@code http://...} or {@code https://...}. A text may have several, separated by
+     * commas. An endpoint that is named twice counts once.
+     *
+     * <p>Writes and linearizable reads use the first endpoint until it fails, then the next. Reads that a member may answer by itself
+     * (stale, bounded, of a revision or of a session) go to the nearest one.
      */
     public KvClientBuilder endpoints(String... endpoints) {
-        return endpoints(Arrays.stream(endpoints).map(Endpoint::parse).toList());
+        return endpoints(Arrays.asList(endpoints));
     }
 
-    /** The same; one that is named twice counts once. */
+    /** Like {@link #endpoints(String...)}, for a collection of texts, URIs or {@link Endpoint}s. */
+    public KvClientBuilder endpoints(Collection<?> endpoints) {
+        // With Collection<String>, a call such as endpoints(List.of()) would be ambiguous.
+        List<Endpoint> all = endpoints.stream()
+                .flatMap(each -> each instanceof Endpoint parsed
+                        ? Stream.of(parsed)
+                        : Endpoint.parseAll(each.toString()).stream())
+                .toList();
+        return endpoints(all);
+    }
+
+    /** Like {@link #endpoints(String...)}, for endpoints that are parsed already. */
     public KvClientBuilder endpoints(List<Endpoint> endpoints) {
         this.endpoints = List.copyOf(new LinkedHashSet<>(endpoints));
         return this;
     }
 
     /**
-     * Channels of the caller's own instead of endpoints, one per member, such as in-process ones. Closing the client
-     * ends its calls but not the channels. They must pass on the call options that they get, with the stream tracers,
-     * as all of grpc's do: these tell the client whether a failed write was ever sent.
+     * Uses your own channels instead of endpoints, one for each member, such as in-process ones. Closing the client ends its calls, but
+     * does not close the channels. They must pass on their call options with the stream tracers, as grpc's channels do: the tracers tell
+     * the client whether a failed write was ever sent.
      */
     public KvClientBuilder channels(List<? extends Channel> channels) {
         this.channels = List.copyOf(channels);
@@ -71,27 +86,27 @@ public final class KvClientBuilder {
     }
 
     /**
-     * Interceptors of every call on every channel, the last one outermost; for metrics, traces, credentials. They must
-     * pass on the call options that they get.
+     * Sets interceptors for all calls, including the client's own probes. The last one is the outermost. They must pass on their call
+     * options, and must not block.
      */
     public KvClientBuilder interceptors(ClientInterceptor... interceptors) {
         this.interceptors = List.of(interceptors);
         return this;
     }
 
-    /** Is notified of each call that has ended; for metrics without grpc. */
+    /** Sets a listener that is notified when a call ends, for metrics and traces. */
     public KvClientBuilder listener(CallListener listener) {
         this.listener = listener;
         return this;
     }
 
-    /** How much may be in flight at once. Default: {@link CallLimits#DEFAULT}. */
+    /** Limits the calls and bytes in flight. The default is {@link CallLimits#DEFAULT}. */
     public KvClientBuilder limits(CallLimits limits) {
         this.limits = limits;
         return this;
     }
 
-    /** How long a call takes at most, all its attempts together. */
+    /** Sets how long a call may take, with all its attempts. The default is 5 s. */
     public KvClientBuilder timeout(Duration timeout) {
         this.timeout = checkTimeout(timeout);
         return this;
@@ -111,7 +126,10 @@ public final class KvClientBuilder {
         return this;
     }
 
-    /** How often a connection with calls in flight is tested, and how long the test may take; zero: never. */
+    /**
+     * Sets how often a connection with calls in flight is pinged, and how long the answer may take. The default is 10 s. Watches leave a
+     * member that does not answer after about 4 s in any case. Zero turns both checks off.
+     */
     public KvClientBuilder keepAlive(Duration keepAlive) {
         if (!keepAlive.isZero() && keepAlive.compareTo(MIN_KEEP_ALIVE) < 0) {
             throw new IllegalArgumentException(
@@ -121,25 +139,25 @@ public final class KvClientBuilder {
         return this;
     }
 
-    /** How often and how fast a call is tried again. Default: {@link RetryPolicy#DEFAULT}. */
+    /** Sets how often and how soon a call is retried. The default is {@link RetryPolicy#DEFAULT}. */
     public KvClientBuilder retries(RetryPolicy retries) {
         this.retries = retries;
         return this;
     }
 
-    /** For endpoints with {@code https}; without it the JVM's trust store is used for them. */
+    /** Sets the certificates for {@code https} endpoints. The default is the JVM's trust store, without a client certificate. */
     public KvClientBuilder tls(ClientTls tls) {
         this.tls = tls;
         return this;
     }
 
-    /** False: NIO even where epoll is there, which starts faster. */
+    /** Sets whether epoll is used where it is available, which is the default. Without it the client uses NIO, and starts faster. */
     public KvClientBuilder nativeTransport(boolean nativeTransport) {
         this.nativeTransport = nativeTransport;
         return this;
     }
 
-    /** Threads of the event loop; one serves some hundred thousand calls a second. */
+    /** Sets the number of event loop threads. The default is one, which is enough for most applications. */
     public KvClientBuilder ioThreads(int ioThreads) {
         if (ioThreads < 1) {
             throw new IllegalArgumentException("ioThreads is " + ioThreads + "; it must be at least 1");
@@ -148,14 +166,19 @@ public final class KvClientBuilder {
         return this;
     }
 
-    /** Completes the futures; {@code Runnable::run} does so on the event loop, where nothing may block. */
+    /**
+     * Sets the executor that completes futures. The default is four threads of the client's own, which also run what this executor rejects.
+     * {@code Runnable::run} completes futures on the event loop, where nothing may block.
+     */
     public KvClientBuilder callbackExecutor(Executor executor) {
         this.callbackExecutor = executor;
         return this;
     }
 
     /**
-     * @throws IllegalArgumentException with one line if there is no endpoint or a TLS file cannot be used
+     * Creates the client, without connecting.
+     *
+     * @throws IllegalArgumentException if there is no endpoint, or a TLS file can't be used
      */
     public KvClient build() {
         if (endpoints.isEmpty() == channels.isEmpty()) {
@@ -182,7 +205,7 @@ public final class KvClientBuilder {
     }
 
     /**
-     * The user of all calls. The client logs in by itself, and again when its token is no longer valid. Has no effect
+     * Sets the user of all calls. The client logs in by itself, and again when its token is no longer valid. Has no effect
      * where auth is off.
      */
     public KvClientBuilder credentials(String user, String password) {
