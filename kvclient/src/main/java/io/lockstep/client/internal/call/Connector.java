@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Opens channels over the network, all on the client's own event loop. Any thread. */
@@ -38,7 +39,13 @@ public final class Connector {
         this.tls = tls == null ? null : sslContext(tls);
     }
 
-    ManagedChannel open(Endpoint endpoint) {
+    /** False: the user wants no tests of connections. */
+    boolean keepsAlive() {
+        return !keepAlive.isZero();
+    }
+
+    /** @param wasUsed see {@link Reconnection} */
+    ManagedChannel open(Endpoint endpoint, BooleanSupplier wasUsed) {
         NettyChannelBuilder builder = eventLoop
                 .channelTo(endpoint)
                 // Listeners only judge and hand on: see Call.
@@ -49,7 +56,7 @@ public final class Connector {
                 .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS)
                 // A larger answer than a limit here would look like a failed write.
                 .maxInboundMessageSize(Integer.MAX_VALUE);
-        if (!keepAlive.isZero()) {
+        if (keepsAlive()) {
             builder.keepAliveTime(keepAlive.toNanos(), TimeUnit.NANOSECONDS)
                     .keepAliveTimeout(keepAlive.toNanos(), TimeUnit.NANOSECONDS);
         }
@@ -59,7 +66,9 @@ public final class Connector {
         } else if (context != null) {
             builder.sslContext(context);
         }
-        return builder.build();
+        ManagedChannel channel = builder.build();
+        new Reconnection(channel, eventLoop.group(), wasUsed).start();
+        return channel;
     }
 
     private static SslContext sslContext(ClientTls tls) {

@@ -24,6 +24,7 @@ public final class Slot {
     private @Nullable Channel channel;
     private @Nullable ManagedChannel opened;
     private boolean closed;
+    private boolean used;
 
     /** Over the network. */
     public Slot(Endpoint endpoint, Connector connector, List<ClientInterceptor> interceptors) {
@@ -49,9 +50,10 @@ public final class Slot {
     }
 
     public synchronized Channel channel() {
+        used = true;
         Channel usable = channel;
         if (usable == null) {
-            ManagedChannel fresh = Objects.requireNonNull(connector).open(endpoint);
+            ManagedChannel fresh = Objects.requireNonNull(connector).open(endpoint, this::takeUsed);
             if (closed) {
                 fresh.shutdownNow();
             }
@@ -60,6 +62,12 @@ public final class Slot {
             channel = usable;
         }
         return usable;
+    }
+
+    private synchronized boolean takeUsed() {
+        boolean was = used;
+        used = false;
+        return was;
     }
 
     synchronized void shutdown() {
