@@ -163,24 +163,31 @@ public final class AsyncKeyspace {
         return delivery.of(port.txn(txn::toRequest), TxnResult::of);
     }
 
-    /** See {@link Keyspace#watch(String, Consumer)}. */
+    /**
+     * See {@link Keyspace#watch(String, Consumer)}. The future completes when the watch has started. If the server refuses the watch or does
+     * not answer within the client's timeout, the future fails and the watch is closed.
+     */
     public CompletableFuture<Watch> watch(String prefix, Consumer<WatchEvent> listener) {
         return watch(WatchOptions.prefix(prefix), listener, WatchEvents::report);
     }
 
-    /** See {@link Keyspace#watch(WatchOptions, Consumer, Consumer)}. */
+    /** See {@link Keyspace#watch(WatchOptions, Consumer, Consumer)}, and {@link #watch(String, Consumer)} for the future. */
     public CompletableFuture<Watch> watch(
             WatchOptions options, Consumer<WatchEvent> listener, Consumer<ClientException> ended) {
-        return CompletableFuture.completedFuture(new Watch(stream(options, listener, ended)));
+        return delivery.of(stream(options, listener, ended).startedOrClosed(), Watch::new, WatchStream::close);
     }
 
-    /** See {@link Keyspace#events(WatchOptions)}. */
+    /** See {@link Keyspace#events(WatchOptions)}. Subscribing does not block: {@code onSubscribe} is called when that would return. */
     public Flow.Publisher<WatchEvent> events(WatchOptions options) {
-        return new WatchPublisher(
-                (listener, ended) -> stream(options, listener, ended), caller.channels(), caller.listening());
+        return events(options, false);
     }
 
-    private WatchStream stream(WatchOptions options, Consumer<WatchEvent> listener, Consumer<ClientException> ended) {
+    Flow.Publisher<WatchEvent> events(WatchOptions options, boolean waits) {
+        return new WatchPublisher(
+                (listener, ended) -> stream(options, listener, ended), caller.channels(), caller.listening(), waits);
+    }
+
+    WatchStream stream(WatchOptions options, Consumer<WatchEvent> listener, Consumer<ClientException> ended) {
         Consumer<WatchEvent> noting = event -> {
             port.saw(event.revision());
             listener.accept(event);

@@ -3,6 +3,7 @@ package io.lockstep.client;
 import com.google.protobuf.ByteString;
 import io.lockstep.client.internal.call.Blocking;
 import io.lockstep.client.internal.keys.Port;
+import io.lockstep.client.internal.stream.WatchEvents;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
@@ -152,11 +153,14 @@ public final class Keyspace {
      * Watches all keys with this prefix, from now on. The listener runs on a thread that it may block. It gets each change once and in
      * order, also when the watch has to continue at another member.
      *
+     * <p>The watch sees every write that begins after this call has returned. If the cluster does not answer within the client's timeout,
+     * the call returns a watch that {@linkplain Watch#isStarted has not started} and keeps trying.
+     *
      * <p>If the watch ends other than by {@link Watch#close}, its failure goes to that thread's uncaught exception handler, which prints it
      * by default. {@link #watch(WatchOptions, Consumer, Consumer)} passes it to you.
      */
     public Watch watch(String prefix, Consumer<WatchEvent> listener) {
-        return await(keys -> keys.watch(prefix, listener));
+        return watch(WatchOptions.prefix(prefix), listener, WatchEvents::report);
     }
 
     /**
@@ -166,18 +170,21 @@ public final class Keyspace {
      *     ({@code OUT_OF_RANGE}), or the server refuses it. Lost members and connections do not end it
      */
     public Watch watch(WatchOptions options, Consumer<WatchEvent> listener, Consumer<ClientException> ended) {
-        return await(keys -> keys.watch(options, listener, ended));
+        return new Watch(async().stream(options, listener, ended).awaitStart());
     }
 
     /**
      * Returns a watch for reactive libraries and Kotlin's flows. Each subscriber has a watch of its own, from the time when it subscribes.
      * It gets as many events as it requests. While it requests none, a thread waits for it, and the events stay at the server.
      *
+     * <p>Subscribing waits for the watch to start, as {@link #watch(String, Consumer)} does. On a thread that must not block, use
+     * {@link AsyncKeyspace#events}.
+     *
      * <p>The stream fails with a {@link ClientException} when the watch does, see {@link #watch(WatchOptions, Consumer, Consumer)}. It
      * completes when the client is closed.
      */
     public Flow.Publisher<WatchEvent> events(WatchOptions options) {
-        return async().events(options);
+        return async().events(options, true);
     }
 
     /**

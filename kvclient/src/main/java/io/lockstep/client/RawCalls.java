@@ -60,11 +60,11 @@ public final class RawCalls {
     }
 
     /**
-     * Starts a watch, without waiting for the server. The client sets the watch id and the fragments itself.
+     * Starts a watch, and waits for it as {@link Keyspace#watch(String, Consumer)} does. The client sets the watch id and the fragments itself.
      *
-     * @param request with the first revision to be notified of; 0: what happens after the server has created the watch
+     * @param request with the first revision to be notified of; 0: the next write
      */
     public Watch watch(WatchCreateRequest request, WatchListener listener) {
-        return new Watch(WatchStream.start(caller, request, listener));
+        return new Watch(WatchStream.start(caller, request, listener).awaitStart());
     }
 }

@@ -4,7 +4,7 @@ import io.lockstep.client.internal.stream.WatchStream;
 
 /**
  * A running watch. Its listener gets each change once and in order, also when the watch has to continue at another member. Only a
- * compaction, a refusal and {@link #close} end it. Thread safe.
+ * compaction of changes that it has missed, a refusal and {@link #close} end it. Thread safe.
  */
 public final class Watch implements AutoCloseable {
     private final WatchStream stream;
@@ -14,14 +14,23 @@ public final class Watch implements AutoCloseable {
     }
 
     /**
-     * Asks how far the watch is, without blocking. If it is up to date, the listener gets an answer without events. Otherwise,
-     * and before the server has created the watch, nothing comes: ask again.
+     * Returns whether the watch has started: it sees every write that begins from then on. That is so when a blocking call returns it,
+     * unless the cluster did not answer within the client's timeout, the thread was interrupted, or the call was made on the client's
+     * event loop. The watch then keeps trying, and misses the writes before its start. If the server refuses it, it never starts.
+     */
+    public boolean isStarted() {
+        return stream.isStarted();
+    }
+
+    /**
+     * Asks up to which revision the watch has delivered all changes, without blocking. If it is up to date, the listener gets an answer
+     * without events. Otherwise, and while the watch is not connected, there is no answer: ask again.
      */
     public void askProgress() {
         stream.askProgress();
     }
 
-    /** Ends the notifications. One that runs at present continues. */
+    /** Stops the notifications. One that is running continues. */
     @Override
     public void close() {
         stream.close();

@@ -8,8 +8,8 @@ import java.util.Optional;
  *
  * @param keyValue the key as the change left it; a deleted one has no value
  * @param deleted whether the change deleted the key, or it ended with its lease
- * @param previous the key before the change, if {@link WatchOptions#previous} asked for that; empty: it did not exist, or that
- *     revision is compacted
+ * @param previous the key before the change, for a {@link Replica} and with {@link WatchOptions#previous}. It is empty if the key did not
+ *     exist, or if that revision is compacted
  */
 public record WatchEvent(KeyValue keyValue, boolean deleted, Optional<KeyValue> previous) {
     /** Converts etcd's message. */

@@ -3,11 +3,14 @@ package io.lockstep.client;
 import io.lockstep.api.WatchResponse;
 
 /**
- * Is notified of changes, one answer after the other, on a thread that it may block. The client requests the next
+ * Receives the answers of a {@linkplain RawCalls#watch raw watch}, one at a time, on a thread that it may block. The client requests the next
  * answer when the listener returns, so a slow one delays only its own watch.
  */
 public interface WatchListener {
-    /** Whole revisions, in order, each once; or, without events, how far the watch is (the header's revision). */
+    /**
+     * Receives the events of whole revisions, each once and in order. An answer without events comes only if you asked for progress: it
+     * says that all changes up to its header's revision were delivered.
+     */
     void onAnswer(WatchResponse answer);
 
     /**

@@ -4,7 +4,7 @@ import io.lockstep.api.WatchCreateRequest;
 import java.util.function.LongConsumer;
 
 /**
- * What to watch, and from when on. Immutable: each method returns a changed copy.
+ * What to watch, and from which revision. Immutable: each method returns a changed copy.
  *
  * <pre>{@code
  * WatchOptions.prefix("jobs/").from(found.served().revision() + 1).previous()
@@ -21,35 +21,35 @@ public final class WatchOptions {
         this.progress = progress;
     }
 
-    /** This one key. */
+    /** Selects one key. */
     public static WatchOptions key(String key) {
         return range(KeyRange.single(key));
     }
 
-    /** All keys that begin so; the empty prefix: all keys. */
+    /** Selects all keys with this prefix. The empty prefix selects all keys. */
     public static WatchOptions prefix(String prefix) {
         return range(KeyRange.prefix(prefix));
     }
 
-    /** All keys of the range. */
+    /** Selects all keys of the range. */
     public static WatchOptions range(KeyRange range) {
         return new WatchOptions(range, WatchCreateRequest.getDefaultInstance(), revision -> {});
     }
 
-    /** The first revision whose changes are of interest, a past one too; 0, the default: what happens from now on. */
+    /** Starts at this revision, which may be in the past. The default, 0, starts with the next write. */
     public WatchOptions from(long revision) {
         return new WatchOptions(
                 range, template.toBuilder().setStartRevision(revision).build(), progress);
     }
 
-    /** Each event has what the key was before. */
+    /** Adds the previous value of the key to each event. */
     public WatchOptions previous() {
         return new WatchOptions(range, template.toBuilder().setPrevKv(true).build(), progress);
     }
 
     /**
-     * Has the function called with the revision up to which all changes were delivered: after the events of each revision, and
-     * from time to time while nothing changes (by default of the servers, every ten minutes).
+     * Calls the function with the revision up to which all changes were delivered: after the events of each revision, and
+     * from time to time while nothing changes (every ten minutes, with the servers' default).
      */
     public WatchOptions progress(LongConsumer upTo) {
         return new WatchOptions(

@@ -37,12 +37,9 @@ class WatchEventsTest extends OnThreeNodes {
 
     @Test
     void watch_ofAPrefix_hearsWhatHappensBelowIt() {
-        // Until the watch has begun, it may miss a put.
         try (Watch watch = client.watch("plain/", heard::add)) {
-            await().atMost(PATIENCE).until(() -> {
-                put("plain/a", "1");
-                return !heard.isEmpty();
-            });
+            put("plain/a", "1");
+            awaitEvents(1);
         }
         assertThat(heard.get(0).key()).isEqualTo("plain/a");
         assertThat(heard.get(0).value()).isEqualTo("1");

@@ -40,6 +40,8 @@ public final class Channels {
     /** Channels to members that are asked by name. Any thread adds, the closing thread empties. */
     private final Map<Endpoint, Slot> others = new ConcurrentHashMap<>();
 
+    private final Map<Slot, Heartbeat> heartbeats = new ConcurrentHashMap<>();
+
     /** Calls between two attempts. The event loop and the closing thread remove them. */
     private final Set<Call<?, ?>> waiting = ConcurrentHashMap.newKeySet();
 
@@ -74,6 +76,19 @@ public final class Channels {
 
     int size() {
         return slots.size();
+    }
+
+    public List<Slot> slots() {
+        return slots;
+    }
+
+    public Heartbeat heartbeat(Slot slot) {
+        return heartbeats.computeIfAbsent(slot, own -> new Heartbeat(this, own));
+    }
+
+    /** False: streams have no other endpoint to go to, or the user wants no tests of connections. */
+    boolean leavesSilentMembers() {
+        return slots.size() > 1 && connector.keepsAlive();
     }
 
     public Slot current() {

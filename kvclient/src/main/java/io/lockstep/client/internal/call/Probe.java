@@ -7,45 +7,34 @@ import io.grpc.Metadata;
 import io.grpc.Status;
 import io.lockstep.api.KVGrpc;
 import io.lockstep.api.RangeRequest;
-import io.lockstep.api.RangeResponse;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /**
  * Measures how near an endpoint is by a stale count of one key, which no user waits for. At most one per endpoint is in
  * flight.
  */
-final class Probe extends ClientCall.Listener<RangeResponse> {
-    private static final long TIMEOUT_SECONDS = 1;
-    private static final RangeRequest REQUEST = RangeRequest.newBuilder()
+final class Probe {
+    static final RangeRequest REQUEST = RangeRequest.newBuilder()
             .setKey(ByteString.copyFrom(new byte[1]))
             .setCountOnly(true)
             .setSerializable(true)
             .build();
+    private static final long TIMEOUT_SECONDS = 1;
 
-    private final Slot slot;
-    private final HandOverMark mark;
-
-    private Probe(Slot slot, HandOverMark mark) {
-        this.slot = slot;
-        this.mark = mark;
-    }
+    private Probe() {}
 
     static void send(Slot slot) {
         HandOverMark mark = new HandOverMark();
-        ClientCall<RangeRequest, RangeResponse> call = slot.channel()
-                .newCall(
-                        KVGrpc.getRangeMethod(),
-                        CallOptions.DEFAULT
-                                .withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS)
-                                .withStreamTracerFactory(mark));
-        call.start(new Probe(slot, mark), new Metadata());
-        call.request(2);
-        call.sendMessage(REQUEST);
-        call.halfClose();
+        CallOptions options = CallOptions.DEFAULT
+                .withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                .withStreamTracerFactory(mark);
+        var unused = status(() -> slot.channel().newCall(KVGrpc.getRangeMethod(), options), new Metadata(), REQUEST)
+                .thenAccept(status -> measured(slot, mark, status));
     }
 
-    @Override
-    public void onClose(Status status, Metadata trailers) {
+    private static void measured(Slot slot, HandOverMark mark, Status status) {
         long now = System.nanoTime();
         boolean reached = Failure.of(status, false, mark.isSet()).evidence() == Failure.Evidence.SERVER;
         if (status.isOk() || reached) {
@@ -54,5 +43,27 @@ final class Probe extends ClientCall.Listener<RangeResponse> {
         } else {
             slot.nearness().failed(now);
         }
+    }
+
+    /** Sends one request, and returns only how the call has ended. The future never fails. */
+    static <Q, A> CompletableFuture<Status> status(Supplier<ClientCall<Q, A>> newCall, Metadata headers, Q request) {
+        CompletableFuture<Status> ended = new CompletableFuture<>();
+        try {
+            ClientCall<Q, A> call = newCall.get();
+            call.start(
+                    new ClientCall.Listener<>() {
+                        @Override
+                        public void onClose(Status status, Metadata trailers) {
+                            ended.complete(status);
+                        }
+                    },
+                    headers);
+            call.request(2);
+            call.sendMessage(request);
+            call.halfClose();
+        } catch (RuntimeException ofAnInterceptor) {
+            ended.complete(Status.UNAVAILABLE.withDescription(Failure.NOT_SENT).withCause(ofAnInterceptor));
+        }
+        return ended;
     }
 }

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class WatchEvents implements WatchListener {
     /** As etcd says it. */
-    private static final String COMPACTED = "etcdserver: mvcc: required revision has been compacted";
+    static final String COMPACTED = "etcdserver: mvcc: required revision has been compacted";
 
     private final Caller caller;
     private final Consumer<WatchEvent> listener;

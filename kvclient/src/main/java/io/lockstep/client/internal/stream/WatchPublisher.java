@@ -8,8 +8,12 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Flow;
 import java.util.function.Consumer;
 
-/** Starts a watch for each subscriber. */
-public record WatchPublisher(Source source, Channels channels, Executor executor)
+/**
+ * Starts a watch for each subscriber, which gets its subscription when the watch has started.
+ *
+ * @param waits whether {@link #subscribe} blocks until then
+ */
+public record WatchPublisher(Source source, Channels channels, Executor executor, boolean waits)
         implements Flow.Publisher<WatchEvent> {
     /** Starts a watch. */
     @FunctionalInterface

@@ -39,17 +39,34 @@ final class WatchSubscription implements Flow.Subscription {
 
     void start() {
         publisher.channels().register(clientCloses);
-        subscriber.onSubscribe(this);
-        WatchStream started =
-                isOver() ? null : publisher.source().watch(this::next, failure -> end(to -> to.onError(failure)));
-        boolean unwanted;
+        WatchStream started;
+        try {
+            started = publisher.source().watch(this::next, failure -> end(to -> to.onError(failure)));
+        } catch (RuntimeException ofAnInterceptor) {
+            closeWatch();
+            throw ofAnInterceptor;
+        }
         synchronized (this) {
             watch = started;
-            unwanted = over;
         }
-        release();
-        if (unwanted) {
-            closeWatch();
+        if (publisher.waits()) {
+            started.awaitStart();
+            subscribe();
+        } else {
+            var unused = started.whenStarted()
+                    .whenComplete((same, failure) -> publisher.executor().execute(this::subscribe));
+        }
+    }
+
+    /** The first signal. Events wait for it. */
+    private void subscribe() {
+        try {
+            subscriber.onSubscribe(this);
+        } catch (RuntimeException mistake) {
+            cancel();
+            throw mistake;
+        } finally {
+            release();
         }
     }
 
@@ -144,10 +161,6 @@ final class WatchSubscription implements Flow.Subscription {
             // Not here: the subscriber may be in the middle of its own call of request.
             publisher.executor().execute(() -> signal.to(subscriber));
         }
-    }
-
-    private synchronized boolean isOver() {
-        return over;
     }
 
     private void closeWatch() {

@@ -1,0 +1,245 @@
+package io.lockstep.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import com.google.protobuf.ByteString;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
+import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.lockstep.api.WatchCreateRequest;
+import io.lockstep.api.WatchResponse;
+import io.lockstep.node.embedded.EmbeddedCluster;
+import java.time.Duration;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Flow;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** From which revision a watch starts, and from which it continues. */
+@Tag("cluster")
+@Timeout(180)
+final class WatchStartTest {
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+    private static EmbeddedCluster cluster;
+
+    /** The highest revision in the watch answers that the client has received. */
+    private final AtomicLong answeredUpTo = new AtomicLong();
+
+    private final KvClient client = KvClient.builder()
+            .endpoints(cluster.endpoints())
+            .timeout(TIMEOUT)
+            .retries(new RetryPolicy(1000, 1000, Duration.ofMillis(25), Duration.ofMillis(200)))
+            .interceptors(new Answers())
+            .build();
+    private final Keyspace keys = client.keys();
+    private final BlockingQueue<String> heard = new LinkedBlockingQueue<>();
+
+    @BeforeAll
+    static void startCluster() {
+        cluster = EmbeddedCluster.start(1);
+    }
+
+    @AfterAll
+    static void stopCluster() {
+        cluster.close();
+    }
+
+    @AfterEach
+    void closeClient() {
+        client.close();
+    }
+
+    private void hear(WatchEvent event) {
+        heard.add(event.value());
+    }
+
+    @Test
+    void watch_thatHasReturned_seesTheNextPut() throws InterruptedException {
+        try (Watch watch = keys.watch("next/", this::hear)) {
+            assertThat(watch.isStarted()).isTrue();
+            keys.put("next/a", "first");
+
+            assertThat(heard.take()).isEqualTo("first");
+        }
+    }
+
+    @Test
+    void asyncWatchAndSubscription_memberHasNotAnswered_waitForIt() throws InterruptedException {
+        Subscriber subscriber = new Subscriber();
+        CompletableFuture<Watch> watch;
+        cluster.pause(0);
+        try {
+            watch = keys.async().watch("paused/", this::hear);
+            keys.async().events(WatchOptions.prefix("paused/")).subscribe(subscriber);
+
+            assertThat(watch).isNotDone();
+            assertThat(subscriber.subscribed).isNotDone();
+        } finally {
+            cluster.resume(0);
+        }
+        assertThat(watch.join().isStarted()).isTrue();
+        subscriber.subscribed.join();
+        keys.put("paused/a", "first");
+
+        assertThat(heard.take()).isEqualTo("first");
+        assertThat(heard.take()).isEqualTo("first");
+    }
+
+    @Test
+    void subscribe_thatHasReturned_seesTheNextPut() throws InterruptedException {
+        keys.events(WatchOptions.prefix("flow/")).subscribe(new Subscriber());
+        assertThat(answeredUpTo).doesNotHaveValue(0);
+        keys.put("flow/a", "first");
+
+        assertThat(heard.take()).isEqualTo("first");
+    }
+
+    @Test
+    void watch_clusterIsDown_blockingFormKeepsTryingAndAsyncFormFails() throws InterruptedException {
+        Keyspace impatient = keys.withTimeout(Duration.ofMillis(200));
+        Watch watch;
+        cluster.stop(0);
+        try {
+            watch = impatient.watch("down/", this::hear);
+
+            assertThat(watch.isStarted()).isFalse();
+            assertThatThrownBy(impatient.async().watch("down/", this::hear)::join)
+                    .cause()
+                    .isInstanceOf(DefiniteFailure.class)
+                    .hasMessageContaining("the watch did not start within 200 ms");
+        } finally {
+            cluster.restart(0);
+        }
+        await().atMost(TIMEOUT).until(watch::isStarted);
+        keys.put("down/a", "first");
+
+        assertThat(heard.take()).isEqualTo("first");
+    }
+
+    @Test
+    void asyncWatch_refused_fails() {
+        CompletableFuture<ClientException> ended = new CompletableFuture<>();
+
+        CompletableFuture<Watch> watch =
+                keys.async().watch(WatchOptions.range(KeyRange.between("b", "a")), this::hear, ended::complete);
+
+        assertThatThrownBy(watch::join).cause().hasMessage("mvcc: watcher range is empty");
+        assertThat(ended.join()).hasMessage("mvcc: watcher range is empty");
+    }
+
+    @Test
+    void watch_onTheEventLoop_returnsAtOnceAndStartsLater() {
+        CompletableFuture<Watch> watch = new CompletableFuture<>();
+
+        var unused = client.caller()
+                .channels()
+                .later(
+                        0,
+                        () -> watch.complete(
+                                keys.withTimeout(Duration.ofDays(1)).watch("loop/", this::hear)));
+
+        await().atMost(TIMEOUT).until(() -> watch.isDone() && watch.join().isStarted());
+    }
+
+    @Test
+    void idleWatch_afterACompactionAndARestart_continuesAndShowsOnlyProgressThatWasAskedFor()
+            throws InterruptedException {
+        WatchCreateRequest request = WatchCreateRequest.newBuilder()
+                .setKey(ByteString.copyFromUtf8("idle"))
+                .build();
+        Watch watch = client.raw().watch(request, new Raw());
+        keys.put("other", "1");
+        long compacted = keys.put("other", "2").revision().orElseThrow();
+        client.maintenance().compact(compacted, false).join();
+        await().atMost(TIMEOUT).until(() -> answeredUpTo.get() >= compacted);
+
+        cluster.restart(0);
+        var unused = keys.get("idle"); // a write on the old connection would have an unknown outcome
+        keys.put("idle", "new");
+
+        assertThat(heard.take()).isEqualTo("1 events");
+        await().atMost(TIMEOUT).until(() -> {
+            watch.askProgress();
+            return heard.contains("0 events");
+        });
+    }
+
+    private final class Raw implements WatchListener {
+        @Override
+        public void onAnswer(WatchResponse answer) {
+            heard.add(answer.getEventsCount() + " events");
+        }
+
+        @Override
+        public void onCompacted(WatchResponse answer) {
+            heard.add("compacted");
+        }
+
+        @Override
+        public void onRefused(String reason) {
+            heard.add(reason);
+        }
+    }
+
+    private final class Subscriber implements Flow.Subscriber<WatchEvent> {
+        final CompletableFuture<Boolean> subscribed = new CompletableFuture<>();
+
+        @Override
+        public void onSubscribe(Flow.Subscription subscription) {
+            subscription.request(1);
+            subscribed.complete(true);
+        }
+
+        @Override
+        public void onNext(WatchEvent event) {
+            hear(event);
+        }
+
+        @Override
+        public void onError(Throwable failure) {
+            heard.add(failure.toString());
+        }
+
+        @Override
+        public void onComplete() {}
+    }
+
+    private final class Answers implements ClientInterceptor {
+        @Override
+        public <Q, A> ClientCall<Q, A> interceptCall(MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
+            return new SimpleForwardingClientCall<>(next.newCall(method, options)) {
+                @Override
+                public void start(Listener<A> listener, Metadata headers) {
+                    super.start(noting(listener), headers);
+                }
+            };
+        }
+
+        private <A> ClientCall.Listener<A> noting(ClientCall.Listener<A> listener) {
+            return new SimpleForwardingClientCallListener<>(listener) {
+                @Override
+                public void onMessage(A message) {
+                    if (message instanceof WatchResponse answer) {
+                        answeredUpTo.accumulateAndGet(answer.getHeader().getRevision(), Math::max);
+                    }
+                    super.onMessage(message);
+                }
+            };
+        }
+    }
+}
