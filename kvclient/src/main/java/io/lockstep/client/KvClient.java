@@ -14,9 +14,11 @@ import io.lockstep.api.StatusResponse;
 import io.lockstep.api.TxnRequest;
 import io.lockstep.api.TxnResponse;
 import io.lockstep.api.WatchCreateRequest;
+import io.lockstep.client.internal.call.Blocking;
 import io.lockstep.client.internal.call.Caller;
 import io.lockstep.client.internal.call.Futures;
 import io.lockstep.client.internal.keys.DirectPort;
+import io.lockstep.client.internal.stream.ConnectionMonitor;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -39,8 +41,14 @@ import java.util.function.Consumer;
 public final class KvClient implements AutoCloseable {
     private final Parts parts;
     private final List<Endpoint> endpoints;
+    private final ConnectionMonitor connection;
 
     KvClient(Parts parts, List<Endpoint> endpoints) {
+        this(parts, endpoints, new ConnectionMonitor(parts.caller()));
+    }
+
+    private KvClient(Parts parts, List<Endpoint> endpoints, ConnectionMonitor connection) {
+        this.connection = connection;
         this.parts = parts;
         this.endpoints = endpoints;
     }
@@ -110,9 +118,27 @@ public final class KvClient implements AutoCloseable {
         return endpoints;
     }
 
+    /**
+     * Adds a listener for the state of the connection. It gets the present state as soon as that is known, and then each change, on a thread
+     * that it may block. An outage is reported after 3 to 7 s, so an election or the loss of one member is not. Closing the client is no change.
+     *
+     * <p>While there are listeners, the client sends one small read a second, so it also notices an outage while you make no calls.
+     */
+    public Registration onConnectionChange(Consumer<ConnectionState> listener) {
+        return connection.add(listener);
+    }
+
+    /**
+     * Returns the state of the connection. While there is a {@linkplain #onConnectionChange listener}, it is known at once. Otherwise this
+     * blocks to ask the cluster, for up to 6 s if that is down.
+     */
+    public ConnectionState connectionState() {
+        return Blocking.await(connection::state);
+    }
+
     /** Returns the same client with another limit for the time that a call may take. Closing one closes both. */
     public KvClient withTimeout(Duration timeout) {
-        return new KvClient(parts.withTimeout(KvClientBuilder.checkTimeout(timeout)), endpoints);
+        return new KvClient(parts.withTimeout(KvClientBuilder.checkTimeout(timeout)), endpoints, connection);
     }
 
     /**

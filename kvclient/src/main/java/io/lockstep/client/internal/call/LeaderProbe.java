@@ -1,0 +1,46 @@
+package io.lockstep.client.internal.call;
+
+import io.grpc.CallOptions;
+import io.grpc.Metadata;
+import io.grpc.Status;
+import io.lockstep.api.KVGrpc;
+import io.lockstep.api.RangeRequest;
+import io.lockstep.client.ConnectionState;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Asks whether an endpoint can serve a linearizable read. It needs no user: servers check for a leader before they check permissions, so
+ * a refusal of the user is as good as an answer.
+ */
+public final class LeaderProbe {
+    private static final long TIMEOUT_MILLIS = 1500;
+    private static final RangeRequest REQUEST =
+            Probe.REQUEST.toBuilder().setSerializable(false).build();
+
+    private LeaderProbe() {}
+
+    /** The future completes on the event loop, and never fails. */
+    public static CompletableFuture<ConnectionState> send(Channels channels, Slot slot) {
+        HandOverMark mark = new HandOverMark();
+        CallOptions options = CallOptions.DEFAULT
+                .withDeadlineAfter(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
+                .withStreamTracerFactory(mark);
+        Metadata headers = new Metadata();
+        headers.put(Attempt.HAS_LEADER, "true");
+        return Probe.status(() -> slot.channel().newCall(KVGrpc.getRangeMethod(), options), headers, REQUEST)
+                .thenApply(status -> {
+                    channels.dropsToken(status.getDescription()); // or etcd logs a warning for each probe
+                    return status.isOk() ? ConnectionState.CONNECTED : judge(Failure.of(status, false, mark.isSet()));
+                });
+    }
+
+    private static ConnectionState judge(Failure failure) {
+        if (failure.evidence() != Failure.Evidence.SERVER) {
+            return ConnectionState.DISCONNECTED;
+        }
+        boolean unavailable =
+                failure.code() == Status.Code.UNAVAILABLE || failure.retry() == Failure.Retry.NEXT_ENDPOINT;
+        return unavailable ? ConnectionState.NO_LEADER : ConnectionState.CONNECTED;
+    }
+}

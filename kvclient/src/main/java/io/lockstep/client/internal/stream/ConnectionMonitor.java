@@ -1,0 +1,129 @@
+package io.lockstep.client.internal.stream;
+
+import io.lockstep.client.ConnectionState;
+import io.lockstep.client.Registration;
+import io.lockstep.client.internal.call.Caller;
+import io.lockstep.client.internal.call.Channels;
+import io.lockstep.client.internal.call.LeaderProbe;
+import io.lockstep.client.internal.call.Slot;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds out the state of the connection, with a round of probes each second, for as long as somebody wants to know it. A round asks the
+ * endpoint that served the round before; if there is none, it asks all endpoints at once. {@link RecentRounds} judges the results.
+ *
+ * <p>Locked between the event loop and the user's threads.
+ */
+public final class ConnectionMonitor {
+    private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /** Listeners that are this far behind skip states until they have caught up. */
+    private static final int MAX_QUEUED = 64;
+
+    private final Channels channels;
+    private final Listeners<ConnectionState> listeners;
+    private final RecentRounds rounds = new RecentRounds();
+
+    /** Completes when the state is known; null: no rounds are made. */
+    private @Nullable CompletableFuture<ConnectionState> known;
+
+    private @Nullable ConnectionState published;
+    private boolean closed;
+
+    private record Result(ConnectionState state, List<Slot> askNext) {}
+
+    public ConnectionMonitor(Caller caller) {
+        this.channels = caller.channels();
+        this.listeners = new Listeners<>(caller.listening(), state -> 1, MAX_QUEUED);
+        channels.register(this::close);
+    }
+
+    public synchronized Registration add(Consumer<ConnectionState> listener) {
+        Registration added = listeners.add(listener, published);
+        var unused = state();
+        return added;
+    }
+
+    /** Starts the rounds if necessary. The future completes on the event loop, and never fails. */
+    public synchronized CompletableFuture<ConnectionState> state() {
+        Optional<ConnectionState> state = closed ? Optional.of(ConnectionState.DISCONNECTED) : rounds.state();
+        if (state.isPresent()) {
+            return CompletableFuture.completedFuture(state.get());
+        }
+        if (known == null) {
+            known = new CompletableFuture<>();
+            var unused = channels.later(0, () -> round(channels.slots()));
+        }
+        return known.copy();
+    }
+
+    private void round(List<Slot> slots) {
+        long start = System.nanoTime();
+        var unused = ask(slots).thenAccept(result -> {
+            if (note(result.state())) {
+                long pause = PERIOD_NANOS - (System.nanoTime() - start);
+                var unusedTimer = channels.later(Math.max(0, pause), () -> round(result.askNext()));
+            }
+        });
+    }
+
+    /** Completes with the first endpoint that serves, or when all have failed. */
+    private CompletableFuture<Result> ask(List<Slot> slots) {
+        CompletableFuture<Result> result = new CompletableFuture<>();
+        List<ConnectionState> failed = new ArrayList<>();
+        for (Slot slot : slots) {
+            var unused = LeaderProbe.send(channels, slot).thenAccept(state -> {
+                if (state == ConnectionState.CONNECTED) {
+                    result.complete(new Result(state, List.of(slot)));
+                    return;
+                }
+                synchronized (this) {
+                    failed.add(state);
+                    if (failed.size() == slots.size()) {
+                        result.complete(new Result(Collections.min(failed), channels.slots()));
+                    }
+                }
+            });
+        }
+        return result;
+    }
+
+    /** Returns whether another round is needed. */
+    private synchronized boolean note(ConnectionState result) {
+        if (closed || known == null) {
+            return false;
+        }
+        rounds.add(result);
+        ConnectionState state = rounds.state().orElse(null);
+        if (state == null) {
+            return true;
+        }
+        known.complete(state);
+        if (listeners.isEmpty()) {
+            known = null;
+            published = null;
+            rounds.clear();
+            return false;
+        }
+        if (state != published && !listeners.isFull()) {
+            published = state;
+            listeners.publish(state);
+        }
+        return true;
+    }
+
+    private synchronized void close() {
+        closed = true;
+        listeners.close();
+        if (known != null) {
+            known.complete(ConnectionState.DISCONNECTED);
+        }
+    }
+}
