@@ -6,8 +6,8 @@ import io.lockstep.client.internal.keys.Port;
 import io.lockstep.client.internal.once.Additions;
 
 /**
- * A number that many clients add to. It is stored as decimal text under its own name, so every client can read it. What this
- * client needs to add exactly once is stored below the name with {@code .counter/}, and disappears by itself. Thread safe.
+ * A number that many clients add to. It is stored as decimal text under its own name, so every client can read it. To add
+ * exactly once, a client also writes short-lived keys with the prefix {@code NAME.counter/}. Thread safe.
  */
 public final class Counter {
     private final Keyspace keys;
@@ -29,9 +29,9 @@ public final class Counter {
      * Adds to the number, which starts at 0, and returns the sum. The addition happens exactly once, also if a member dies
      * meanwhile.
      *
-     * @param delta below 0 to subtract
+     * @param delta negative to subtract
      * @throws DefiniteFailure if nothing was added
-     * @throws UnknownOutcome if the cluster could not be reached for minutes, and may have got the addition before
+     * @throws UnknownOutcome if the cluster could not be reached for minutes, and may have received the addition before that
      */
     public long add(long delta) {
         Additions.Sum sum = Blocking.await(() -> parts.additions().add(parts.once(), place, delta));
@@ -39,7 +39,7 @@ public final class Counter {
         return sum.number();
     }
 
-    /** The number, read linearizably; 0: nobody has added to it. */
+    /** Reads the number, linearizably. It is 0 if nobody has added to it. */
     public long get() {
         return keys.read(place.name())
                 .first()

@@ -22,7 +22,7 @@ public final class Op {
         return put(key, value, PutOptions.DEFAULT);
     }
 
-    /** Writes the key; when the transaction is acknowledged, {@link Txn#ack} says. */
+    /** Writes the key with these options. Their acknowledgement is ignored: set it with {@link Txn#ack}. */
     public static Op put(ByteString key, ByteString value, PutOptions options) {
         PutRequest request = options.toRequest(key, value);
         return new Op(prefix ->
@@ -34,12 +34,12 @@ public final class Op {
         return put(key, value, PutOptions.DEFAULT);
     }
 
-    /** Writes the key; when the transaction is acknowledged, {@link Txn#ack} says. */
+    /** Writes the key with these options. Their acknowledgement is ignored: set it with {@link Txn#ack}. */
     public static Op put(String key, String value, PutOptions options) {
         return put(ByteString.copyFromUtf8(key), ByteString.copyFromUtf8(value), options);
     }
 
-    /** @param options its consistency does not matter here: a transaction reads the state it runs on */
+    /** Reads the key, or the range that the options select. A transaction reads the state that it runs on, so leave the consistency as it is. */
     public static Op get(ByteString key, GetOptions options) {
         RangeRequest request = options.toRequest(key);
         return new Op(prefix ->
@@ -56,7 +56,7 @@ public final class Op {
         return get(key, GetOptions.DEFAULT);
     }
 
-    /** @param options its consistency does not matter here: a transaction reads the state it runs on */
+    /** Reads the key, or the range that the options select. A transaction reads the state that it runs on, so leave the consistency as it is. */
     public static Op get(String key, GetOptions options) {
         return get(ByteString.copyFromUtf8(key), options);
     }
@@ -79,13 +79,13 @@ public final class Op {
                 .build());
     }
 
-    /** A transaction inside this one; all of it is one revision. */
+    /** Runs a nested transaction. Its changes have the same revision as those of the outer one. */
     public static Op txn(Txn txn) {
         return new Op(prefix ->
                 RequestOp.newBuilder().setRequestTxn(txn.toRequest(prefix)).build());
     }
 
-    /** Returns the step as a keyspace with this prefix means it. No other keyspace adds its prefix to that. */
+    /** Returns the step with this prefix added to its keys. No keyspace adds another one. */
     Op in(Prefix prefix) {
         RequestOp stored = toMessage(prefix);
         return new Op(other -> stored);

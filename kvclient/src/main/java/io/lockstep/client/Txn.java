@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * A transaction: if all conditions hold, the steps of {@code then} run, else those of {@code otherwise}; whatever they
- * change is one revision. Immutable: each method returns a changed copy.
+ * A transaction: if all conditions hold, the steps of {@code then} run, else those of {@code otherwise}. All of
+ * its changes have the same revision. Immutable: each method returns a changed copy.
  *
  * <pre>{@code
  * keys.commit(Txn.when(Compare.missing("owner")).then(Op.put("owner", "me")).otherwise(Op.get("owner")));
@@ -86,7 +86,7 @@ public final class Txn {
         return request.build();
     }
 
-    /** Returns the transaction as a keyspace with this prefix means it. */
+    /** Returns the transaction with this prefix added to its keys. No keyspace adds another one. */
     Txn in(Prefix prefix) {
         return new Txn(
                 conditions.stream().map(condition -> condition.in(prefix)).toList(),

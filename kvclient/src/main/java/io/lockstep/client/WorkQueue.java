@@ -2,127 +2,159 @@ package io.lockstep.client;
 
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
-import io.lockstep.api.mvcc.KeyValue;
 import io.lockstep.client.internal.call.Blocking;
 import io.lockstep.client.internal.call.Caller;
 import io.lockstep.client.internal.keys.Port;
 import io.lockstep.client.internal.keys.Prefix;
 import io.lockstep.client.internal.once.Mark;
-import io.lockstep.client.internal.once.OnceCaller;
 import io.lockstep.client.internal.once.OnceTxn;
+import io.lockstep.client.internal.once.Outcome;
+import io.lockstep.client.internal.once.TimerLease;
+import io.lockstep.client.internal.queue.Hold;
 import io.lockstep.client.internal.queue.QueueKeys;
+import io.lockstep.client.internal.queue.Taken;
 import io.lockstep.client.internal.queue.Taking;
+import io.lockstep.client.internal.queue.Worker;
+import io.lockstep.client.internal.queue.WorkerRules;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
+import java.util.function.Function;
 
 /**
- * Items that are each worked on by one taker at a time, the oldest first. An item stays in the queue until its taker has
- * finished it, and comes back if the taker's lease ends before. All of it is stored below the name with {@code .queue/}.
+ * A queue that gives each item to one consumer at a time, the oldest first. An item stays in the queue until its consumer has finished it,
+ * and comes back if the consumer's lease ends before that. All keys of the queue have the prefix {@code NAME.queue/}. The calls block.
  * Thread safe.
  *
  * <pre>{@code
  * queue.add("sweep");
- * WorkQueue.Item item = queue.take(lease, Duration.ofMinutes(1)).orElseThrow();
- * item.done(Txn.of(Op.put("swept", "yes")));   // both or neither, and only if nobody else has the item meanwhile
+ * queue.worker(WorkerOptions.DEFAULT, item -> System.out.println(item.value())).start();
  * }</pre>
  */
 public final class WorkQueue {
     private static final ByteString DONE = ByteString.copyFromUtf8("done");
     private static final ByteString KEPT = ByteString.copyFromUtf8("kept");
 
-    private final Keyspace keyspace;
-    private final OnceCaller once;
+    private final Parts parts;
     private final Caller caller;
     private final Port port;
-    private final Prefix prefix;
     private final QueueKeys keys;
+    private final Taking.Source source;
 
     WorkQueue(Parts parts, Port port, String name) {
-        this.keyspace = new Keyspace(parts, port);
-        this.once = parts.once();
-        this.caller = parts.caller();
-        this.port = port;
-        this.prefix = port.prefix();
-        this.keys = QueueKeys.of(prefix, name);
+        this(parts, port, QueueKeys.of(port.prefix(), name));
     }
 
-    /** An item that was taken. */
-    public final class Item {
-        private final Taking.Taken taken;
-        private final Lease lease;
+    private WorkQueue(Parts parts, Port port, QueueKeys keys) {
+        this.parts = parts;
+        this.caller = parts.caller();
+        this.port = port;
+        this.keys = keys;
+        this.source = new Taking.Source(parts.once(), keys);
+    }
 
-        private Item(Taking.Taken taken, Lease lease) {
+    /**
+     * Why an item became a dead letter.
+     *
+     * @param attempts how often it was tried
+     * @param error the class and message of the last attempt's exception, or why that attempt ended without one; at most 1,000 characters
+     */
+    public record Failure(int attempts, String error) {}
+
+    /** An item that a consumer has taken. */
+    public final class Item {
+        private final Taken taken;
+        private final Hold hold;
+
+        private Item(Taken taken) {
             this.taken = taken;
-            this.lease = lease;
+            this.hold = taken.hold();
+            port.saw(hold.claimed());
         }
 
-        /** The value as text. */
+        /** Returns the value as text. */
         public String value() {
             return taken.value().toStringUtf8();
         }
 
-        /** The value as bytes. */
+        /** Returns the value as bytes. */
         public ByteString bytes() {
             return taken.value();
         }
 
-        /** The value as the application's own type. */
+        /** Returns the value as one of your own types. */
         public <V> V value(Codec<V> codec) {
             return codec.decode(taken.value().toByteArray());
         }
 
-        /** Returns a condition that is true as long as the item is this taker's. It works in the transactions of every keyspace. */
+        /** Returns which attempt this is, from 1. Attempts of consumers that have died count too. */
+        public int attempt() {
+            return taken.attempt();
+        }
+
+        /** Returns why the item has failed, if it was taken from the {@link WorkQueue#deadLetters}. Otherwise it is empty. */
+        public Optional<Failure> failure() {
+            return taken.failure();
+        }
+
+        /** Returns a condition that is true as long as this consumer has the item. It works in the transactions of every keyspace. */
         public Compare held() {
-            return isHeld().whole();
+            return hold.isHeld().whole();
         }
 
         /**
          * Removes the item from the queue.
          *
-         * @throws DefiniteFailure if the item is no longer this taker's: the lease has ended, or the item is finished
+         * @throws DefiniteFailure if this consumer no longer has the item
          */
         public void done() {
             var unused = done(Txn.of());
         }
 
         /**
-         * Runs a transaction and removes the item from the queue, both or neither. It happens once, also if a member dies
-         * meanwhile.
+         * Runs a transaction and removes the item from the queue, both or neither. It happens exactly once, even if a member dies meanwhile.
          *
-         * @return false: a condition of the transaction did not hold, so its {@code otherwise} has run, and the item is still
-         *     this taker's
-         * @throws DefiniteFailure if the item is no longer this taker's: the lease has ended, or the item is finished
+         * @return false if a condition of the transaction did not hold. Then its {@code otherwise} has run, and this consumer still has the
+         *     item
+         * @throws DefiniteFailure if this consumer no longer has the item
          */
         public boolean done(Txn own) {
-            Txn stored = own.in(prefix);
-            Optional<KeyValue> finished = await(() -> once.run(
-                    keys.marks(),
-                    mark -> Txn.when(mark.isUnchanged(), isHeld()).then(finish(stored, mark)),
-                    () -> false));
-            if (finished.isEmpty()) {
+            taken.noteUnfinished("item.done(txn) failed, and the handler returned all the same");
+            Txn stored = own.in(port.prefix());
+            Outcome outcome = write(mark -> OnceTxn.withAckOf(stored, finish(stored, mark)));
+            if (!outcome.happened()) {
                 throw caller.refusal(
                         Status.Code.FAILED_PRECONDITION,
-                        "the item is no longer this taker's: the lease has ended, or the item is finished");
+                        "this consumer no longer has the item: its lease has ended, or the item was finished or released");
             }
-            port.saw(finished.get().getModRevision());
-            return finished.get().getValue().equals(DONE);
+            if (!outcome.note().equals(DONE)) {
+                taken.noteUnfinished("a condition of item.done(txn) did not hold");
+                return false;
+            }
+            taken.noteFinished();
+            return true;
         }
 
-        private Op finish(Txn own, Mark mark) {
-            return Op.txn(
-                    own.then(Op.delete(keys.item(taken.id())), Op.delete(keys.claim(taken.id())), mark.change(DONE))
-                            .otherwise(mark.change(KEPT)));
+        private Txn finish(Txn own, Mark mark) {
+            Txn both = own.then(hold.removal()).then(mark.change(DONE)).otherwise(mark.change(KEPT));
+            return Txn.when(mark.isUnchanged(), hold.isHeld()).then(Op.txn(both));
         }
 
-        private Compare isHeld() {
-            return Taking.isHeld(keys, taken.id(), taken.claimed());
-        }
-
-        /** Gives the item back unfinished: it is the next one that is taken. Waits for that for at most a few seconds. */
+        /**
+         * Releases the item unfinished, with a delay, so that an item that always fails does not block the others. The delay is that of
+         * {@link WorkerOptions#DEFAULT}: a second after the first attempt, doubling up to five minutes.
+         */
         public void release() {
-            Blocking.farewell(Taking.release(caller, keys, lease.kept(), taken.id(), taken.claimed()));
+            release(WorkerOptions.DEFAULT.rules().delayAfter(attempt()));
+        }
+
+        /**
+         * Releases the item unfinished. It keeps its place, but nobody can take it during the delay; see {@link WorkQueue#add(ByteString,
+         * Duration)}. This waits for at most a few seconds, and then continues in the background.
+         */
+        public void release(Duration delay) {
+            Blocking.farewell(taken.release(WorkerRules.checkDelay(delay)));
         }
     }
 
@@ -131,65 +163,140 @@ public final class WorkQueue {
         add(ByteString.copyFromUtf8(value));
     }
 
-    /** Adds a value of the application's own type; see {@link #add(ByteString)}. */
+    /** Adds a value of one of your own types; see {@link #add(ByteString)}. */
     public <V> void add(V value, Codec<V> codec) {
         add(ByteString.copyFrom(codec.encode(value)));
     }
 
     /**
-     * Adds an item, after all whose addition has returned. It is added exactly once, also if a member dies meanwhile.
+     * Adds an item behind all that were added before this call. It is added exactly once, even if a member dies meanwhile.
      *
      * @throws DefiniteFailure if it was not added
-     * @throws UnknownOutcome if the cluster could not be reached for minutes, and may have got the item before
+     * @throws UnknownOutcome if the cluster could not be reached for minutes, and may have received the item before that
      */
     public void add(ByteString value) {
-        GetOptions nothing = GetOptions.DEFAULT.withPrefix().countOnly();
-        Optional<KeyValue> added =
-                await(() -> caller.range(nothing.toRequest(keys.marks())).thenCompose(answer -> {
-                    ByteString item =
-                            keys.item(QueueKeys.newId(answer.getHeader().getRevision()));
-                    return once.run(
-                            keys.marks(),
-                            mark -> Txn.when(mark.isUnchanged())
-                                    .then(Op.put(item, value), mark.change(ByteString.EMPTY)),
-                            () -> false);
-                }));
-        port.saw(added.orElseThrow().getModRevision());
+        add(value, Duration.ZERO);
     }
 
-    private Optional<KeyValue> await(Supplier<CompletableFuture<Optional<KeyValue>>> start) {
-        return Blocking.await(() -> {
-            CompletableFuture<Optional<KeyValue>> write = start.get();
-            OnceTxn.endWithClient(caller, write);
-            return write;
-        });
+    /** Adds text with a delay; see {@link #add(ByteString, Duration)}. */
+    public void add(String value, Duration delay) {
+        add(ByteString.copyFromUtf8(value), delay);
+    }
+
+    /** Adds a value of one of your own types with a delay; see {@link #add(ByteString, Duration)}. */
+    public <V> void add(V value, Codec<V> codec, Duration delay) {
+        add(ByteString.copyFrom(codec.encode(value)), delay);
     }
 
     /**
-     * Takes the oldest item that nobody has. One that has come back counts as old as it is.
+     * Like {@link #add(ByteString)}, but nobody can take the item during the delay. It does not block the items behind it.
      *
-     * @param lease whose end brings the item back
-     * @param patience how long to wait for an item; none: take one only if it is there
-     * @return empty: no item came
+     * @param delay at most 365 days. The cluster measures it with a lease, so it is rounded up to whole seconds, and to the cluster's
+     *     shortest lease
      */
-    public Optional<Item> take(Lease lease, Duration patience) {
-        Optional<Taking.Taken> taken = Blocking.await(() -> Taking.start(once, keys, lease.kept(), patience));
-        taken.ifPresent(item -> port.saw(item.claimed()));
-        return taken.map(item -> new Item(item, lease));
+    public void add(ByteString value, Duration delay) {
+        boolean waits = !WorkerRules.checkDelay(delay).isZero();
+        ByteString id = newId();
+        Op put = Op.put(keys.item(id), value);
+        Op[] steps = waits
+                ? new Op[] {put, Hold.delay(keys, id, Blocking.await(() -> TimerLease.grant(caller, delay)))}
+                : new Op[] {put};
+        var unused = write(mark -> Txn.when(mark.isUnchanged()).then(steps).then(mark.change(ByteString.EMPTY)));
     }
 
-    /** How many items are not finished, those that are taken included. */
+    /** Returns a step that adds text; see {@link #adding(ByteString)}. */
+    public Op adding(String value) {
+        return adding(ByteString.copyFromUtf8(value));
+    }
+
+    /** Returns a step that adds a value of one of your own types; see {@link #adding(ByteString)}. */
+    public <V> Op adding(V value, Codec<V> codec) {
+        return adding(ByteString.copyFrom(codec.encode(value)));
+    }
+
+    /**
+     * Returns a step that adds an item, for a transaction of any keyspace. This method blocks for one read, which places the item behind
+     * all that were added before. Steps keep the order in which they were created.
+     *
+     * <p>A step stands for one item, so create a new one for each. Committing it again adds nothing while the item is in the queue, and
+     * adds the item again once it is finished. {@link Keyspace#commitOnce} saves you from committing twice.
+     */
+    public Op adding(ByteString value) {
+        return Op.put(keys.item(newId()), value).in(Prefix.NONE);
+    }
+
+    private ByteString newId() {
+        GetOptions nothing = GetOptions.DEFAULT.countOnly();
+        return QueueKeys.newId(Blocking.await(() -> caller.range(nothing.toRequest(keys.marks())))
+                .getHeader()
+                .getRevision());
+    }
+
+    private Outcome write(Function<Mark, Txn> form) {
+        Outcome outcome = Blocking.await(() -> {
+            CompletableFuture<Outcome> write = parts.once().run(keys.marks(), form, () -> false);
+            OnceTxn.endWithClient(caller, write);
+            return write;
+        });
+        port.saw(outcome.revision());
+        return outcome;
+    }
+
+    /** Returns a worker that passes each item to the handler, once it is {@linkplain QueueWorker#start started}. This makes no call. */
+    public QueueWorker worker(WorkerOptions options, QueueWorker.Handler handler) {
+        Objects.requireNonNull(handler, "handler");
+        Worker.Job job =
+                new Worker.Job(source, parts.managedLease(), options.rules(), taken -> handler.handle(new Item(taken)));
+        return new QueueWorker(new Worker(keys.name(), job));
+    }
+
+    /**
+     * Takes the oldest free item. An item that has come back keeps its place. Most applications use a {@link #worker} instead.
+     *
+     * @param lease the item comes back when this lease ends
+     * @param timeout how long to wait for an item. With zero, it takes one only if one is free
+     * @return empty if no item came in time
+     */
+    public Optional<Item> take(Lease lease, Duration timeout) {
+        return Blocking.await(() -> Taking.start(source, lease.kept(), timeout)).map(Item::new);
+    }
+
+    /** Returns the queue of the items that have failed their last attempt; see {@link Item#failure}. This makes no call. */
+    public WorkQueue deadLetters() {
+        return new WorkQueue(parts, port, keys.deadLetters());
+    }
+
+    /**
+     * Moves the dead letters to the end of this queue, where each gets all its attempts again, and returns how many it has moved. It skips
+     * those that a consumer has taken. If it fails, each item is in one of the two queues.
+     */
+    public long retryDeadLetters() {
+        WorkQueue dead = deadLetters();
+        long moved = 0;
+        // A lease of its own, so that an item does not stay taken after a failure.
+        try (Lease lease = new Keyspace(parts, port).openLease(Duration.ofSeconds(30))) {
+            for (long length = dead.length(); moved < length; moved++) {
+                Optional<Item> item = dead.take(lease, Duration.ZERO);
+                if (item.isEmpty()) {
+                    break;
+                }
+                var unused = item.get().done(Txn.of(adding(item.get().bytes())));
+            }
+        }
+        return moved;
+    }
+
+    /** Returns how many items are not finished, including those that are taken or wait for a delay. */
     public long length() {
-        GetOptions count = GetOptions.DEFAULT.withPrefix().countOnly();
-        return keyspace.read(items(), count).count();
+        return read(GetOptions.DEFAULT.countOnly()).count();
     }
 
-    /** The oldest items that are not finished, those that are taken included. */
+    /** Returns the oldest items that are not finished, including those that are taken or wait for a delay. */
     public Found items(int limit) {
-        return keyspace.read(items(), GetOptions.DEFAULT.withPrefix().limit(limit));
+        return read(GetOptions.DEFAULT.limit(limit));
     }
 
-    private String items() {
-        return prefix.removed(keys.items()).toStringUtf8();
+    private Found read(GetOptions options) {
+        return new Keyspace(parts, port).read(port.prefix().removed(keys.items()), options.withPrefix());
     }
 }

@@ -51,7 +51,7 @@ class WorkQueueTest extends OnThreeNodes {
             assertThat(queue.length()).isZero();
             assertThatThrownBy(taken.get(0)::done)
                     .isInstanceOf(DefiniteFailure.class)
-                    .hasMessageContaining("no longer this taker's");
+                    .hasMessageContaining("no longer has the item");
         }
     }
 

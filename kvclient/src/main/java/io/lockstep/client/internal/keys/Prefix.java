@@ -95,7 +95,7 @@ public record Prefix(ByteString bytes) {
     }
 
     /** Changes only the reads. A keyspace shows nothing else of a transaction's steps. */
-    TxnResponse removed(TxnResponse answer) {
+    public TxnResponse removed(TxnResponse answer) {
         TxnResponse.Builder changed = answer.toBuilder();
         for (ResponseOp.Builder step : changed.getResponsesBuilderList()) {
             if (step.hasResponseRange()) {

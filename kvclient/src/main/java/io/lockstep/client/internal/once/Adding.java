@@ -12,19 +12,13 @@ import io.lockstep.client.Txn;
 import io.lockstep.client.internal.call.Caller;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Adds to one counter until no addition of this client waits any more. Each transaction has the condition that the number is
  * still the one it was calculated from. If another client was quicker, this one pauses for a random time, reads the number
- * and tries again, together with what has been added meanwhile. The pauses grow with each conflict, and with the time that
- * an attempt takes, so that few of many clients try at the same time.
+ * and tries again, together with what has been added meanwhile. See {@link Conflicts} for the pauses.
  */
 final class Adding {
-    private static final int MAX_DOUBLINGS = 5;
-    private static final long LONGEST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
-
     private final OnceCaller once;
     private final Caller caller;
     private final Additions.Place place;
@@ -105,10 +99,10 @@ final class Adding {
                 .whenComplete((written, failure) -> {
                     if (written == null) {
                         fail(failure);
-                    } else if (written.isEmpty()) {
+                    } else if (!written.happened()) {
                         pause();
                     } else {
-                        succeed(sums, written.get().getModRevision());
+                        succeed(sums, written.revision());
                     }
                 });
     }
@@ -122,13 +116,12 @@ final class Adding {
     }
 
     private void pause() {
-        long took = System.nanoTime() - attemptedNanos;
-        long longest = Math.min(took << Math.min(++conflicts, MAX_DOUBLINGS), LONGEST_PAUSE_NANOS) + 1;
+        long pauseNanos = Conflicts.pauseNanos(++conflicts, System.nanoTime() - attemptedNanos);
         Runnable again = () -> {
             batch.addAll(additions.take(place));
             read();
         };
-        if (caller.channels().later(ThreadLocalRandom.current().nextLong(longest), again) == null) {
+        if (caller.channels().later(pauseNanos, again) == null) {
             fail(caller.refusal(Status.Code.CANCELLED, "the client was closed"));
         }
     }

@@ -27,7 +27,7 @@ final class MarkLease {
         return System.nanoTime() - grantedNanos;
     }
 
-    /** A mark that no transaction uses, whose key begins so. */
+    /** Returns a mark with this prefix that no transaction uses. */
     synchronized Mark borrow(ByteString start) {
         Deque<Mark> known = free.get(start);
         Mark mark = known == null ? null : known.poll();

@@ -1,10 +1,6 @@
 package io.lockstep.client.internal.once;
 
-import io.lockstep.client.ClientException;
-import io.lockstep.client.UnknownOutcome;
 import io.lockstep.client.internal.call.Caller;
-import io.lockstep.client.internal.call.Channels;
-import io.lockstep.client.internal.lock.LeaseCalls;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -19,8 +15,8 @@ public final class Marks {
     static final Duration TTL = Duration.ofMinutes(5);
 
     private static final long USE_NANOS = TimeUnit.MINUTES.toNanos(1);
-    private static final int GRANTS = 3;
 
+    private final MarkPlaces places = new MarkPlaces();
     private @Nullable CompletableFuture<MarkLease> current;
 
     /** The lease for marks that are needed now. Fails definitely. */
@@ -32,7 +28,14 @@ public final class Marks {
             }
             current = next;
         }
-        grant(caller, next, GRANTS);
+        long askedNanos = System.nanoTime();
+        TimerLease.grant(caller, TTL).whenComplete((id, failure) -> {
+            if (id == null) {
+                next.completeExceptionally(failure);
+            } else {
+                next.complete(new MarkLease(id, askedNanos));
+            }
+        });
         return next;
     }
 
@@ -43,27 +46,13 @@ public final class Marks {
 
     /** The cluster does not know the lease: it has another state now, as after a restore or a promotion. */
     synchronized void drop(MarkLease lost) {
-        if (current != null && current.getNow(null) == lost) {
+        if (current != null && !current.isCompletedExceptionally() && current.getNow(null) == lost) {
             current = null;
         }
     }
 
-    private static void grant(Caller caller, CompletableFuture<MarkLease> lease, int left) {
-        long askedNanos = System.nanoTime();
-        new LeaseCalls(caller).grant(TTL.toSeconds(), 0).whenComplete((granted, failure) -> {
-            if (granted != null) {
-                lease.complete(new MarkLease(granted.getID(), askedNanos));
-            } else if (!(failure instanceof UnknownOutcome unknown)) {
-                lease.completeExceptionally(failure);
-            } else if (left <= 1
-                    || caller.channels().later(Channels.PAUSE_NANOS, () -> grant(caller, lease, left - 1)) == null) {
-                // A lease that nobody knows ends by itself, so nothing has happened.
-                lease.completeExceptionally(caller.refusal(unknown.code(), message(unknown)));
-            }
-        });
-    }
-
-    private static String message(ClientException failure) {
-        return "no lease was granted, so nothing was written: " + failure.getMessage();
+    /** Where the marks of updates and of the user's transactions are stored. */
+    MarkPlaces places() {
+        return places;
     }
 }

@@ -1,10 +1,12 @@
 package io.lockstep.client.internal.once;
 
 import com.google.protobuf.ByteString;
-import io.lockstep.api.mvcc.KeyValue;
+import io.grpc.Status;
+import io.lockstep.client.DefiniteFailure;
 import io.lockstep.client.Txn;
 import io.lockstep.client.internal.call.Caller;
-import java.util.Optional;
+import io.lockstep.client.internal.call.Futures;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -12,16 +14,36 @@ import java.util.function.Function;
 /** Starts transactions that happen at most once, see {@link OnceTxn}. */
 public record OnceCaller(Caller caller, Marks marks) {
     /**
-     * Completes on the event loop with the mark as the transaction has left it; empty: a condition did not hold, and nothing
-     * has happened or will.
+     * Completes on the event loop.
      *
      * @param markPrefix the prefix of the keys of its marks
      * @param form makes the transaction. It has the condition {@link Mark#isUnchanged}, and whatever it does if its
      *     conditions hold, it takes the step {@link Mark#change}
      * @param isNeeded whether to try again after a definite failure that passes
      */
-    public CompletableFuture<Optional<KeyValue>> run(
-            ByteString markPrefix, Function<Mark, Txn> form, BooleanSupplier isNeeded) {
+    public CompletableFuture<Outcome> run(ByteString markPrefix, Function<Mark, Txn> form, BooleanSupplier isNeeded) {
         return new OnceTxn(this, markPrefix, form, isNeeded).start();
+    }
+
+    /** Like {@link #run}, with a mark at the first of the {@link MarkPlaces} for this stored key that the user may write. */
+    CompletableFuture<Outcome> runFor(ByteString key, Function<Mark, Txn> form) {
+        return runAt(marks.places().candidates(key), form);
+    }
+
+    private CompletableFuture<Outcome> runAt(List<ByteString> places, Function<Mark, Txn> form) {
+        ByteString place = places.get(0);
+        return run(MarkPlaces.markPrefix(place), form, () -> false)
+                .thenApply(outcome -> {
+                    marks.places().worked(place);
+                    return outcome;
+                })
+                .exceptionallyCompose(failure -> isDenied(failure) && places.size() > 1
+                        ? runAt(places.subList(1, places.size()), form)
+                        : CompletableFuture.failedFuture(failure));
+    }
+
+    private static boolean isDenied(Throwable failure) {
+        return Futures.cause(failure) instanceof DefiniteFailure refused
+                && refused.code() == Status.Code.PERMISSION_DENIED;
     }
 }

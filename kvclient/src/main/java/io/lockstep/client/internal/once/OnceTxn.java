@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.lockstep.api.TxnResponse;
 import io.lockstep.api.mvcc.KeyValue;
+import io.lockstep.client.Ack;
 import io.lockstep.client.ClientException;
 import io.lockstep.client.DefiniteFailure;
 import io.lockstep.client.Txn;
@@ -11,14 +12,12 @@ import io.lockstep.client.UnknownOutcome;
 import io.lockstep.client.internal.call.Caller;
 import io.lockstep.client.internal.call.Failure;
 import io.lockstep.client.internal.call.RepeatedTxn;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /**
- * Has a transaction happen at most once, although it is sent again until there is an answer, and learns whether it has
- * happened.
+ * Runs a transaction at most once, although it is sent again until there is an answer, and learns whether it has happened.
  *
  * <p><b>Problem.</b> If the answer to a write is lost, the client can't tell whether it happened. A copy of the request may
  * even arrive later.
@@ -44,7 +43,7 @@ public final class OnceTxn {
     private final ByteString marks;
     private final Function<Mark, Txn> form;
     private final BooleanSupplier isNeeded;
-    private final CompletableFuture<Optional<KeyValue>> outcome = new CompletableFuture<>();
+    private final CompletableFuture<Outcome> outcome = new CompletableFuture<>();
 
     OnceTxn(OnceCaller once, ByteString marks, Function<Mark, Txn> form, BooleanSupplier isNeeded) {
         this.caller = once.caller();
@@ -54,13 +53,13 @@ public final class OnceTxn {
         this.isNeeded = isNeeded;
     }
 
-    CompletableFuture<Optional<KeyValue>> start() {
+    CompletableFuture<Outcome> start() {
         start(true);
         return outcome;
     }
 
     /**
-     * Has the future fail when the client is closed: what pauses between two attempts then would never end.
+     * Fails the future when the client is closed. A call that pauses between two attempts would otherwise never end.
      *
      * @param write a future of one or more of these transactions
      */
@@ -101,13 +100,12 @@ public final class OnceTxn {
                     failed(failure);
                     return;
                 }
-                KeyValue shown = shown(answer);
-                if (shown.getModRevision() != mark.seen().getModRevision()) {
-                    changed(shown);
+                if (shown(answer).getModRevision() != mark.seen().getModRevision()) {
+                    changed(shown(answer), answer);
                 } else if (isInDoubt()) {
-                    stopCopies();
+                    stopCopies(answer);
                 } else {
-                    end(Optional.empty());
+                    end(Outcome.nothing(answer));
                 }
             });
         }
@@ -121,7 +119,7 @@ public final class OnceTxn {
             return isInDoubt() ? mark.lease().ageNanos() < Marks.TTL.toNanos() : isNeeded.getAsBoolean();
         }
 
-        private void stopCopies() {
+        private void stopCopies(TxnResponse first) {
             Txn stop = Txn.when(mark.isUnchanged())
                     .then(mark.change(STOPPED))
                     .then(mark.read())
@@ -130,25 +128,25 @@ public final class OnceTxn {
                 if (answer == null) {
                     failed(failure);
                 } else {
-                    changed(shown(answer));
+                    changed(shown(answer), first);
                 }
             });
         }
 
-        private void changed(KeyValue shown) {
+        private void changed(KeyValue shown, TxnResponse answer) {
             if (shown.getModRevision() == 0) {
                 failed(caller.refusal(Status.Code.NOT_FOUND, NO_LEASE));
                 return;
             }
             if (shown.getValue().equals(STOPPED)) {
-                outcome.complete(Optional.empty());
+                outcome.complete(Outcome.nothing(answer));
             } else {
                 mark.saw(shown);
-                end(Optional.of(shown));
+                end(new Outcome(shown.getValue(), shown.getModRevision(), answer));
             }
         }
 
-        private void end(Optional<KeyValue> changed) {
+        private void end(Outcome changed) {
             mark.lease().giveBack(marks, mark);
             outcome.complete(changed);
         }
@@ -173,6 +171,11 @@ public final class OnceTxn {
         return answer.getResponses(answer.getResponsesCount() - 1).getResponseRange().getKvsList().stream()
                 .findFirst()
                 .orElse(KeyValue.getDefaultInstance());
+    }
+
+    /** Returns the outer transaction, acknowledged as the user has asked for the inner one. A server ignores that setting in a nested one. */
+    public static Txn withAckOf(Txn inner, Txn outer) {
+        return inner.toRequest().getAck() == io.lockstep.api.Ack.ACK_ALL ? outer.ack(Ack.ALL) : outer;
     }
 
     private static Throwable unknown(Throwable failure) {

@@ -2,17 +2,15 @@ package io.lockstep.client.internal.queue;
 
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
-import io.lockstep.api.RangeResponse;
 import io.lockstep.api.TxnResponse;
 import io.lockstep.api.WatchCreateRequest;
 import io.lockstep.api.mvcc.Event;
-import io.lockstep.api.mvcc.KeyValue;
 import io.lockstep.client.Compare;
-import io.lockstep.client.GetOptions;
 import io.lockstep.client.Op;
 import io.lockstep.client.PutOptions;
 import io.lockstep.client.Txn;
 import io.lockstep.client.internal.call.Caller;
+import io.lockstep.client.internal.call.Durations;
 import io.lockstep.client.internal.call.RepeatedTxn;
 import io.lockstep.client.internal.lock.Contest;
 import io.lockstep.client.internal.lock.KeptLease;
@@ -21,29 +19,30 @@ import io.lockstep.client.internal.once.Mark;
 import io.lockstep.client.internal.once.OnceCaller;
 import io.lockstep.client.internal.stream.NextChange;
 import java.time.Duration;
-import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
  * One call that takes an item from a queue. It reads which items are free, and claims the first of them that is still free
- * when the transaction happens. So takers that call at the same time get different items, without trying again.
+ * when the transaction happens. So consumers that call at the same time get different items, without trying again.
  *
- * <p>If there is no free item, takers wait for a semaphore with one permit. Only its holder watches the queue, so a new item
- * wakes one taker of all.
+ * <p>If there is no free item, consumers wait for a semaphore with one permit. Only its holder watches the queue, so a new item
+ * wakes one of them.
  */
 public final class Taking {
     /** How many items a claim names. Each is a transaction inside the one before, of which a server allows some forty. */
-    private static final int CANDIDATES = 16;
+    static final int CANDIDATES = 16;
 
-    /** How long a step that has begun in time may take after that. */
+    /** How long a step that has begun in time may take after that, unless the client's timeout is longer. */
     private static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+    private final Source source;
     private final OnceCaller once;
     private final Caller caller;
     private final QueueKeys keys;
@@ -52,31 +51,35 @@ public final class Taking {
     private final RepeatedTxn reads;
     private final CompletableFuture<Optional<Taken>> result = new CompletableFuture<>();
 
-    /** What this taker has in the semaphore; null: it does not wait. Written and read on the event loop. */
+    /** What this consumer has in the semaphore; null: it does not wait. Written and read on the event loop. */
     private volatile @Nullable QueuePlace first;
 
-    /**
-     * An item that belongs to the taker.
-     *
-     * @param claimed the revision that created the claim
-     */
-    public record Taken(ByteString id, ByteString value, long claimed) {}
-
-    private Taking(OnceCaller once, QueueKeys keys, KeptLease lease, Duration patience) {
-        this.once = once;
+    private Taking(Source source, KeptLease lease, Duration timeout) {
+        this.source = source;
+        this.once = source.once();
         this.caller = once.caller();
-        this.keys = keys;
+        this.keys = source.keys();
         this.lease = lease;
-        this.endNanos = System.nanoTime() + patience.toNanos();
+        this.endNanos = System.nanoTime() + Durations.nanos(timeout);
         this.reads = new RepeatedTxn(caller);
     }
 
-    /** Completes on the event loop; empty: no item came in time. If it is cancelled, no item stays with the taker. */
-    public static CompletableFuture<Optional<Taken>> start(
-            OnceCaller once, QueueKeys keys, KeptLease lease, Duration patience) {
-        Taking taking = new Taking(once, keys, lease, patience);
+    /**
+     * A queue, as one handle of a client sees it.
+     *
+     * @param cursor the id of the first free item at the last look. Only a hint, which the event loop and callers share
+     */
+    public record Source(OnceCaller once, QueueKeys keys, AtomicReference<ByteString> cursor) {
+        public Source(OnceCaller once, QueueKeys keys) {
+            this(once, keys, new AtomicReference<>(ByteString.EMPTY));
+        }
+    }
+
+    /** Completes on the event loop; empty: no item came in time. If it is cancelled, the consumer keeps no item. */
+    public static CompletableFuture<Optional<Taken>> start(Source source, KeptLease lease, Duration timeout) {
+        Taking taking = new Taking(source, lease, timeout);
         taking.endAtLast();
-        taking.look(CANDIDATES);
+        taking.look();
         return taking.result;
     }
 
@@ -88,7 +91,11 @@ public final class Taking {
         return !result.isDone() && lease.isAlive() && leftNanos() > 0;
     }
 
-    private void look(long limit) {
+    private void look() {
+        look(new Look(keys, Objects.requireNonNull(source.cursor().get()), CANDIDATES));
+    }
+
+    private void look(Look look) {
         if (result.isDone()) {
             return;
         }
@@ -96,28 +103,20 @@ public final class Taking {
             fail(Status.Code.FAILED_PRECONDITION, "the lease has ended");
             return;
         }
-        GetOptions names = GetOptions.DEFAULT.withPrefix().keysOnly();
-        Txn question = Txn.of(Op.get(keys.claims(), names), Op.get(keys.items(), names.limit(limit)));
-        reads.run(question, this::isWanted).whenComplete((answer, failure) -> {
+        reads.run(look.question(), this::isWanted).whenComplete((answer, failure) -> {
             if (answer == null) {
                 result.completeExceptionally(failure);
             } else {
-                choose(answer);
+                look.next(answer).ifPresentOrElse(this::look, () -> choose(look, answer));
             }
         });
     }
 
-    private void choose(TxnResponse answer) {
-        Set<ByteString> claimed = new HashSet<>(ids(answer.getResponses(0).getResponseRange(), keys.claims()));
-        RangeResponse items = answer.getResponses(1).getResponseRange();
-        List<ByteString> free = ids(items, keys.items()).stream()
-                .filter(id -> !claimed.contains(id))
-                .limit(CANDIDATES)
-                .toList();
+    private void choose(Look look, TxnResponse answer) {
+        source.cursor().set(look.cursor(answer));
+        List<ByteString> free = look.free(answer);
         if (!free.isEmpty()) {
             claim(free);
-        } else if (items.getMore()) {
-            look(claimed.size() + CANDIDATES);
         } else if (first == null) {
             queueUp();
         } else {
@@ -125,21 +124,15 @@ public final class Taking {
         }
     }
 
-    private static List<ByteString> ids(RangeResponse found, ByteString start) {
-        return found.getKvsList().stream()
-                .map(each -> each.getKey().substring(start.size()))
-                .toList();
-    }
-
     private void claim(List<ByteString> free) {
         once.run(keys.marks(), mark -> Txn.when(mark.isUnchanged()).then(Op.txn(claim(free, mark))), this::isWanted)
                 .whenComplete((mark, failure) -> {
                     if (mark == null) {
                         result.completeExceptionally(failure);
-                    } else if (mark.isEmpty() || mark.get().getValue().isEmpty()) {
-                        look(CANDIDATES); // others have taken all of them
+                    } else if (mark.note().isEmpty()) {
+                        look(); // others have taken all of them
                     } else {
-                        fetch(mark.get().getValue(), mark.get().getModRevision());
+                        fetch(new Hold(caller, keys, lease, mark.note(), mark.revision()));
                     }
                 });
     }
@@ -151,37 +144,28 @@ public final class Taking {
         }
         ByteString id = free.get(0);
         return Txn.when(Compare.exists(keys.item(id)), Compare.missing(keys.claim(id)))
-                .then(Op.put(keys.claim(id), ByteString.EMPTY, PutOptions.DEFAULT.lease(lease.id())), mark.change(id))
+                .then(
+                        Op.put(keys.claim(id), ByteString.EMPTY, PutOptions.DEFAULT.lease(lease.id())),
+                        Op.put(keys.about(id, QueueKeys.About.CLAIMS), ByteString.EMPTY),
+                        mark.change(id))
                 .otherwise(Op.txn(claim(free.subList(1, free.size()), mark)));
     }
 
-    private void fetch(ByteString id, long claimed) {
-        Txn question = Txn.when(isHeld(keys, id, claimed)).then(Op.get(keys.item(id)));
-        reads.run(question, lease::isAlive).whenComplete((answer, failure) -> {
+    private void fetch(Hold hold) {
+        reads.run(Taken.question(hold), lease::isAlive).whenComplete((answer, failure) -> {
             if (answer == null) {
                 result.completeExceptionally(failure);
-                var unused = release(caller, keys, lease, id, claimed);
-            } else if (!answer.getSucceeded()) {
-                look(CANDIDATES); // the lease has ended, or somebody has deleted the claim
-            } else {
-                KeyValue item = answer.getResponses(0).getResponseRange().getKvs(0);
-                if (!result.complete(Optional.of(new Taken(id, item.getValue(), claimed)))) {
-                    var unused = release(caller, keys, lease, id, claimed);
-                }
+                var unused = hold.refund();
+                return;
+            }
+            Optional<Taken> taken = Taken.of(hold, answer);
+            if (taken.isEmpty()) {
+                // The lease has ended, or somebody has deleted the claim or the item.
+                hold.release().whenComplete((released, over) -> look());
+            } else if (!result.complete(taken)) {
+                var unused = hold.refund();
             }
         });
-    }
-
-    /** A condition that is true as long as the taker has the item. */
-    public static Compare isHeld(QueueKeys keys, ByteString id, long claimed) {
-        return Compare.createRevision(keys.claim(id)).equalTo(claimed);
-    }
-
-    /** Lets others take the item. */
-    public static CompletableFuture<TxnResponse> release(
-            Caller caller, QueueKeys keys, KeptLease lease, ByteString id, long claimed) {
-        Txn release = Txn.when(isHeld(keys, id, claimed)).then(Op.delete(keys.claim(id)));
-        return new RepeatedTxn(caller).run(release, lease::isAlive);
     }
 
     private void queueUp() {
@@ -200,7 +184,7 @@ public final class Taking {
                     var unused = lock.leave();
                 });
                 after(leftNanos(), () -> result.complete(Optional.empty()));
-                look(CANDIDATES);
+                look();
             } else if (leftNanos() <= 0) {
                 result.complete(Optional.empty());
             } else {
@@ -215,7 +199,7 @@ public final class Taking {
         caller.channels().register(closing);
         result.whenComplete((item, failure) -> caller.channels().unregister(closing));
         after(
-                leftNanos() + GRACE_NANOS,
+                leftNanos() + Math.max(GRACE_NANOS, Durations.nanos(caller.timeout())),
                 () -> fail(Status.Code.DEADLINE_EXCEEDED, "the cluster did not say in time whether there is an item"));
     }
 
@@ -243,11 +227,11 @@ public final class Taking {
                 request,
                 this::matters,
                 result,
-                () -> look(CANDIDATES),
+                () -> look(),
                 reason -> fail(Status.Code.FAILED_PRECONDITION, reason));
     }
 
-    /** A new item, one that has come back, or the end of this taker's own place. */
+    /** A new item, one that has come back, or the end of this consumer's own place. */
     private boolean matters(Event event) {
         ByteString key = event.getKv().getKey();
         if (event.getType() == Event.EventType.PUT) {

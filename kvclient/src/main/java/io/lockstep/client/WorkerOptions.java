@@ -1,0 +1,48 @@
+package io.lockstep.client;
+
+import io.lockstep.client.internal.queue.WorkerRules;
+import java.time.Duration;
+
+/** The settings of a {@link QueueWorker}. Immutable: each method returns a changed copy. */
+public final class WorkerOptions {
+    /** One thread, 10 attempts, delays from 1 second to 5 minutes, and 10 seconds to stop. */
+    public static final WorkerOptions DEFAULT = new WorkerOptions(
+            new WorkerRules(1, 10, Duration.ofSeconds(1), Duration.ofMinutes(5), Duration.ofSeconds(10)));
+
+    private final WorkerRules rules;
+
+    private WorkerOptions(WorkerRules rules) {
+        this.rules = rules;
+    }
+
+    /** Sets how many items are handled at the same time, from 1 to 1,000. Each has a thread of its own. */
+    public WorkerOptions threads(int threads) {
+        return new WorkerOptions(
+                new WorkerRules(threads, rules.attempts(), rules.firstDelay(), rules.maxDelay(), rules.stopTimeout()));
+    }
+
+    /** Sets how often an item is tried, the first time included, before it becomes a {@linkplain WorkQueue#deadLetters dead letter}. */
+    public WorkerOptions attempts(int attempts) {
+        return new WorkerOptions(
+                new WorkerRules(rules.threads(), attempts, rules.firstDelay(), rules.maxDelay(), rules.stopTimeout()));
+    }
+
+    /**
+     * Sets how long an item waits after a failed attempt. The delay doubles with each attempt, up to the longest. The cluster measures it
+     * with a lease, so it is rounded up to whole seconds, and to the cluster's shortest lease. Zero retries at once.
+     */
+    public WorkerOptions delays(Duration first, Duration longest) {
+        return new WorkerOptions(
+                new WorkerRules(rules.threads(), rules.attempts(), first, longest, rules.stopTimeout()));
+    }
+
+    /** Sets how long {@link QueueWorker#stop} waits for running handlers before it interrupts them. */
+    public WorkerOptions stopTimeout(Duration timeout) {
+        return new WorkerOptions(
+                new WorkerRules(rules.threads(), rules.attempts(), rules.firstDelay(), rules.maxDelay(), timeout));
+    }
+
+    WorkerRules rules() {
+        return rules;
+    }
+}

@@ -1,0 +1,108 @@
+package io.lockstep.client.internal.once;
+
+import com.google.protobuf.ByteString;
+import io.lockstep.api.RequestOp;
+import io.lockstep.api.ResponseHeader;
+import io.lockstep.api.TxnRequest;
+import io.lockstep.api.TxnResponse;
+import io.lockstep.client.ClientException;
+import io.lockstep.client.Op;
+import io.lockstep.client.Txn;
+import io.lockstep.client.TxnResult;
+import io.lockstep.client.internal.call.Caller;
+import io.lockstep.client.internal.call.Failure;
+import io.lockstep.client.internal.call.Futures;
+import io.lockstep.client.internal.keys.Port;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Runs a transaction of the user's exactly once. It is nested in a {@link OnceTxn}, and each of its branches leaves another note in the
+ * mark. So if the answer is lost, the mark still shows which branch has run and at which revision, and the {@link TxnReads} are repeated
+ * as of that revision.
+ */
+public final class Committing {
+    private static final ByteString THEN = ByteString.copyFromUtf8("then");
+    private static final ByteString OTHERWISE = ByteString.copyFromUtf8("otherwise");
+
+    private final Caller caller;
+    private final Txn txn;
+    private final TxnReads ofThen;
+    private final TxnReads ofOtherwise;
+
+    private Committing(Caller caller, Txn txn, TxnRequest request) {
+        this.caller = caller;
+        this.txn = txn;
+        this.ofThen = TxnReads.of(request.getSuccessList());
+        this.ofOtherwise = TxnReads.of(request.getFailureList());
+    }
+
+    /**
+     * Completes on the event loop.
+     *
+     * @param txn has the stored keys, with the port's prefix
+     */
+    public static CompletableFuture<TxnResult> start(OnceCaller once, Port port, Txn txn) {
+        TxnRequest request = txn.toRequest();
+        if (!Caller.mayWrite(request)) {
+            return Futures.map(port.txn(prefix -> request), TxnResult::of);
+        }
+        Committing committing = new Committing(once.caller(), txn, request);
+        CompletableFuture<TxnResult> result = once.runFor(firstWritten(request), committing::form)
+                .thenCompose(committing::answer)
+                .thenApply(answer -> {
+                    port.saw(answer.getHeader().getRevision());
+                    return TxnResult.of(port.prefix().removed(answer));
+                });
+        OnceTxn.endWithClient(once.caller(), result);
+        return result;
+    }
+
+    private static ByteString firstWritten(TxnRequest request) {
+        RequestOp write = TxnReads.leaves(request)
+                .filter(step -> !step.hasRequestRange())
+                .findFirst()
+                .orElseThrow();
+        return write.hasRequestPut()
+                ? write.getRequestPut().getKey()
+                : write.getRequestDeleteRange().getKey();
+    }
+
+    private Txn form(Mark mark) {
+        Op noting = Op.txn(txn.then(mark.change(THEN)).otherwise(mark.change(OTHERWISE)));
+        return OnceTxn.withAckOf(txn, Txn.when(mark.isUnchanged()).then(noting));
+    }
+
+    /** Returns the answer that the user's transaction has got, or would have got. */
+    private CompletableFuture<TxnResponse> answer(Outcome outcome) {
+        ResponseHeader header = outcome.answer().getHeader().toBuilder()
+                .setRevision(outcome.revision())
+                .build();
+        boolean held = outcome.note().equals(THEN);
+        return steps(outcome, held ? ofThen : ofOtherwise)
+                .thenApply(steps ->
+                        steps.toBuilder().setHeader(header).setSucceeded(held).build());
+    }
+
+    private CompletableFuture<TxnResponse> steps(Outcome outcome, TxnReads reads) {
+        if (outcome.answer().getSucceeded()) {
+            return CompletableFuture.completedFuture(
+                    outcome.answer().getResponses(0).getResponseTxn());
+        }
+        if (reads.isEmpty()) {
+            return CompletableFuture.completedFuture(TxnResponse.getDefaultInstance());
+        }
+        return caller.txn(reads.repeated(outcome.revision()))
+                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(withoutReads(outcome, failure)));
+    }
+
+    /** A definite failure would invite the caller to commit again. */
+    private static Throwable withoutReads(Outcome outcome, Throwable failure) {
+        if (!(Futures.cause(failure) instanceof ClientException known)) {
+            return failure;
+        }
+        String why = "the steps of \"" + outcome.note().toStringUtf8() + "\" have run at revision " + outcome.revision()
+                + ", so don't commit them again; the answer was lost, and the reads could not be repeated: "
+                + known.getMessage();
+        return Failure.unknown(known.code(), why).toException(known.made());
+    }
+}

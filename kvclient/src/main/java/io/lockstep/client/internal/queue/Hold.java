@@ -1,0 +1,84 @@
+package io.lockstep.client.internal.queue;
+
+import com.google.protobuf.ByteString;
+import io.lockstep.api.TxnResponse;
+import io.lockstep.client.Compare;
+import io.lockstep.client.KeyRange;
+import io.lockstep.client.Op;
+import io.lockstep.client.PutOptions;
+import io.lockstep.client.Txn;
+import io.lockstep.client.WorkQueue;
+import io.lockstep.client.internal.call.Caller;
+import io.lockstep.client.internal.call.RepeatedTxn;
+import io.lockstep.client.internal.lock.KeptLease;
+import io.lockstep.client.internal.once.TimerLease;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * A consumer's claim on an item, and the ways to end it. Each of them changes the claim on the condition that it is unchanged, so it
+ * happens at most once, and is repeated for as long as the lease lives. The futures complete on the event loop.
+ *
+ * @param claimed the revision that wrote the claim
+ */
+public record Hold(Caller caller, QueueKeys keys, KeptLease lease, ByteString id, long claimed) {
+    /** Returns a condition that is true as long as the consumer has the item. */
+    public Compare isHeld() {
+        return Compare.modRevision(keys.claim(id)).equalTo(claimed);
+    }
+
+    /** Returns the steps that remove the item from the queue. */
+    public Op[] removal() {
+        return new Op[] {Op.delete(keys.item(id)), Op.delete(keys.claim(id)), Op.delete(KeyRange.prefix(keys.about(id)))
+        };
+    }
+
+    CompletableFuture<TxnResponse> finish() {
+        return end(Txn.when(isHeld()).then(removal()));
+    }
+
+    /** Lets others take the item at once. */
+    CompletableFuture<TxnResponse> release() {
+        return end(Txn.when(isHeld()).then(Op.delete(keys.claim(id))));
+    }
+
+    /** Like {@link #release}, but this claim does not count as an attempt. */
+    CompletableFuture<TxnResponse> refund() {
+        Op refund = Op.put(keys.about(id, QueueKeys.About.REFUNDS), ByteString.EMPTY);
+        return end(Txn.when(isHeld()).then(Op.delete(keys.claim(id)), refund))
+                .exceptionallyCompose(failure -> release());
+    }
+
+    /**
+     * Lets others take the item after a delay. The claim moves to a lease that nobody renews, so the item comes back even if no client is
+     * running. If that fails, it comes back at once: the consumer's own lease may live for months.
+     */
+    CompletableFuture<TxnResponse> postpone(Duration delay) {
+        if (delay.isZero()) {
+            return release();
+        }
+        return TimerLease.grant(caller, delay)
+                .thenCompose(timer -> end(Txn.when(isHeld()).then(delay(keys, id, timer))))
+                .exceptionallyCompose(failure -> release());
+    }
+
+    /** Returns the step that keeps consumers away from an item until this lease ends. */
+    public static Op delay(QueueKeys keys, ByteString id, long timer) {
+        return Op.put(keys.claim(id), ByteString.copyFromUtf8("delayed"), PutOptions.DEFAULT.lease(timer));
+    }
+
+    /** Moves the item to the end of the dead letters. */
+    CompletableFuture<TxnResponse> bury(ByteString value, WorkQueue.Failure failure) {
+        QueueKeys dead = keys.deadLetters();
+        ByteString deadId = QueueKeys.newId(claimed);
+        return end(Txn.when(isHeld())
+                .then(removal())
+                .then(
+                        Op.put(dead.item(deadId), value),
+                        Op.put(dead.about(deadId, QueueKeys.About.FAILURE), Taken.encode(failure))));
+    }
+
+    private CompletableFuture<TxnResponse> end(Txn txn) {
+        return new RepeatedTxn(caller).run(txn, lease::isAlive);
+    }
+}

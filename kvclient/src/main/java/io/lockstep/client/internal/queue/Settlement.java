@@ -1,0 +1,61 @@
+package io.lockstep.client.internal.queue;
+
+import io.lockstep.client.WorkQueue;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Decides what becomes of an item after an attempt: it is finished, waits for the next attempt, or becomes a dead letter. */
+record Settlement(Taken item, WorkerRules rules, WorkerLog log) {
+    private static final int MAX_ERROR_CHARS = 1000;
+    private static final Duration DELAY_IF_NOT_MOVED = Duration.ofMinutes(5);
+
+    /** Whether the item has had all its attempts, the last of which has not reported a failure. */
+    boolean isExhausted() {
+        return item.attempt() > rules.attempts();
+    }
+
+    CompletableFuture<?> exhausted() {
+        return bury(item.attempt() - 1, "the worker died, lost its lease or released the item", null);
+    }
+
+    /** @param thrown null: the handler has returned */
+    CompletableFuture<?> handled(@Nullable Throwable thrown) {
+        if (item.isFinished() || item.isReleased()) {
+            if (thrown != null) {
+                log.warn(
+                        WorkerLog.Kind.ATTEMPT,
+                        "the handler failed after it had finished or released its item",
+                        thrown);
+            }
+            return CompletableFuture.completedFuture(null);
+        }
+        Optional<String> error = thrown == null ? item.unfinished() : Optional.of(thrown.toString());
+        if (error.isEmpty()) {
+            return item.hold().finish();
+        }
+        if (item.attempt() >= rules.attempts()) {
+            return bury(item.attempt(), error.get(), thrown);
+        }
+        log.warn(
+                WorkerLog.Kind.ATTEMPT,
+                "attempt " + item.attempt() + " of " + rules.attempts() + " failed: " + error.get(),
+                thrown);
+        return item.hold().postpone(rules.delayAfter(item.attempt()));
+    }
+
+    /** An item that can't be moved, for example because the request would be too large, stays in its queue. */
+    private CompletableFuture<?> bury(int attempts, String error, @Nullable Throwable thrown) {
+        String shortened = error.substring(0, Math.min(error.length(), MAX_ERROR_CHARS));
+        log.warn(
+                WorkerLog.Kind.DEAD_LETTER,
+                "an item goes to the dead letters after attempt " + attempts + ": " + shortened,
+                thrown);
+        return item.hold()
+                .bury(item.value(), new WorkQueue.Failure(attempts, shortened))
+                .exceptionallyCompose(failure -> item.hold()
+                        .postpone(DELAY_IF_NOT_MOVED)
+                        .thenCompose(postponed -> CompletableFuture.failedFuture(failure)));
+    }
+}

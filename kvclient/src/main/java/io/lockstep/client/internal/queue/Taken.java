@@ -1,0 +1,111 @@
+package io.lockstep.client.internal.queue;
+
+import com.google.protobuf.ByteString;
+import io.lockstep.api.TxnResponse;
+import io.lockstep.api.mvcc.KeyValue;
+import io.lockstep.client.Op;
+import io.lockstep.client.Txn;
+import io.lockstep.client.WorkQueue;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** An item that a consumer has taken, and what the consumer has done with it so far. Any thread. */
+public final class Taken {
+    private static final Pattern FAILURE = Pattern.compile("attempt (\\d{1,9}): (.*)", Pattern.DOTALL);
+
+    private final Hold hold;
+    private final ByteString value;
+    private final int attempt;
+    private final ByteString failure;
+
+    /** Written by whichever thread the handler uses, and read by the worker's thread, like the next two. */
+    private volatile boolean finished;
+
+    private volatile @Nullable String unfinished;
+    private volatile boolean released;
+
+    private Taken(Hold hold, TxnResponse answer) {
+        this.hold = hold;
+        this.value = read(answer, 0).getValue();
+        this.attempt =
+                (int) Math.min(read(answer, 1).getVersion() - read(answer, 2).getVersion(), Integer.MAX_VALUE);
+        this.failure = read(answer, 3).getValue();
+    }
+
+    /** Returns the read whose answer {@link #of} needs. */
+    static Txn question(Hold hold) {
+        QueueKeys keys = hold.keys();
+        return Txn.when(hold.isHeld())
+                .then(
+                        Op.get(keys.item(hold.id())),
+                        Op.get(keys.about(hold.id(), QueueKeys.About.CLAIMS)),
+                        Op.get(keys.about(hold.id(), QueueKeys.About.REFUNDS)),
+                        Op.get(keys.about(hold.id(), QueueKeys.About.FAILURE)));
+    }
+
+    /** Empty if the claim or the item is gone. */
+    static Optional<Taken> of(Hold hold, TxnResponse answer) {
+        boolean there = answer.getSucceeded() && read(answer, 0).getModRevision() != 0;
+        return there ? Optional.of(new Taken(hold, answer)) : Optional.empty();
+    }
+
+    private static KeyValue read(TxnResponse answer, int step) {
+        return answer.getResponses(step).getResponseRange().getKvsList().stream()
+                .findFirst()
+                .orElse(KeyValue.getDefaultInstance());
+    }
+
+    static ByteString encode(WorkQueue.Failure failure) {
+        return ByteString.copyFromUtf8("attempt " + failure.attempts() + ": " + failure.error());
+    }
+
+    public Hold hold() {
+        return hold;
+    }
+
+    public ByteString value() {
+        return value;
+    }
+
+    public int attempt() {
+        return attempt;
+    }
+
+    public Optional<WorkQueue.Failure> failure() {
+        Matcher stored = FAILURE.matcher(failure.toStringUtf8());
+        return stored.matches()
+                ? Optional.of(new WorkQueue.Failure(Integer.parseInt(stored.group(1)), stored.group(2)))
+                : Optional.empty();
+    }
+
+    /** Notes that the consumer's own transaction has removed the item. */
+    public void noteFinished() {
+        finished = true;
+    }
+
+    /** Notes why the consumer's own transaction may have left the item in the queue. */
+    public void noteUnfinished(String why) {
+        unfinished = why;
+    }
+
+    public CompletableFuture<TxnResponse> release(Duration delay) {
+        released = true;
+        return hold.postpone(delay);
+    }
+
+    boolean isFinished() {
+        return finished;
+    }
+
+    Optional<String> unfinished() {
+        return Optional.ofNullable(unfinished);
+    }
+
+    boolean isReleased() {
+        return released;
+    }
+}

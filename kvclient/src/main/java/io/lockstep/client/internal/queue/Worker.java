@@ -1,0 +1,76 @@
+package io.lockstep.client.internal.queue;
+
+import io.lockstep.client.internal.call.Blocking;
+import io.lockstep.client.internal.call.Channels;
+import io.lockstep.client.internal.call.Durations;
+import io.lockstep.client.internal.lock.ManagedLease;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+
+/** Starts and stops the threads of a queue worker. Each start has new ones. Any thread; nothing waits under the lock. */
+public final class Worker {
+    private final Job job;
+    private final Channels channels;
+    private final WorkerLog log;
+    private final Runnable closing = () -> retire().forEach(WorkerThread::abandon);
+
+    /** Empty while the worker is stopped. */
+    private List<WorkerThread> threads = List.of();
+
+    /** Runs the user's handler. */
+    public interface Handler {
+        void handle(Taken item) throws Exception;
+    }
+
+    /** What all threads of a worker do. */
+    public record Job(Taking.Source source, ManagedLease lease, WorkerRules rules, Handler handler) {}
+
+    public Worker(String queue, Job job) {
+        this.job = job;
+        this.channels = job.source().once().caller().channels();
+        this.log = new WorkerLog(queue);
+    }
+
+    public synchronized void start() {
+        if (isRunning()) {
+            return;
+        }
+        threads = IntStream.range(0, job.rules().threads())
+                .mapToObj(i -> new WorkerThread(job, log))
+                .toList();
+        channels.register(closing); // runs at once if the client is closed
+        if (!isRunning()) {
+            throw new IllegalStateException("the client is closed: create the worker with an open one");
+        }
+        threads.forEach(WorkerThread::start);
+    }
+
+    public synchronized boolean isRunning() {
+        return !threads.isEmpty();
+    }
+
+    /** A handler that stops its own worker is not waited for, and ends as usual. */
+    public void stop() {
+        List<WorkerThread> others =
+                retire().stream().filter(thread -> !thread.isCurrent()).toList();
+        long endNanos = System.nanoTime() + Durations.nanos(job.rules().stopTimeout());
+        try {
+            for (WorkerThread thread : others) {
+                thread.awaitEnd(endNanos);
+            }
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+        }
+        Blocking.farewell(CompletableFuture.allOf(
+                others.stream().map(WorkerThread::abandon).toArray(CompletableFuture<?>[]::new)));
+    }
+
+    private synchronized List<WorkerThread> retire() {
+        List<WorkerThread> retired = threads;
+        threads = List.of();
+        channels.unregister(closing);
+        retired.forEach(WorkerThread::retire);
+        return retired;
+    }
+}

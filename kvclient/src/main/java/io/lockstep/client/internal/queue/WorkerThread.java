@@ -1,0 +1,184 @@
+package io.lockstep.client.internal.queue;
+
+import io.lockstep.client.internal.call.Blocking;
+import io.lockstep.client.internal.lock.KeptLease;
+import java.time.Duration;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One thread of a worker. It takes an item, runs the handler and settles the item, again and again.
+ *
+ * <p>Other threads reach it by an interrupt: the event loop when the lease is lost, and whoever stops the worker. They change the fields
+ * and interrupt under this object's lock, and the thread clears its flag under the same lock. So an interrupt that was meant for one item
+ * never hits the next. A handler that was interrupted may return as if all was well, so its item is never finished.
+ */
+final class WorkerThread {
+    private static final Duration TAKE_TIMEOUT = Duration.ofMinutes(1);
+    private static final long FIRST_PAUSE_MILLIS = 100;
+    private static final long LONGEST_PAUSE_MILLIS = 2000;
+    private static final CompletableFuture<?> NOTHING_TO_DO = CompletableFuture.completedFuture(null);
+
+    private final Worker.Job job;
+    private final WorkerLog log;
+    private final Thread thread = new Thread(this::run, "lockstep-queue-worker");
+
+    private boolean retired;
+
+    /** The lease whose loss interrupts the thread. */
+    private @Nullable KeptLease watched;
+
+    /** The item that is being handled or settled. */
+    private @Nullable Taken current;
+
+    /** Whether the handler of the current item is running, and its result is still wanted. */
+    private boolean handling;
+
+    WorkerThread(Worker.Job job, WorkerLog log) {
+        this.job = job;
+        this.log = log;
+    }
+
+    void start() {
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    boolean isCurrent() {
+        return thread.equals(Thread.currentThread());
+    }
+
+    /** Makes the thread end after its current item. */
+    synchronized void retire() {
+        retired = true;
+        if (current == null) {
+            thread.interrupt();
+        }
+    }
+
+    void awaitEnd(long endNanos) throws InterruptedException {
+        TimeUnit.NANOSECONDS.timedJoin(thread, endNanos - System.nanoTime());
+    }
+
+    /** Interrupts a handler that is still running, and releases its item. That is not the item's fault, so it costs no attempt. */
+    CompletableFuture<?> abandon() {
+        Taken item;
+        synchronized (this) {
+            item = handling ? current : null;
+            if (item == null) {
+                return NOTHING_TO_DO;
+            }
+            interrupt();
+        }
+        return item.hold().refund();
+    }
+
+    private synchronized void lost(KeptLease lease) {
+        if (lease.equals(watched)) {
+            interrupt();
+        }
+    }
+
+    private void interrupt() {
+        handling = false;
+        thread.interrupt();
+    }
+
+    private void run() {
+        long pauseMillis = FIRST_PAUSE_MILLIS;
+        while (continues()) {
+            try {
+                KeptLease lease = Blocking.await(job.lease()::get);
+                watch(lease);
+                Blocking.await(() -> Taking.start(job.source(), lease, TAKE_TIMEOUT))
+                        .ifPresent(this::work);
+                pauseMillis = FIRST_PAUSE_MILLIS;
+            } catch (CancellationException interrupted) {
+                // The lease was lost, or the worker has stopped. A settlement continues without this thread.
+            } catch (RuntimeException failure) {
+                pause(failure, pauseMillis);
+                pauseMillis = Math.min(2 * pauseMillis, LONGEST_PAUSE_MILLIS);
+            }
+        }
+    }
+
+    private synchronized boolean continues() {
+        var unused = Thread.interrupted();
+        current = null;
+        return !retired;
+    }
+
+    private void watch(KeptLease lease) {
+        synchronized (this) {
+            if (lease.equals(watched)) {
+                return;
+            }
+            watched = lease;
+        }
+        lease.lost().thenRun(() -> lost(lease));
+    }
+
+    private void pause(RuntimeException failure, long millis) {
+        if (!continues()) {
+            return;
+        }
+        log.warn(WorkerLog.Kind.CLUSTER, "a call failed, and the worker will try again: " + failure, null);
+        try {
+            Thread.sleep(ThreadLocalRandom.current().nextLong(millis / 2, millis));
+        } catch (InterruptedException interrupted) {
+            // The loop finds out why.
+        }
+    }
+
+    private void work(Taken item) {
+        Settlement settlement = new Settlement(item, job.rules(), log);
+        if (!begin(item, !settlement.isExhausted())) {
+            Blocking.farewell(item.hold().refund());
+        } else if (settlement.isExhausted()) {
+            await(settlement.exhausted());
+        } else {
+            Throwable thrown = handle(item);
+            if (end()) {
+                await(settlement.handled(thrown));
+            } else if (!item.hold().lease().isAlive() && continues()) {
+                log.warn(WorkerLog.Kind.CLUSTER, "the lease was lost, so a handler was interrupted", null);
+            }
+        }
+    }
+
+    private synchronized boolean begin(Taken item, boolean handles) {
+        var unused = Thread.interrupted();
+        if (retired || !item.hold().lease().isAlive()) {
+            return false;
+        }
+        current = item;
+        handling = handles;
+        return true;
+    }
+
+    /** Returns what the handler has thrown. An error, such as a stack overflow, may be the item's fault just as well. */
+    private @Nullable Throwable handle(Taken item) {
+        try {
+            job.handler().handle(item);
+            return null;
+        } catch (Throwable thrown) {
+            return thrown;
+        }
+    }
+
+    /** Returns whether the handler's result counts. */
+    private synchronized boolean end() {
+        var unused = Thread.interrupted();
+        boolean wanted = handling;
+        handling = false;
+        return wanted;
+    }
+
+    /** Waits for a copy, so that an interrupt does not cancel the settlement. */
+    private static void await(CompletableFuture<?> settlement) {
+        var unused = Blocking.await(settlement::copy);
+    }
+}
