@@ -15,6 +15,9 @@ import io.lockstep.client.internal.lock.Contest;
 import io.lockstep.client.internal.lock.KeptLease;
 import io.lockstep.client.internal.lock.LeaderFeed;
 import io.lockstep.client.internal.lock.QueuePlace;
+import io.lockstep.client.internal.once.Committing;
+import io.lockstep.client.internal.once.MarkPlaces;
+import io.lockstep.client.internal.once.Updating;
 import io.lockstep.client.internal.stream.WatchEvents;
 import io.lockstep.client.internal.stream.WatchPublisher;
 import io.lockstep.client.internal.stream.WatchStream;
@@ -117,7 +120,7 @@ public final class AsyncKeyspace {
             port.scan(request, chunk -> {
                 wanted.run();
                 header.mergeFrom(chunk.getHeader());
-                chunk.getKvsList().forEach(each -> action.accept(KeyValue.of(each)));
+                Found.of(chunk).forEach(action);
             });
             return Served.of(header.build());
         });
@@ -163,6 +166,24 @@ public final class AsyncKeyspace {
         return delivery.of(port.txn(txn::toRequest), TxnResult::of);
     }
 
+    /** See {@link Keyspace#commitOnce(Txn)}. */
+    public CompletableFuture<TxnResult> commitOnce(Txn txn) {
+        return delivery.of(Committing.start(parts.once(), port, txn.in(port.prefix())), result -> result);
+    }
+
+    /** See {@link Keyspace#update(String, Function)}. The function runs on the callback executor. */
+    public CompletableFuture<Optional<String>> update(
+            String key, Function<Optional<String>, Optional<String>> function) {
+        return update(key, Codec.ofText(text -> text, text -> text), function);
+    }
+
+    /** See {@link Keyspace#update(String, Codec, Function)}. The function runs on the callback executor. */
+    public <V> CompletableFuture<Optional<V>> update(
+            String key, Codec<V> codec, Function<Optional<V>, Optional<V>> function) {
+        Updating.Order<V> order = new Updating.Order<>(key, codec, function);
+        return delivery.of(Updating.start(parts.once(), port, delivery.results(), order), value -> value);
+    }
+
     /**
      * See {@link Keyspace#watch(String, Consumer)}. The future completes when the watch has started. If the server refuses the watch or does
      * not answer within the client's timeout, the future fails and the watch is closed.
@@ -190,7 +211,9 @@ public final class AsyncKeyspace {
     WatchStream stream(WatchOptions options, Consumer<WatchEvent> listener, Consumer<ClientException> ended) {
         Consumer<WatchEvent> noting = event -> {
             port.saw(event.revision());
-            listener.accept(event);
+            if (!MarkPlaces.isMark(event.keyValue().keyBytes())) {
+                listener.accept(event);
+            }
         };
         return new WatchEvents(caller, options.progress(), noting, ended)
                 .start(events -> port.watch(options.toRequest(), events));

@@ -2,6 +2,7 @@ package io.lockstep.client;
 
 import io.lockstep.api.RangeResponse;
 import io.lockstep.api.ResponseHeader;
+import io.lockstep.client.internal.once.MarkPlaces;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
@@ -24,7 +25,11 @@ public record Found(List<KeyValue> keyValues, long count, Served served) impleme
     }
 
     static Found of(RangeResponse answer, ResponseHeader header) {
-        return new Found(answer.getKvsList().stream().map(KeyValue::of).toList(), answer.getCount(), Served.of(header));
+        List<KeyValue> shown = answer.getKvsList().stream()
+                .filter(each -> !MarkPlaces.isMark(each.getKey()))
+                .map(KeyValue::of)
+                .toList();
+        return new Found(shown, answer.getCount() - (answer.getKvsCount() - shown.size()), Served.of(header));
     }
 
     /** The only one, if one key was read; empty: nothing was found. */

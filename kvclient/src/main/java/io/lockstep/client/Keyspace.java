@@ -150,6 +150,35 @@ public final class Keyspace {
     }
 
     /**
+     * Runs the transaction exactly once, even if a member dies or an answer is lost. The result, with its reads, is that of this one run.
+     *
+     * @throws IllegalArgumentException if a read stands between two writes, or in a nested transaction. It could not be repeated after
+     *     a lost answer
+     * @throws UnknownOutcome if the cluster could not be reached for minutes, or the reads could not be repeated
+     */
+    public TxnResult commitOnce(Txn txn) {
+        return await(keys -> keys.commitOnce(txn));
+    }
+
+    /**
+     * Replaces the value of a key by what the function makes of it, exactly once, and returns the new value. An empty value stands for a
+     * missing key, so returning it deletes the key. An unchanged value is not written. The key keeps its lease.
+     *
+     * <p>If somebody else changes the key meanwhile, the function is called again with the newer value, so it should have no side effects.
+     * What it throws ends the call, and nothing is written.
+     *
+     * @throws UnknownOutcome if the cluster could not be reached for minutes, and may have received the write before that
+     */
+    public Optional<String> update(String key, Function<Optional<String>, Optional<String>> function) {
+        return await(keys -> keys.update(key, function));
+    }
+
+    /** Like {@link #update(String, Function)}, for a value of one of your own types. */
+    public <V> Optional<V> update(String key, Codec<V> codec, Function<Optional<V>, Optional<V>> function) {
+        return await(keys -> keys.update(key, codec, function));
+    }
+
+    /**
      * Watches all keys with this prefix, from now on. The listener runs on a thread that it may block. It gets each change once and in
      * order, also when the watch has to continue at another member.
      *

@@ -18,6 +18,7 @@ import io.lockstep.client.WatchEvent;
 import io.lockstep.client.WatchListener;
 import io.lockstep.client.internal.call.Caller;
 import io.lockstep.client.internal.call.Futures;
+import io.lockstep.client.internal.once.MarkPlaces;
 import io.lockstep.client.internal.stream.Listeners;
 import io.lockstep.client.internal.stream.WatchStream;
 import java.time.Duration;
@@ -317,7 +318,9 @@ public final class ReplicaFeed implements AutoCloseable {
                 long upTo = answer.getHeader().getRevision();
                 for (Event event : answer.getEventsList()) {
                     WatchEvent change = WatchEvent.of(event);
-                    listeners.publish(state.apply(change));
+                    if (!MarkPlaces.isMark(change.keyValue().keyBytes())) {
+                        listeners.publish(state.apply(change));
+                    }
                     upTo = change.revision();
                 }
                 state.reached(upTo);
