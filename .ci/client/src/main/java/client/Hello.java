@@ -12,8 +12,8 @@ public final class Hello {
                 .endpoints(arguments[0])
                 .timeout(Duration.ofMinutes(1))
                 .build()) {
-            client.sync().put("greeting", arguments[1]);
-            System.out.println(client.sync().getString("greeting").orElseThrow());
+            client.keys().put("greeting", arguments[1]);
+            System.out.println(client.keys().get("greeting").orElseThrow());
         }
     }
 }

@@ -16,8 +16,8 @@ public class Hello {
                 "--spring.main.banner-mode=off",
                 "--logging.level.root=warn")) {
             KvClient client = context.getBean(KvClient.class);
-            client.sync().put("greeting", arguments[1]);
-            System.out.println(client.sync().getString("greeting").orElseThrow());
+            client.keys().put("greeting", arguments[1]);
+            System.out.println(client.keys().get("greeting").orElseThrow());
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.lockstep.cli;
 
 import com.google.protobuf.ByteString;
+import io.lockstep.api.DeleteRangeRequest;
 import io.lockstep.api.DeleteRangeResponse;
 import io.lockstep.cli.output.Text;
 import io.lockstep.client.GetOptions;
@@ -86,7 +87,7 @@ final class CheckPerfCommand extends ClientCommand {
     int run(KvClient client, Text out) {
         ByteString keys = Bytes.of(prefix);
         GetOptions one = GetOptions.DEFAULT.withPrefix().keysOnly().limit(1);
-        if (client.sync().get(keys, one).getKvsCount() > 0) {
+        if (Waiting.on(client.raw().range(one.toRequest(keys))).getKvsCount() > 0) {
             throw CommandFailed.usage("prefix \"" + Bytes.text(prefix)
                     + "\" has keys: they would be deleted. Give another --prefix, or see \"kv del --prefix\"");
         }
@@ -104,14 +105,19 @@ final class CheckPerfCommand extends ClientCommand {
     }
 
     private static DeleteRangeResponse delete(KvClient client, ByteString keys) {
-        return Waiting.on(client.withTimeout(UPKEEP).delete(KeyRange.prefix(keys)));
+        KeyRange range = KeyRange.prefix(keys);
+        DeleteRangeRequest all = DeleteRangeRequest.newBuilder()
+                .setKey(range.key())
+                .setRangeEnd(range.end())
+                .build();
+        return Waiting.on(client.withTimeout(UPKEEP).raw().delete(all));
     }
 
     private void upkeep(KvClient client, long revision, Text out) {
         KvClient patient = client.withTimeout(UPKEEP);
         if (compacts) {
             out.line("Compacting with revision " + revision);
-            patient.sync().compact(revision, true);
+            Waiting.on(patient.maintenance().compact(revision, true));
             out.line("Compacted with revision " + revision);
         }
         if (defragments) {

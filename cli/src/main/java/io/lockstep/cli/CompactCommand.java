@@ -34,7 +34,7 @@ final class CompactCommand extends ClientCommand {
 
     @Override
     int run(KvClient client, Text out) {
-        client.sync().compact(revision, physical);
+        Waiting.on(client.maintenance().compact(revision, physical));
         out.line("compacted revision " + revision);
         return CommandFailed.DONE;
     }

@@ -132,10 +132,10 @@ final class Completions {
                 .keysOnly()
                 .limit(MOST_KEYS);
         try {
-            RangeResponse answer = shared.client(console, shared.options(), true)
+            RangeResponse answer = Waiting.on(shared.client(console, shared.options(), true)
                     .withTimeout(PATIENCE)
-                    .sync()
-                    .range(options.toRequest(ByteString.copyFromUtf8(begun)));
+                    .raw()
+                    .range(options.toRequest(ByteString.copyFromUtf8(begun))));
             List<String> keys = new ArrayList<>();
             for (KeyValue found : answer.getKvsList()) {
                 String key = found.getKey().toStringUtf8();

@@ -60,7 +60,7 @@ final class DelCommand extends ClientCommand {
 
     @Override
     int run(KvClient client, Text out) {
-        DeleteRangeResponse answer = client.sync().delete(request());
+        DeleteRangeResponse answer = Waiting.on(client.raw().delete(request()));
         if (answer.getHeader().hasRevisionKnown() && output.format == Format.simple) {
             out.line("accepted"); // how many there were nobody knows yet
         } else {

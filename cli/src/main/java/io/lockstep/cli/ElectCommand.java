@@ -73,11 +73,12 @@ final class ElectCommand extends ClientCommand {
     }
 
     private int campaign(KvClient client, String proposal) {
-        try (Lease lease = client.sync().openLease(Duration.ofSeconds(ttlSeconds))) {
+        try (Lease lease = client.keys().openLease(Duration.ofSeconds(ttlSeconds))) {
             Thread farewell = new Thread(lease::close);
             Runtime.getRuntime().addShutdownHook(farewell);
             try (Leadership leadership = win(client, proposal, lease)) {
-                print(client.sync().get(leadership.key().getKey(), GetOptions.DEFAULT));
+                print(Waiting.on(client.raw()
+                        .range(GetOptions.DEFAULT.toRequest(leadership.key().getKey()))));
                 return LockCommand.awaitLoss(lease);
             } finally {
                 LockCommand.forget(farewell);
@@ -87,7 +88,7 @@ final class ElectCommand extends ClientCommand {
 
     private Leadership win(KvClient client, String proposal, Lease lease) {
         try (Progress unused = Progress.of(console(), "waiting to be elected")) {
-            return client.sync().campaign(Bytes.text(name), Bytes.text(proposal), lease, LockCommand.PATIENCE);
+            return client.keys().campaign(Bytes.text(name), Bytes.text(proposal), lease, LockCommand.PATIENCE);
         }
     }
 

@@ -102,7 +102,7 @@ abstract sealed class EndpointCommand extends ClientCommand {
 
         @Override
         int run(KvClient client, Text out) {
-            var answers = super.askEach(client, client::status);
+            var answers = super.askEach(client, client.maintenance()::status);
             List<Printer.EndpointStatus> known = super.known(answers, Printer.EndpointStatus::new);
             output.printer().status(out, known);
             if (tellsUpgrade) {
@@ -162,7 +162,7 @@ abstract sealed class EndpointCommand extends ClientCommand {
 
         @Override
         int run(KvClient client, Text out) {
-            var answers = super.askEach(client, endpoint -> client.hashKv(endpoint, revision));
+            var answers = super.askEach(client, endpoint -> client.maintenance().hashKv(endpoint, revision));
             List<Printer.EndpointHash> known = super.known(answers, Printer.EndpointHash::new);
             output.printer().hashes(out, known);
             return super.report(answers, "hash");
@@ -185,7 +185,7 @@ abstract sealed class EndpointCommand extends ClientCommand {
 
         @Override
         int run(KvClient client, Text out) {
-            var answers = super.askEach(client, endpoint -> client.range(endpoint, ANY_KEY));
+            var answers = super.askEach(client, endpoint -> client.raw().range(endpoint, ANY_KEY));
             List<Printer.EndpointHealth> results = answers.stream()
                     .map(answer -> isHealthy(answer)
                             ? new Printer.EndpointHealth(answer.endpoint(), true, answer.tookNanos(), "")

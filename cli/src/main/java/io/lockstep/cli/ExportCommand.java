@@ -61,8 +61,8 @@ final class ExportCommand extends ClientCommand {
     @Override
     int run(KvClient client, Text out) {
         KeyRange range = KeyRange.prefix(Bytes.of(prefix));
-        RangeResponse counted =
-                client.sync().range(read.first(range).setCountOnly(true).build());
+        RangeResponse counted = Waiting.on(
+                client.raw().range(read.first(range).setCountOnly(true).build()));
         long revision = read.revisionOf(counted);
         OutputFile target = OutputFile.ofText(Bytes.text(file), console());
         if (counted.getCount() == 0 && target.hasContent()) {

@@ -72,10 +72,10 @@ final class HistoryCommand extends ClientCommand {
     @Override
     int run(KvClient client, Text out) {
         KeyLines lines = new KeyLines(output.format, output.hex);
-        RangeResponse now = client.sync()
+        RangeResponse now = Waiting.on(client.raw()
                 .range(read.first(KeyRange.single(Bytes.of(key)))
                         .setKeysOnly(true)
-                        .build());
+                        .build()));
         KeyHistory.End end = new KeyHistory.End(Bytes.of(key), read.revisionOf(now), now);
         Duration maxSilence = SEARCH_TIME.plus(connection.timeout(console()));
         long compacted;

@@ -34,7 +34,7 @@ final class HistoryWatch implements WatchListener, AutoCloseable {
     }
 
     HistoryWatch(KvClient site, WatchCreateRequest request) {
-        watch = site.watch(request, this);
+        watch = site.raw().watch(request, this);
     }
 
     /** A watch that has caught up then gets an answer without events. */

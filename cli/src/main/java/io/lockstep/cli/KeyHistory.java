@@ -53,8 +53,8 @@ final class KeyHistory {
             throw compactedMeanwhile();
         }
         // A compaction keeps the version that was current then, however old it is.
-        RangeResponse oldest =
-                client.sync().range(KeyPages.at(compacted, KeyRange.single(key)).build());
+        RangeResponse oldest = Waiting.on(
+                client.raw().range(KeyPages.at(compacted, KeyRange.single(key)).build()));
         oldest.getKvsList()
                 .forEach(version -> pass(Event.newBuilder().setKv(version).build()));
         boolean isAll = exists && oldest.getKvs(0).getModRevision() == last;

@@ -55,7 +55,7 @@ final class KeyPages {
 
     private CompletableFuture<RangeResponse> ask() {
         KeyRange part = KeyRange.between(ranges.from(), isLastPart() ? end : ranges.end());
-        return client.range(at(revision, part).setLimit(limit).build());
+        return client.raw().range(at(revision, part).setLimit(limit).build());
     }
 
     private boolean isLastPart() {

@@ -50,10 +50,10 @@ final class KeyWriter {
                 .setKey(key.key())
                 .setValue(key.value().substring(Math.min(TXN_BYTES, key.value().size())))
                 .build();
-        client.sync()
+        Waiting.on(client.raw()
                 .txn(TxnRequest.newBuilder()
                         .addFailure(RequestOp.newBuilder().setRequestPut(put))
-                        .build());
+                        .build()));
     }
 
     void add(ExportedKey key) {
@@ -99,12 +99,12 @@ final class KeyWriter {
 
     private void send(List<PutRequest> puts) {
         if (puts.size() == 1) {
-            client.sync().put(puts.get(0));
+            Waiting.on(client.raw().put(puts.get(0)));
             return;
         }
         TxnRequest.Builder txn = TxnRequest.newBuilder();
         puts.forEach(put -> txn.addSuccess(RequestOp.newBuilder().setRequestPut(put)));
-        client.sync().txn(txn.build());
+        Waiting.on(client.raw().txn(txn.build()));
     }
 
     private PutRequest put(ExportedKey key) {

@@ -117,7 +117,7 @@ final class LagCommand implements Callable<Integer> {
     private static List<Look> looks(KvClient client, Map<String, Endpoint> members) {
         List<CompletableFuture<Look>> asked = new ArrayList<>();
         members.forEach((name, endpoint) ->
-                asked.add(client.status(endpoint).handle((status, failure) -> new Look(name, status))));
+                asked.add(client.maintenance().status(endpoint).handle((status, failure) -> new Look(name, status))));
         return asked.stream().map(CompletableFuture::join).toList();
     }
 

@@ -40,7 +40,8 @@ final class LeaseCommand {
 
         @Override
         int run(KvClient client, Text out) {
-            new LeasePrinter(output.format).granted(out, client.sync().grantLease(seconds, 0));
+            new LeasePrinter(output.format)
+                    .granted(out, Waiting.on(client.leases().grant(seconds, 0)));
             return CommandFailed.DONE;
         }
     }
@@ -60,7 +61,8 @@ final class LeaseCommand {
         @Override
         int run(KvClient client, Text out) {
             long id = id(lease);
-            new LeasePrinter(output.format).revoked(out, id, client.sync().revokeLease(id));
+            new LeasePrinter(output.format)
+                    .revoked(out, id, Waiting.on(client.leases().revoke(id)));
             return CommandFailed.DONE;
         }
     }
@@ -82,7 +84,8 @@ final class LeaseCommand {
 
         @Override
         int run(KvClient client, Text out) {
-            new LeasePrinter(output.format).timeToLive(out, client.sync().leaseTimeToLive(id(lease), keys), keys);
+            new LeasePrinter(output.format)
+                    .timeToLive(out, Waiting.on(client.leases().timeToLive(id(lease), keys)), keys);
             return CommandFailed.DONE;
         }
     }
@@ -98,7 +101,7 @@ final class LeaseCommand {
 
         @Override
         int run(KvClient client, Text out) {
-            new LeasePrinter(output.format).list(out, client.sync().listLeases());
+            new LeasePrinter(output.format).list(out, Waiting.on(client.leases().list()));
             return CommandFailed.DONE;
         }
     }
@@ -133,7 +136,7 @@ final class LeaseCommand {
             long id = id(lease);
             LeasePrinter printer = new LeasePrinter(output.format);
             while (true) {
-                LeaseKeepAliveResponse answer = client.sync().keepAliveOnce(id);
+                LeaseKeepAliveResponse answer = Waiting.on(client.leases().keepAliveOnce(id));
                 if (answer.getTTL() <= 0) {
                     LeasePrinter.over(out, id);
                     return once ? CommandFailed.FAILED : CommandFailed.DONE;

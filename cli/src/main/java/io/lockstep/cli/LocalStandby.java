@@ -49,7 +49,7 @@ final class LocalStandby {
         try (KvClient standby = client(site)) {
             SiteStatus status = look.of(standby).status();
             if (status.role() == Role.LEADS && status.epoch() == 0 && !status.detached()) {
-                standby.sync().followSite(source(look), false);
+                Waiting.on(standby.sites().follow(source(look), false));
             }
             SiteView now = awaitCaughtUp(standby, look, patience);
             console.say(SitePrinter.line(now));

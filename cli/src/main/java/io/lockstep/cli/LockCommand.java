@@ -68,14 +68,14 @@ final class LockCommand extends ClientCommand {
 
     @Override
     int run(KvClient client, Text out) {
-        try (Lease lease = client.sync().openLease(Duration.ofSeconds(ttlSeconds))) {
+        try (Lease lease = client.keys().openLease(Duration.ofSeconds(ttlSeconds))) {
             Thread farewell = new Thread(() -> {
                 awaitCommand();
                 lease.close();
             });
             Runtime.getRuntime().addShutdownHook(farewell);
             try (Lock lock = acquire(client, lease)) {
-                RangeResponse held = client.sync().get(lock.key(), GetOptions.DEFAULT);
+                RangeResponse held = Waiting.on(client.raw().range(GetOptions.DEFAULT.toRequest(lock.key())));
                 return command == null ? hold(held, lease) : execute(command, held);
             } finally {
                 forget(farewell);
@@ -85,7 +85,7 @@ final class LockCommand extends ClientCommand {
 
     private Lock acquire(KvClient client, Lease lease) {
         try (Progress unused = Progress.of(console(), "waiting for the lock")) {
-            return client.sync().lock(Bytes.text(name), lease, PATIENCE);
+            return client.keys().lock(Bytes.text(name), lease, PATIENCE);
         }
     }
 

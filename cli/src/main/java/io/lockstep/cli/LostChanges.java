@@ -82,21 +82,22 @@ final class LostChanges {
      * keys, but a member that has answered one of the member list is just as current.
      */
     private static long newest(KvClient site) {
-        long current =
-                site.sync().memberList(Consistency.linearizable()).getHeader().getMemberId();
+        long current = Waiting.on(site.cluster().members(Consistency.linearizable()))
+                .getHeader()
+                .getMemberId();
         RangeRequest any = RangeRequest.newBuilder()
                 .setKey(KeyPages.ZERO)
                 .setSerializable(true)
                 .build();
         List<ResponseHeader> answers = site.endpoints().stream()
-                .map(member -> site.range(member, any).handle((answer, failure) -> Optional.ofNullable(answer)))
+                .map(member -> site.raw().range(member, any).handle((answer, failure) -> Optional.ofNullable(answer)))
                 .toList()
                 .stream()
                 .flatMap(answer -> Waiting.on(answer).stream())
                 .map(answer -> answer.getHeader())
                 .toList();
         if (answers.stream().noneMatch(header -> header.getMemberId() == current)) {
-            Waiting.on(site.range(any)); // throws the reason if the caller may not read
+            Waiting.on(site.raw().range(any)); // throws the reason if the caller may not read
             throw new CommandFailed("the newest revision is unknown: member " + Long.toHexString(current)
                     + " has stopped answering; run the command again with the endpoints of single members");
         }

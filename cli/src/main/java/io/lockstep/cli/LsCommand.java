@@ -88,7 +88,7 @@ final class LsCommand extends ClientCommand {
     }
 
     private static RangeResponse page(KvClient client, RangeRequest.Builder request, Children children) {
-        return client.sync()
-                .range(request.setKeysOnly(true).setLimit(children.limit()).build());
+        return Waiting.on(client.raw()
+                .range(request.setKeysOnly(true).setLimit(children.limit()).build()));
     }
 }

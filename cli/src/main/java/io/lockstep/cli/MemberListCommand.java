@@ -32,7 +32,7 @@ final class MemberListCommand extends ClientCommand {
 
     @Override
     int run(KvClient client, Text out) {
-        output.printer().members(out, client.sync().memberList(consistency));
+        output.printer().members(out, Waiting.on(client.cluster().members(consistency)));
         return CommandFailed.DONE;
     }
 }

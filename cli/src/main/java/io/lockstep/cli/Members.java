@@ -18,7 +18,8 @@ final class Members {
      */
     static Map<String, Endpoint> of(KvClient client) {
         Map<String, Endpoint> members = new LinkedHashMap<>();
-        for (Member member : client.sync().memberList(Consistency.stale()).getMembersList()) {
+        for (Member member :
+                Waiting.on(client.cluster().members(Consistency.stale())).getMembersList()) {
             for (String url : member.getClientURLsList()) {
                 members.put(url, Endpoint.parse(url));
             }

@@ -49,7 +49,7 @@ final class MoveLeaderCommand extends ClientCommand {
         for (Endpoint endpoint : endpoints) {
             StatusResponse status;
             try {
-                status = client.sync().status(endpoint);
+                status = Waiting.on(client.maintenance().status(endpoint));
             } catch (ClientException failed) {
                 failures.add(failed);
                 continue;

@@ -3,6 +3,7 @@ package io.lockstep.cli;
 import com.google.protobuf.ByteString;
 import io.lockstep.client.ClientException;
 import io.lockstep.client.KvClient;
+import io.lockstep.client.PutOptions;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
@@ -81,7 +82,9 @@ final class PerfLoad {
                 .getBytes(StandardCharsets.US_ASCII);
         System.arraycopy(number, 0, random, 0, number.length);
         long begin = System.nanoTime();
-        var unused = client.put(prefix.concat(ByteString.copyFrom(random)), value)
+        var unused = client.keys()
+                .async()
+                .put(prefix.concat(ByteString.copyFrom(random)), value, PutOptions.DEFAULT)
                 .whenComplete((answer, failure) -> ended(System.nanoTime() - begin, failure));
     }
 

@@ -35,7 +35,7 @@ final class Prompt {
             Map.Entry<String, Endpoint> first =
                     options.endpoints(console).entrySet().iterator().next();
             KvClient client = shared.client(console, options, true).withTimeout(patience);
-            return "kv " + first.getKey() + state(client.status(first.getValue()), patience) + "> ";
+            return "kv " + first.getKey() + state(client.maintenance().status(first.getValue()), patience) + "> ";
         } catch (CommandFailed | ClientException wrongOptions) {
             return "kv> "; // each command will say what is wrong with them
         }

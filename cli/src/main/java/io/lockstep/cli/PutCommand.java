@@ -77,7 +77,7 @@ final class PutCommand extends ClientCommand {
 
     @Override
     int run(KvClient client, Text out) {
-        PutResponse answer = client.sync().put(request());
+        PutResponse answer = Waiting.on(client.raw().put(request()));
         output.printer().put(out, answer);
         AckOption.report(answer.getHeader(), console());
         return CommandFailed.DONE;

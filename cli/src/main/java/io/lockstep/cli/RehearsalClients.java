@@ -1,6 +1,7 @@
 package io.lockstep.cli;
 
 import com.google.protobuf.ByteString;
+import io.lockstep.api.DeleteRangeRequest;
 import io.lockstep.api.WatchCreateRequest;
 import io.lockstep.api.WatchResponse;
 import io.lockstep.client.Compare;
@@ -10,7 +11,6 @@ import io.lockstep.client.KeyRange;
 import io.lockstep.client.KvClient;
 import io.lockstep.client.Op;
 import io.lockstep.client.PutOptions;
-import io.lockstep.client.SyncKvClient;
 import io.lockstep.client.Txn;
 import io.lockstep.client.Watch;
 import io.lockstep.client.WatchListener;
@@ -41,7 +41,6 @@ final class RehearsalClients {
     private static final ByteString VALUE = ByteString.copyFrom(new byte[128]);
 
     private final KvClient client;
-    private final SyncKvClient calls;
     private final String member;
     private final Puts puts;
 
@@ -58,7 +57,6 @@ final class RehearsalClients {
 
     private RehearsalClients(String member, Puts puts) {
         this.client = KvClient.builder().endpoints(member).timeout(PATIENCE).build();
-        this.calls = client.sync();
         this.member = member;
         this.puts = puts;
     }
@@ -90,7 +88,7 @@ final class RehearsalClients {
 
     private void write(int first) {
         for (int number = first; puts.another(); number += AT_A_TIME) {
-            calls.put(key(number), VALUE, PutOptions.DEFAULT);
+            Waiting.on(client.raw().put(PutOptions.DEFAULT.toRequest(key(number), VALUE)));
         }
     }
 
@@ -99,7 +97,7 @@ final class RehearsalClients {
                 .setKey(PREFIX)
                 .setRangeEnd(KeyRange.prefix(PREFIX).end())
                 .build();
-        try (Watch watch = client.watch(everything, new Silent())) {
+        try (Watch watch = client.raw().watch(everything, new Silent())) {
             int number = 0;
             do {
                 read(key(number));
@@ -114,24 +112,30 @@ final class RehearsalClients {
     }
 
     private void read(ByteString key) {
-        calls.get(key, GetOptions.DEFAULT);
-        calls.get(key, GetOptions.DEFAULT.consistency(Consistency.stale()));
-        calls.get(PREFIX, GetOptions.DEFAULT.withPrefix().limit(10));
+        Waiting.on(client.raw().range(GetOptions.DEFAULT.toRequest(key)));
+        Waiting.on(client.raw()
+                .range(GetOptions.DEFAULT.consistency(Consistency.stale()).toRequest(key)));
+        Waiting.on(client.raw().range(GetOptions.DEFAULT.withPrefix().limit(10).toRequest(PREFIX)));
     }
 
     private void change(ByteString key) {
-        calls.commit(Txn.when(Compare.exists(key)).then(Op.put(key, VALUE)).otherwise(Op.get(key)));
-        calls.delete(KeyRange.single(key));
-        long lease = calls.grantLease(TTL.toSeconds(), 0).getID();
-        calls.put(key, VALUE, PutOptions.DEFAULT.lease(lease));
-        calls.keepAliveOnce(lease);
-        calls.revokeLease(lease);
+        Waiting.on(client.raw()
+                .txn(Txn.when(Compare.exists(key))
+                        .then(Op.put(key, VALUE))
+                        .otherwise(Op.get(key))
+                        .toRequest()));
+        Waiting.on(
+                client.raw().delete(DeleteRangeRequest.newBuilder().setKey(key).build()));
+        long lease = Waiting.on(client.leases().grant(TTL.toSeconds(), 0)).getID();
+        Waiting.on(client.raw().put(PutOptions.DEFAULT.lease(lease).toRequest(key, VALUE)));
+        Waiting.on(client.leases().keepAliveOnce(lease));
+        Waiting.on(client.leases().revoke(lease));
     }
 
     /** As those who watch over a cluster do. */
     private void lookAfter() throws IOException {
-        calls.memberList(Consistency.linearizable());
-        calls.status(client.endpoints().get(0));
+        Waiting.on(client.cluster().members(Consistency.linearizable()));
+        Waiting.on(client.maintenance().status(client.endpoints().get(0)));
         for (String page : List.of("/health", "/metrics")) {
             try (InputStream answer = URI.create(member + page).toURL().openStream()) {
                 answer.readAllBytes();

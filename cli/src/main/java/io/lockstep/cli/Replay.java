@@ -9,6 +9,7 @@ import io.lockstep.api.TxnRequest;
 import io.lockstep.api.TxnResponse;
 import io.lockstep.api.mvcc.KeyValue;
 import io.lockstep.cli.output.LostChange;
+import io.lockstep.client.GetOptions;
 import io.lockstep.client.KvClient;
 import java.util.Collection;
 import java.util.HashMap;
@@ -29,7 +30,7 @@ final class Replay {
         List<ByteString> keys = changes.stream().map(LostChange::key).distinct().toList();
         for (int from = 0; from < keys.size(); from += READS_AT_ONCE) {
             keys.subList(from, Math.min(keys.size(), from + READS_AT_ONCE)).stream()
-                    .map(site::get)
+                    .map(key -> site.raw().range(GetOptions.DEFAULT.toRequest(key)))
                     .toList()
                     .forEach(answer -> Waiting.on(answer).getKvsList().forEach(key -> found.put(key.getKey(), key)));
         }
@@ -53,7 +54,7 @@ final class Replay {
                     .setModRevision(expected.getOrDefault(change.key(), 0L)));
             txn.addSuccess(operation(change));
         }
-        TxnResponse answer = Waiting.on(site.txn(txn.build()));
+        TxnResponse answer = Waiting.on(site.raw().txn(txn.build()));
         if (answer.getSucceeded()) {
             long revision = answer.getHeader().getRevision();
             changes.forEach(change -> expected.put(change.key(), change.now().isPresent() ? revision : 0));

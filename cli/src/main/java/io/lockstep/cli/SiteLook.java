@@ -60,8 +60,8 @@ final class SiteLook {
         } catch (ClientException | IllegalArgumentException unknown) {
             // The endpoints do.
         }
-        SiteStatus site =
-                Waiting.on(ask(quick, members)).orElseGet(() -> client.sync().siteStatus());
+        SiteStatus site = Waiting.on(ask(quick, members))
+                .orElseGet(() -> Waiting.on(client.sites().status()));
         return new SiteView(
                 name(client.endpoints()),
                 site.source().map(Site::endpoints).map(this::name).orElse(""),
@@ -74,7 +74,8 @@ final class SiteLook {
 
     private static OptionalLong staleness(KvClient client, Collection<Endpoint> members, long member) {
         List<CompletableFuture<Optional<StatusResponse>>> asked = members.stream()
-                .map(endpoint -> client.status(endpoint).handle((status, failure) -> Optional.ofNullable(status)))
+                .map(endpoint ->
+                        client.maintenance().status(endpoint).handle((status, failure) -> Optional.ofNullable(status)))
                 .toList();
         return asked.stream()
                 .map(Waiting::on)

@@ -65,7 +65,7 @@ final class SitePromoteCommand extends SiteCommand {
         if (!yes && !Question.isAgreed("Have " + site.name() + " lead without that?", console())) {
             throw new CommandFailed("nothing was changed");
         }
-        Promoted done = client.sync().promote(force);
+        Promoted done = Waiting.on(client.sites().promote(force));
         out.line(site.name() + " leads, in epoch " + done.epoch() + ". Its next revision is "
                 + SitePrinter.number(done.revision() + 1) + "; up to " + SitePrinter.number(done.sharedRevision())
                 + " it has the changes of " + site.other());

@@ -72,7 +72,7 @@ final class SiteSwitchCommand extends SiteCommand {
             return;
         }
         try (KvClient source = other.open(site.status(), connection, console())) {
-            Switched done = client.sync().takeOver(source, patience);
+            Switched done = Waiting.on(client.sites().takeOver(source, patience));
             out.line(site.name() + " leads from revision " + SitePrinter.number(done.revision()) + " on"
                     + done.withoutWrites()
                             .map(pause -> "; no site took writes for " + pause.toMillis() + " ms")
@@ -86,7 +86,7 @@ final class SiteSwitchCommand extends SiteCommand {
         }
         try (KvClient partner = other.open(site.status(), connection, console())) {
             try {
-                partner.sync().siteStatus();
+                Waiting.on(partner.sites().status());
             } catch (ClientException silent) {
                 throw new CommandFailed(site.other() + " can't be asked (" + silent.reason() + "), and may have taken"
                         + " over; if it is lost, run " + advice(client, "promote"));

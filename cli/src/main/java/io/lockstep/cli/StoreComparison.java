@@ -64,7 +64,7 @@ final class StoreComparison {
         RangeRequest.Builder any =
                 RangeRequest.newBuilder().setKey(KeyPages.ZERO).setCountOnly(true);
         Consistency.stale().applyTo(any);
-        return Waiting.on(site.range(any.build())).getHeader().getRevision();
+        return Waiting.on(site.raw().range(any.build())).getHeader().getRevision();
     }
 
     private Compared at(long revision) {
@@ -106,7 +106,7 @@ final class StoreComparison {
     private static Optional<HashKVResponse> hash(KvClient site, long revision) {
         for (Endpoint member : site.endpoints()) {
             try {
-                return Optional.of(Waiting.on(site.hashKv(member, revision)));
+                return Optional.of(Waiting.on(site.maintenance().hashKv(member, revision)));
             } catch (ClientException behindOrAway) {
                 // Another one may have it; without any, the keys are compared.
             }

@@ -71,10 +71,11 @@ final class StoreCopy {
 
     /** At the newest revision. */
     private static StoreCopy at(KvClient client) {
-        ResponseHeader now = Waiting.on(client.range(RangeRequest.newBuilder()
-                        .setKey(KeyPages.ZERO)
-                        .setLimit(1)
-                        .build()))
+        ResponseHeader now = Waiting.on(client.raw()
+                        .range(RangeRequest.newBuilder()
+                                .setKey(KeyPages.ZERO)
+                                .setLimit(1)
+                                .build()))
                 .getHeader();
         return new StoreCopy(
                 client, new ImportedBackup.Origin(now.getClusterId(), now.getMemberId(), now.getRevision()));
@@ -88,7 +89,7 @@ final class StoreCopy {
                 .setRangeEnd(KeyPages.ZERO)
                 .setStartRevision(origin.revision())
                 .build();
-        try (Watch watch = client.watch(everything, new Changes(origin.revision(), changes))) {
+        try (Watch watch = client.raw().watch(everything, new Changes(origin.revision(), changes))) {
             changes.whenComplete((events, failure) -> watch.close());
             long keys = keys(backup, progress);
             changes.completeOnTimeout(List.of(), CHANGES_PATIENCE_SECONDS, TimeUnit.SECONDS);
@@ -124,12 +125,13 @@ final class StoreCopy {
     }
 
     private long count(long revision) {
-        return Waiting.on(client.range(RangeRequest.newBuilder()
-                        .setKey(KeyPages.ZERO)
-                        .setRangeEnd(KeyPages.ZERO)
-                        .setRevision(revision)
-                        .setCountOnly(true)
-                        .build()))
+        return Waiting.on(client.raw()
+                        .range(RangeRequest.newBuilder()
+                                .setKey(KeyPages.ZERO)
+                                .setRangeEnd(KeyPages.ZERO)
+                                .setRevision(revision)
+                                .setCountOnly(true)
+                                .build()))
                 .getCount();
     }
 

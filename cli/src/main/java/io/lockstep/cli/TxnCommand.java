@@ -51,7 +51,7 @@ final class TxnCommand extends ClientCommand {
         } catch (IOException unreadable) {
             throw new UncheckedIOException("cannot read the transaction from standard input", unreadable);
         }
-        output.printer().txn(out, client.sync().txn(request));
+        output.printer().txn(out, Waiting.on(client.raw().txn(request)));
         return CommandFailed.DONE;
     }
 }

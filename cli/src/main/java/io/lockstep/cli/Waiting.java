@@ -5,7 +5,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 
 /**
- * Waits for an answer that has no blocking form in the client; by the time-out of the command it is there. In a shell a
+ * Waits for the answer of a call, which comes by the command's timeout. In a shell a
  * command is ended by an interrupt: then the wait ends with a {@link CancellationException}.
  */
 final class Waiting {
@@ -20,6 +20,7 @@ final class Waiting {
             }
             throw new IllegalStateException(failed.getCause());
         } catch (InterruptedException ended) {
+            answer.cancel(false);
             throw interrupted();
         }
     }

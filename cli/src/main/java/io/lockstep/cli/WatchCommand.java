@@ -120,7 +120,7 @@ final class WatchCommand extends ClientCommand {
                 .setProgressNotify(progressNotify)
                 .build();
         CompletableFuture<String> ended = new CompletableFuture<>();
-        try (Watch watch = client.watch(request, new Shown(ended))) {
+        try (Watch watch = client.raw().watch(request, new Shown(ended))) {
             throw new CommandFailed("watch was canceled (" + Waiting.on(ended) + ")");
         }
     }

@@ -99,8 +99,8 @@ class FatJarTest {
                     .endpoints(arguments[0])
                     .timeout(Duration.ofMinutes(1))
                     .build()) {
-                client.sync().put("greeting", "hello");
-                System.out.println("read " + client.sync().getString("greeting").orElseThrow());
+                client.keys().put("greeting", "hello");
+                System.out.println("read " + client.keys().get("greeting").orElseThrow());
             }
         }
     }

@@ -40,8 +40,11 @@ public class ClientBenchmark {
         String name = InProcessServerBuilder.generateName();
         server = start(name);
         channel = InProcessChannelBuilder.forName(name).directExecutor().build();
-        client = KvClient.builder().channels(List.of(channel)).build();
-        keys = client.withPrefix(PREFIX);
+        client = KvClient.builder()
+                .callbackExecutor(Runnable::run)
+                .channels(List.of(channel))
+                .build();
+        keys = client.keys().withPrefix(PREFIX);
     }
 
     private static Server start(String name) {
@@ -87,18 +90,19 @@ public class ClientBenchmark {
     @Benchmark
     public String getRaw() {
         RangeRequest request = RangeRequest.newBuilder().setKey(KEY).build();
-        return client.sync().range(request).getKvs(0).getValue().toStringUtf8();
+        return client.raw().range(request).join().getKvs(0).getValue().toStringUtf8();
     }
 
     @Benchmark
     public String getText() {
-        return keys.getString("jobs/1").orElseThrow();
+        return keys.get("jobs/1").orElseThrow();
     }
 
     @Benchmark
     public Object putRaw() {
-        return client.sync()
-                .put(PutRequest.newBuilder().setKey(KEY).setValue(VALUE).build());
+        return client.raw()
+                .put(PutRequest.newBuilder().setKey(KEY).setValue(VALUE).build())
+                .join();
     }
 
     @Benchmark

@@ -80,7 +80,8 @@ public final class Readiness implements AutoCloseable {
     private String whyNot(LocalNode node) {
         try {
             clients.computeIfAbsent(node, one -> client(List.of(one.endpoint())))
-                    .memberList(Consistency.linearizable())
+                    .cluster()
+                    .members(Consistency.linearizable())
                     .join();
             return "";
         } catch (CompletionException refused) {
@@ -98,7 +99,8 @@ public final class Readiness implements AutoCloseable {
             answers.add(
                     node.pid().isEmpty()
                             ? CompletableFuture.completedFuture(Optional.empty())
-                            : client.status(Endpoint.parse(node.endpoint()))
+                            : client.maintenance()
+                                    .status(Endpoint.parse(node.endpoint()))
                                     .handle((status, error) -> answer(status, error)));
         }
         try {

@@ -2,20 +2,19 @@ package io.lockstep.examples;
 
 import com.google.protobuf.ByteString;
 import io.lockstep.api.RangeRequest;
-import io.lockstep.api.RangeResponse;
-import io.lockstep.api.TxnResponse;
-import io.lockstep.api.mvcc.KeyValue;
-import io.lockstep.client.Acked;
 import io.lockstep.client.ClientException;
 import io.lockstep.client.Compare;
 import io.lockstep.client.Consistency;
 import io.lockstep.client.DefiniteFailure;
 import io.lockstep.client.Endpoint;
+import io.lockstep.client.Found;
 import io.lockstep.client.GetOptions;
+import io.lockstep.client.KeyValue;
 import io.lockstep.client.KvClient;
 import io.lockstep.client.Op;
 import io.lockstep.client.Served;
 import io.lockstep.client.Txn;
+import io.lockstep.client.TxnResult;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -129,18 +128,18 @@ public final class Bank {
     }
 
     private Result run() {
-        TxnResponse opened = client.sync()
+        TxnResult opened = client.keys()
                 .commit(Txn.of(IntStream.range(0, options.accounts())
                         .mapToObj(account -> Op.put(account(account), Names.number(options.balance())))
                         .toArray(Op[]::new)));
-        founded = Acked.of(opened).revision().orElseThrow();
+        founded = opened.acked().revision().orElseThrow();
         long start = System.nanoTime();
         new Crowd()
                 .add("customer", options.customers(), this::transferAll)
                 .add("auditor", auditors.size(), (number, open) -> auditAll(auditors.get(number), open))
                 .run(options.time());
         Duration took = Duration.ofNanos(System.nanoTime() - start);
-        long finalSum = sum(client.sync().get(names.all(), GetOptions.DEFAULT.withPrefix()));
+        long finalSum = sum(client.keys().read(names.all(), GetOptions.DEFAULT.withPrefix()));
         names.removeAll(client);
         return new Result(
                 auditors.stream().map(Auditor::audits).toList(),
@@ -173,30 +172,32 @@ public final class Bank {
 
     private void transfer(ByteString from, ByteString to) {
         GetOptions near = GetOptions.DEFAULT.consistency(Consistency.stale());
-        RangeResponse payer = client.sync().get(from, near);
-        RangeResponse payee = client.sync().get(to, near);
-        if (payer.getKvsCount() == 0 || payee.getKvsCount() == 0) {
+        Found payer = client.keys().read(from, near);
+        Found payee = client.keys().read(to, near);
+        if (payer.count() == 0 || payee.count() == 0) {
             return; // this member has not heard of the bank yet
         }
-        long has = balance(payer.getKvs(0));
+        long has = balance(payer.first().orElseThrow());
         long amount = Math.min(has, ThreadLocalRandom.current().nextLong(1, 1 + options.balance()));
         if (amount == 0) {
             return;
         }
-        TxnResponse answer = client.sync()
-                .commit(Txn.when(unchanged(payer.getKvs(0)), unchanged(payee.getKvs(0)))
+        TxnResult answer = client.keys()
+                .commit(Txn.when(
+                                unchanged(payer.first().orElseThrow()),
+                                unchanged(payee.first().orElseThrow()))
                         .then(
                                 Op.put(from, Names.number(has - amount)),
-                                Op.put(to, Names.number(balance(payee.getKvs(0)) + amount))));
-        (answer.getSucceeded() ? transfers : conflicts).increment();
+                                Op.put(to, Names.number(balance(payee.first().orElseThrow()) + amount))));
+        (answer.succeeded() ? transfers : conflicts).increment();
     }
 
     private static Compare unchanged(KeyValue seen) {
-        return Compare.modRevision(seen.getKey()).equalTo(seen.getModRevision());
+        return Compare.modRevision(seen.keyBytes()).equalTo(seen.modRevision());
     }
 
     private static long balance(KeyValue account) {
-        return Names.number(account.getValue());
+        return Names.number(account.valueBytes());
     }
 
     /** At one member after the other. */
@@ -205,8 +206,8 @@ public final class Bank {
         for (int turn = 0; open.getAsBoolean(); turn++) {
             Endpoint member = endpoints.get(turn % endpoints.size());
             try {
-                RangeResponse seen = client.sync().range(member, all);
-                if (seen.getHeader().getRevision() >= founded) {
+                Found seen = Answers.at(client, member, all);
+                if (seen.served().revision() >= founded) {
                     audit(auditor, seen, member);
                 }
             } catch (ClientException memberAway) {
@@ -215,8 +216,8 @@ public final class Bank {
         }
     }
 
-    private void audit(Auditor auditor, RangeResponse seen, Endpoint member) {
-        Served served = Served.of(seen);
+    private void audit(Auditor auditor, Found seen, Endpoint member) {
+        Served served = seen.served();
         auditor.staleness().add(served);
         long sum = sum(seen);
         if (sum != options.sum()) {
@@ -225,7 +226,7 @@ public final class Bank {
         }
     }
 
-    private static long sum(RangeResponse accounts) {
-        return accounts.getKvsList().stream().mapToLong(Bank::balance).sum();
+    private static long sum(Found accounts) {
+        return accounts.keyValues().stream().mapToLong(Bank::balance).sum();
     }
 }

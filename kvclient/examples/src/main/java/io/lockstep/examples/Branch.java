@@ -1,12 +1,11 @@
 package io.lockstep.examples;
 
 import com.google.protobuf.ByteString;
-import io.lockstep.api.RangeResponse;
 import io.lockstep.client.Consistency;
 import io.lockstep.client.Endpoint;
+import io.lockstep.client.Found;
 import io.lockstep.client.GetOptions;
 import io.lockstep.client.KvClient;
-import io.lockstep.client.Served;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -36,11 +35,11 @@ final class Branch {
     }
 
     /** At the nearest member of this site. */
-    RangeResponse look(ByteString key, Consistency how) {
-        RangeResponse seen = client.sync().get(key, GetOptions.DEFAULT.consistency(how));
+    Found look(ByteString key, Consistency how) {
+        Found seen = client.keys().read(key, GetOptions.DEFAULT.consistency(how));
         StalenessTally tally = looks.get(how);
         if (tally != null) {
-            tally.add(Served.of(seen));
+            tally.add(seen.served());
         }
         return seen;
     }

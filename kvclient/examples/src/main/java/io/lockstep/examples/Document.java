@@ -131,7 +131,7 @@ public final class Document {
 
     private Result run() {
         KvClient first = clients.get(0);
-        Keyspace document = first.withPrefix(names.prefix());
+        Keyspace document = first.keys().withPrefix(names.prefix());
         document.commit(Txn.of(IntStream.range(0, options.paragraphs())
                 .mapToObj(number -> Op.put(paragraph(number), ""))
                 .toArray(Op[]::new)));
@@ -139,7 +139,7 @@ public final class Document {
         try {
             for (int at = 0; at < options.editors(); at++) {
                 KvClient client = clients.get(at % clients.size());
-                people.add(Person.named(NAMES.get(at), client.withPrefix(names.prefix())));
+                people.add(Person.named(NAMES.get(at), client.keys().withPrefix(names.prefix())));
             }
             new Crowd()
                     .add("editor", people.size(), (number, open) -> editAll(people.get(number), open))

@@ -1,22 +1,20 @@
 package io.lockstep.examples;
 
-import com.google.protobuf.ByteString;
 import io.lockstep.api.RangeRequest;
 import io.lockstep.api.RangeRequest.SortOrder;
 import io.lockstep.api.RangeRequest.SortTarget;
-import io.lockstep.api.RangeResponse;
 import io.lockstep.client.Acked;
 import io.lockstep.client.ClientException;
 import io.lockstep.client.Consistency;
 import io.lockstep.client.DefiniteFailure;
 import io.lockstep.client.Endpoint;
+import io.lockstep.client.Found;
 import io.lockstep.client.GetOptions;
 import io.lockstep.client.KvClient;
 import io.lockstep.client.Served;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.AtomicReferenceArray;
@@ -121,7 +119,7 @@ public final class Leaderboard {
                 .add("player", Math.min(16, options.players()), this::score)
                 .add("board", endpoints.size(), this::show)
                 .run(options.time());
-        List<Place> finalTop = top(client.sync().range(top(Consistency.linearizable())));
+        List<Place> finalTop = top(client.keys().read(names.all(), top(Consistency.linearizable())));
         names.removeAll(client);
         return new Result(
                 IntStream.range(0, endpoints.size())
@@ -147,26 +145,24 @@ public final class Leaderboard {
             long score = scores.get(player) + ThreadLocalRandom.current().nextLong(1, 100);
             try {
                 // Text is sorted by its bytes: leading zeros make that the order of the numbers.
-                Acked acked = Acked.of(
-                        client.put(names.key(name(player)), ByteString.copyFromUtf8(String.format("%012d", score)))
-                                .join());
+                Acked acked = client.keys().put(names.prefix() + name(player), String.format("%012d", score));
                 scores.set(player, score);
                 acknowledged.add(acked.revision().orElseThrow());
                 written.increment();
-            } catch (CompletionException failure) {
-                (failure.getCause() instanceof DefiniteFailure ? failed : unknown).increment();
+            } catch (ClientException failure) {
+                (failure instanceof DefiniteFailure ? failed : unknown).increment();
             }
         }
     }
 
     private void show(int at, BooleanSupplier open) {
-        RangeRequest request = top(Consistency.stale());
+        RangeRequest request = top(Consistency.stale()).toRequest(names.all());
         long newest = 0;
         while (open.getAsBoolean()) {
             long sent = acknowledged.now();
             try {
-                RangeResponse seen = client.sync().range(endpoints.get(at), request);
-                Served served = Served.of(seen);
+                Found seen = Answers.at(client, endpoints.get(at), request);
+                Served served = seen.served();
                 boards.get(at).add(served);
                 last.set(at, new Board(endpoints.get(at).toString(), top(seen), served));
                 served.staleness()
@@ -183,19 +179,17 @@ public final class Leaderboard {
         }
     }
 
-    private RangeRequest top(Consistency consistency) {
+    private GetOptions top(Consistency consistency) {
         return GetOptions.DEFAULT
                 .withPrefix()
                 .limit(TOP)
                 .sort(SortTarget.VALUE, SortOrder.DESCEND)
-                .consistency(consistency)
-                .toRequest(names.all());
+                .consistency(consistency);
     }
 
-    private List<Place> top(RangeResponse board) {
-        return board.getKvsList().stream()
-                .map(line -> new Place(
-                        line.getKey().toStringUtf8().substring(names.prefix().length()), Names.number(line.getValue())))
+    private List<Place> top(Found board) {
+        return board.keyValues().stream()
+                .map(line -> new Place(line.key().substring(names.prefix().length()), Names.number(line.valueBytes())))
                 .toList();
     }
 

@@ -27,7 +27,7 @@ record Names(String prefix) {
      * @throws ClientException if they may still be there
      */
     void removeAll(KvClient client) {
-        client.sync().delete(KeyRange.prefix(all()));
+        client.keys().delete(KeyRange.prefix(all()));
     }
 
     static ByteString number(long value) {

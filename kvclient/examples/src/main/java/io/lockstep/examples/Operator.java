@@ -28,8 +28,8 @@ final class Operator {
 
     /** @throws IllegalArgumentException with one line if the second site does not follow the first one */
     void checkSites() {
-        SiteStatus first = branches.get(0).client().sync().siteStatus();
-        SiteStatus second = branches.get(1).client().sync().siteStatus();
+        SiteStatus first = Answers.of(branches.get(0).client().sites().status());
+        SiteStatus second = Answers.of(branches.get(1).client().sites().status());
         if (first.role() != Role.LEADS || second.role() != Role.FOLLOWS) {
             throw new IllegalArgumentException(branches.get(1).name() + " does not follow "
                     + branches.get(0).name()
@@ -42,8 +42,8 @@ final class Operator {
     /** A planned switch, which loses nothing. */
     void switchTo(int next) {
         Branch successor = branches.get(next);
-        Switched done =
-                successor.client().sync().takeOver(branches.get(1 - next).client(), PATIENCE);
+        Switched done = Answers.of(
+                successor.client().sites().takeOver(branches.get(1 - next).client(), PATIENCE));
         say("planned switch: " + successor.name() + " leads from revision "
                 + String.format(Locale.ROOT, "%,d", done.revision()) + " on"
                 + done.withoutWrites()
@@ -67,7 +67,7 @@ final class Operator {
         long end = System.nanoTime() + PATIENCE.toNanos();
         while (true) {
             try {
-                return successor.client().sync().promote(false);
+                return Answers.of(successor.client().sites().promote(false));
             } catch (DefiniteFailure notYet) {
                 if (System.nanoTime() - end > 0) {
                     throw notYet;

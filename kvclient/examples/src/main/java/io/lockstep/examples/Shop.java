@@ -1,19 +1,18 @@
 package io.lockstep.examples;
 
 import com.google.protobuf.ByteString;
-import io.lockstep.api.RangeResponse;
-import io.lockstep.api.TxnResponse;
-import io.lockstep.api.mvcc.KeyValue;
 import io.lockstep.client.ClientException;
 import io.lockstep.client.Compare;
 import io.lockstep.client.Consistency;
 import io.lockstep.client.DefiniteFailure;
 import io.lockstep.client.Endpoint;
+import io.lockstep.client.Found;
 import io.lockstep.client.GetOptions;
+import io.lockstep.client.KeyValue;
 import io.lockstep.client.KvClient;
 import io.lockstep.client.Op;
-import io.lockstep.client.Served;
 import io.lockstep.client.Txn;
+import io.lockstep.client.TxnResult;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -129,7 +128,7 @@ public final class Shop {
     }
 
     private Result run() {
-        client.sync()
+        client.keys()
                 .commit(Txn.of(items().mapToObj(item -> Op.put(stock(item), Names.number(options.stock())))
                         .toArray(Op[]::new)));
         long start = System.nanoTime();
@@ -179,52 +178,54 @@ public final class Shop {
 
     /** @return false: it is sold out, as far as this region shows */
     private boolean buy(int item, int region) {
-        RangeResponse seen = look(item, region);
-        if (seen.getKvsCount() == 0) {
+        Found seen = look(item, region);
+        if (seen.count() == 0) {
             return true; // not even stocked yet in this region
         }
-        return options.way() == Way.COMPARE ? buyComparing(item, seen.getKvs(0)) : buyBlindly(item, seen.getKvs(0));
+        return options.way() == Way.COMPARE
+                ? buyComparing(item, seen.first().orElseThrow())
+                : buyBlindly(item, seen.first().orElseThrow());
     }
 
     /** In the buyer's own region; while its member is away, in another. */
-    private RangeResponse look(int item, int region) {
+    private Found look(int item, int region) {
         Consistency consistency =
                 options.way() == Way.COMPARE ? Consistency.atMost(options.bound()) : Consistency.stale();
         GetOptions how = GetOptions.DEFAULT.consistency(consistency);
         try {
-            RangeResponse seen = client.sync().range(endpoints.get(region), how.toRequest(stock(item)));
-            regions.get(region).add(Served.of(seen));
+            Found seen = Answers.at(client, endpoints.get(region), how.toRequest(stock(item)));
+            regions.get(region).add(seen.served());
             return seen;
         } catch (DefiniteFailure memberAway) {
             failed.increment();
-            return client.sync().get(stock(item), how);
+            return client.keys().read(stock(item), how);
         }
     }
 
     private boolean buyComparing(int item, KeyValue seen) {
         KeyValue newest = seen;
-        while (Names.number(newest.getValue()) > 0) {
-            TxnResponse answer = client.sync()
-                    .commit(Txn.when(Compare.modRevision(stock(item)).equalTo(newest.getModRevision()))
+        while (Names.number(newest.valueBytes()) > 0) {
+            TxnResult answer = client.keys()
+                    .commit(Txn.when(Compare.modRevision(stock(item)).equalTo(newest.modRevision()))
                             .then(
-                                    Op.put(stock(item), Names.number(Names.number(newest.getValue()) - 1)),
+                                    Op.put(stock(item), Names.number(Names.number(newest.valueBytes()) - 1)),
                                     Op.put(nextOrder(item), ByteString.EMPTY))
                             .otherwise(Op.get(stock(item))));
-            if (answer.getSucceeded()) {
+            if (answer.succeeded()) {
                 return true;
             }
             conflicts.increment();
-            newest = answer.getResponses(0).getResponseRange().getKvs(0);
+            newest = answer.reads().get(0).first().orElseThrow();
         }
         return false;
     }
 
     private boolean buyBlindly(int item, KeyValue seen) {
-        long left = Names.number(seen.getValue());
+        long left = Names.number(seen.valueBytes());
         if (left == 0) {
             return false;
         }
-        client.sync()
+        client.keys()
                 .commit(Txn.of(Op.put(stock(item), Names.number(left - 1)), Op.put(nextOrder(item), ByteString.EMPTY)));
         return true;
     }
@@ -240,15 +241,16 @@ public final class Shop {
                                         GetOptions.DEFAULT.withPrefix().countOnly()))
                                 .stream())
                 .toArray(Op[]::new);
-        TxnResponse answer = client.sync().commit(Txn.of(both));
+        TxnResult answer = client.keys().commit(Txn.of(both));
         return items().mapToObj(item -> new Item(
                         "item " + (item + 1),
                         options.stock(),
-                        answer.getResponses(2 * item + 1).getResponseRange().getCount(),
-                        Names.number(answer.getResponses(2 * item)
-                                .getResponseRange()
-                                .getKvs(0)
-                                .getValue())))
+                        answer.reads().get(2 * item + 1).count(),
+                        Names.number(answer.reads()
+                                .get(2 * item)
+                                .first()
+                                .orElseThrow()
+                                .valueBytes())))
                 .toList();
     }
 }

@@ -1,16 +1,16 @@
 package io.lockstep.examples;
 
 import com.google.protobuf.ByteString;
-import io.lockstep.api.RangeResponse;
-import io.lockstep.api.TxnResponse;
-import io.lockstep.api.mvcc.KeyValue;
 import io.lockstep.client.ClientException;
 import io.lockstep.client.Compare;
 import io.lockstep.client.Consistency;
+import io.lockstep.client.Found;
 import io.lockstep.client.GetOptions;
+import io.lockstep.client.KeyValue;
 import io.lockstep.client.KvClient;
 import io.lockstep.client.Op;
 import io.lockstep.client.Txn;
+import io.lockstep.client.TxnResult;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -82,36 +82,36 @@ final class Till {
     Optional<Receipt> buy(int item, KeyValue seen, BooleanSupplier patient) {
         ByteString purchase = Names.number(lastPurchase.incrementAndGet());
         KeyValue stock = seen;
-        while (patient.getAsBoolean() && Names.number(stock.getValue()) > 0) {
-            Receipt wanted = new Receipt(item, Names.number(stock.getValue()), purchase);
-            Optional<TxnResponse> answer = commit(wanted, stock, patient);
+        while (patient.getAsBoolean() && Names.number(stock.valueBytes()) > 0) {
+            Receipt wanted = new Receipt(item, Names.number(stock.valueBytes()), purchase);
+            Optional<TxnResult> answer = commit(wanted, stock, patient);
             if (answer.isEmpty()) {
                 return Optional.empty();
             }
-            TxnResponse known = answer.get();
-            if (!known.getSucceeded() && !isMine(known.getResponses(1).getResponseRange(), purchase)) {
+            TxnResult known = answer.get();
+            if (!known.succeeded() && !isMine(known.reads().get(1), purchase)) {
                 conflicts.increment();
-                stock = known.getResponses(0).getResponseRange().getKvs(0);
+                stock = known.reads().get(0).first().orElseThrow();
                 continue;
             }
-            Order order = new Order(wanted, known.getHeader().getRevision());
+            Order order = new Order(wanted, known.acked().revision().orElseThrow());
             if (isEverywhere(order, patient)) {
                 return Optional.of(wanted);
             }
-            stock = client.sync().get(stock(item), GetOptions.DEFAULT).getKvs(0);
+            stock = client.keys().read(stock(item), GetOptions.DEFAULT).first().orElseThrow();
         }
         return Optional.empty();
     }
 
     /** Repeats the transaction until it is known whether it has happened. */
-    private Optional<TxnResponse> commit(Receipt wanted, KeyValue stock, BooleanSupplier patient) {
+    private Optional<TxnResult> commit(Receipt wanted, KeyValue stock, BooleanSupplier patient) {
         ByteString order = order(wanted.item(), wanted.number());
-        Txn purchase = Txn.when(Compare.modRevision(stock.getKey()).equalTo(stock.getModRevision()))
-                .then(Op.put(stock.getKey(), Names.number(wanted.number() - 1)), Op.put(order, wanted.purchase()))
-                .otherwise(Op.get(stock.getKey()), Op.get(order));
+        Txn purchase = Txn.when(Compare.modRevision(stock.keyBytes()).equalTo(stock.modRevision()))
+                .then(Op.put(stock.keyBytes(), Names.number(wanted.number() - 1)), Op.put(order, wanted.purchase()))
+                .otherwise(Op.get(stock.keyBytes()), Op.get(order));
         while (patient.getAsBoolean()) {
             try {
-                return Optional.of(client.sync().commit(purchase));
+                return Optional.of(client.keys().commit(purchase));
             } catch (ClientException perhaps) {
                 repeated.increment();
                 pause();
@@ -127,8 +127,7 @@ final class Till {
         while (patient.getAsBoolean()) {
             try {
                 for (Branch branch : open) {
-                    RangeResponse there =
-                            branch.client().sync().get(order(receipt.item(), receipt.number()), newEnough);
+                    Found there = branch.client().keys().read(order(receipt.item(), receipt.number()), newEnough);
                     if (!isMine(there, receipt.purchase())) {
                         lostOrders.increment();
                         return false;
@@ -142,8 +141,8 @@ final class Till {
         return false;
     }
 
-    private static boolean isMine(RangeResponse order, ByteString purchase) {
-        return order.getKvsCount() > 0 && order.getKvs(0).getValue().equals(purchase);
+    private static boolean isMine(Found order, ByteString purchase) {
+        return order.count() > 0 && order.first().orElseThrow().valueBytes().equals(purchase);
     }
 
     static void pause() {

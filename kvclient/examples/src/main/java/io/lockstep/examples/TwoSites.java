@@ -1,13 +1,13 @@
 package io.lockstep.examples;
 
-import io.lockstep.api.RangeResponse;
-import io.lockstep.api.TxnResponse;
 import io.lockstep.client.ClientException;
 import io.lockstep.client.Consistency;
+import io.lockstep.client.Found;
 import io.lockstep.client.GetOptions;
 import io.lockstep.client.KvClient;
 import io.lockstep.client.Op;
 import io.lockstep.client.Txn;
+import io.lockstep.client.TxnResult;
 import io.lockstep.examples.Till.Receipt;
 import java.time.Duration;
 import java.util.List;
@@ -125,7 +125,7 @@ public final class TwoSites {
     private Result run(Consumer<String> news) {
         Operator operator = new Operator(till, branches, news);
         operator.checkSites();
-        both.sync()
+        both.keys()
                 .commit(Txn.of(items().mapToObj(item -> Op.put(till.stock(item), Names.number(options.stock())))
                         .toArray(Op[]::new)));
         lastSaleNanos = System.nanoTime();
@@ -163,10 +163,10 @@ public final class TwoSites {
         while (!closed && open.getAsBoolean()) {
             int item = ThreadLocalRandom.current().nextInt(options.items());
             try {
-                RangeResponse seen = look(home, item, how);
-                if (seen.getKvsCount() > 0) {
+                Found seen = look(home, item, how);
+                if (seen.count() > 0) {
                     // Whoever is at the till when the shop closes still gets the receipt.
-                    till.buy(item, seen.getKvs(0), open).ifPresent(this::sold);
+                    till.buy(item, seen.first().orElseThrow(), open).ifPresent(this::sold);
                 }
             } catch (ClientException nobodyAnswers) {
                 Till.pause();
@@ -176,7 +176,7 @@ public final class TwoSites {
     }
 
     /** At home; while that site is away, at the nearest member that answers. */
-    private RangeResponse look(Branch home, int item, Consistency how) {
+    private Found look(Branch home, int item, Consistency how) {
         if (till.open().contains(home)) {
             try {
                 return home.look(till.stock(item), how);
@@ -184,7 +184,7 @@ public final class TwoSites {
                 // The other site has the stock too.
             }
         }
-        return both.sync().get(till.stock(item), GetOptions.DEFAULT.consistency(how));
+        return both.keys().read(till.stock(item), GetOptions.DEFAULT.consistency(how));
     }
 
     private void sold(Receipt receipt) {
@@ -201,17 +201,16 @@ public final class TwoSites {
                 .count();
         long missing = 0;
         for (Receipt receipt : receipts) {
-            RangeResponse order = both.sync().get(till.order(receipt.item(), receipt.number()), GetOptions.DEFAULT);
-            if (order.getKvsCount() == 0 || !order.getKvs(0).getValue().equals(receipt.purchase())) {
+            Found order = both.keys().read(till.order(receipt.item(), receipt.number()), GetOptions.DEFAULT);
+            if (order.count() == 0 || !order.first().orElseThrow().valueBytes().equals(receipt.purchase())) {
                 missing++;
             }
         }
-        TxnResponse stock = both.sync()
+        TxnResult stock = both.keys()
                 .commit(Txn.of(
                         items().mapToObj(item -> Op.get(till.stock(item))).toArray(Op[]::new)));
-        long left = stock.getResponsesList().stream()
-                .mapToLong(
-                        item -> Names.number(item.getResponseRange().getKvs(0).getValue()))
+        long left = stock.reads().stream()
+                .mapToLong(item -> Names.number(item.first().orElseThrow().valueBytes()))
                 .sum();
         return new Result(
                 (long) options.items() * options.stock(),
