@@ -143,8 +143,10 @@ public final class LockstepExtension
      * JUnit closes it with the class or method that it was started for, after the last callback: so other extensions may
      * still use it in theirs.
      */
-    @SuppressWarnings("deprecation") // Before 5.13, JUnit closes nothing else.
-    private record Running(EmbeddedCluster cluster, Optional<Class<?>> sharing) implements Store.CloseableResource {
+    @SuppressWarnings(
+            "deprecation") // Before 5.13, JUnit closes only a CloseableResource; since then it warns of one alone.
+    private record Running(EmbeddedCluster cluster, Optional<Class<?>> sharing)
+            implements Store.CloseableResource, AutoCloseable {
         @Override
         public void close() {
             sharing.ifPresent(SHARED::remove);
