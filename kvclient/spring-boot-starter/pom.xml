@@ -19,6 +19,7 @@
     <!-- Compiled with the oldest one that it runs with. -->
     <spring.boot.version>3.5.16</spring.boot.version>
     <spring.version>6.2.19</spring.version>
+    <spring.integration.version>6.5.10</spring.integration.version>
     <spring.micrometer.version>1.15.12</spring.micrometer.version>
     <jackson.annotations.version>2.21</jackson.annotations.version>
     <!-- For the health indicator, whose package is another one since 4.0. -->
@@ -62,6 +63,19 @@
       <version>${spring.micrometer.version}</version>
       <optional>true</optional>
     </dependency>
+    <!-- Only for the interface LockRegistry. -->
+    <dependency>
+      <groupId>org.springframework.integration</groupId>
+      <artifactId>spring-integration-core</artifactId>
+      <version>${spring.integration.version}</version>
+      <optional>true</optional>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <!-- For tests that have a cluster of their own. -->
     <dependency>
       <groupId>org.springframework</groupId>
@@ -83,6 +97,16 @@
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-test</artifactId>
       <version>${spring.boot.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.awaitility</groupId>
+      <artifactId>awaitility</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>ch.qos.logback</groupId>
+      <artifactId>logback-classic</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -17,6 +17,7 @@ final class ConfiguredClient {
         KvClientBuilder builder = KvClient.builder().endpoints(settings.endpoints());
         apply("timeout", settings.timeout(), () -> builder.timeout(settings.timeout()));
         apply("keep-alive", settings.keepAlive(), () -> builder.keepAlive(settings.keepAlive()));
+        apply("lease-ttl", settings.leaseTtl(), () -> builder.leaseTtl(settings.leaseTtl()));
         String user = settings.user();
         if (user != null) {
             apply("user", user, () -> builder.credentials(user, settings.password()));

@@ -1,9 +1,11 @@
 package io.lockstep.spring;
 
 import io.lockstep.client.CallListener;
+import io.lockstep.client.Keyspace;
 import io.lockstep.client.KvClient;
 import io.lockstep.client.KvClientBuilder;
 import io.lockstep.client.SyncKvClient;
+import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
@@ -14,8 +16,8 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 
 /**
- * Makes the client by {@link LockstepProperties}, unless the application has a {@link KvClient} of its own. It is closed
- * with the application context.
+ * Creates a {@link KvClient} and its {@link Keyspace} from {@link LockstepProperties}, unless the application has its own. The client is
+ * closed with the application context.
  */
 @AutoConfiguration
 @EnableConfigurationProperties(LockstepProperties.class)
@@ -39,6 +41,19 @@ public final class LockstepAutoConfiguration {
         return builder.build();
     }
 
+    @Bean
+    @ConditionalOnMissingBean
+    @ConditionalOnSingleCandidate(KvClient.class)
+    Keyspace lockstepKeyspace(KvClient client, LockstepProperties settings) {
+        return client.keys().withPrefix(settings.prefix());
+    }
+
+    @Bean
+    LatchesAndWorkers lockstepLatchesAndWorkers(ListableBeanFactory beans) {
+        return new LatchesAndWorkers(beans);
+    }
+
+    /** For applications that were written for 0.2.0. */
     @Bean
     @ConditionalOnMissingBean
     @ConditionalOnSingleCandidate(KvClient.class)

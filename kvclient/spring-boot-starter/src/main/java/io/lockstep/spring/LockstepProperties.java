@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
@@ -17,6 +18,9 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param tls files for endpoints with https
  * @param timeout how long a call takes at most, all its attempts together
  * @param keepAlive how often a connection with calls in flight is tested: at least 5s, or 0 for never
+ * @param leaseTtl how long mutexes, latches and workers keep what they hold while the cluster does not hear from this client
+ * @param prefix the prefix of all keys of the Keyspace bean, such as shop/
+ * @param config keys that are properties of the application
  */
 @ConfigurationProperties("lockstep")
 public record LockstepProperties(
@@ -25,7 +29,34 @@ public record LockstepProperties(
         @DefaultValue("") String password,
         @DefaultValue Tls tls,
         @DefaultValue("5s") Duration timeout,
-        @DefaultValue("10s") Duration keepAlive) {
+        @DefaultValue("10s") Duration keepAlive,
+        @DefaultValue("10s") Duration leaseTtl,
+        @DefaultValue("") String prefix,
+        @DefaultValue Config config) {
+    @ConstructorBinding
+    public LockstepProperties {}
+
+    /** @deprecated use the constructor with all settings */
+    @Deprecated(since = "0.3.0")
+    public LockstepProperties(
+            List<Endpoint> endpoints,
+            @Nullable String user,
+            String password,
+            Tls tls,
+            Duration timeout,
+            Duration keepAlive) {
+        this(endpoints, user, password, tls, timeout, keepAlive, Duration.ofSeconds(10), "", new Config(null, false));
+    }
+
+    /**
+     * Keys as a property source.
+     *
+     * @param prefix the keys with this prefix, below lockstep.prefix, are properties; without it none are
+     * @param optional whether the application starts without these properties if they can't be loaded
+     */
+    public record Config(
+            @Nullable String prefix, @DefaultValue("false") boolean optional) {}
+
     /**
      * PEM files for TLS.
      *

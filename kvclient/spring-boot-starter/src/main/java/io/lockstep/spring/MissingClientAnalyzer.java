@@ -1,5 +1,6 @@
 package io.lockstep.spring;
 
+import io.lockstep.client.Keyspace;
 import io.lockstep.client.KvClient;
 import io.lockstep.client.SyncKvClient;
 import java.util.Set;
@@ -13,7 +14,7 @@ import org.springframework.core.annotation.Order;
 /** Says why an application has no client, before Spring's own analyzer advises to define one. */
 @Order(Ordered.HIGHEST_PRECEDENCE)
 final class MissingClientAnalyzer extends AbstractFailureAnalyzer<NoSuchBeanDefinitionException> {
-    private static final Set<Class<?>> CLIENTS = Set.of(KvClient.class, SyncKvClient.class);
+    private static final Set<Class<?>> CLIENTS = Set.of(Keyspace.class, KvClient.class, SyncKvClient.class);
 
     @Override
     protected @Nullable FailureAnalysis analyze(Throwable failure, NoSuchBeanDefinitionException cause) {

@@ -3,7 +3,6 @@ package io.lockstep.spring;
 import io.grpc.Status;
 import io.lockstep.client.ClientException;
 import io.lockstep.client.Consistency;
-import io.lockstep.client.GetOptions;
 import io.lockstep.client.KvClient;
 import io.lockstep.client.Served;
 import java.time.Duration;
@@ -33,9 +32,7 @@ final class Reachability {
      */
     Map<String, Object> check() {
         try {
-            Served served = client.sync()
-                    .read(ANY_KEY, GetOptions.DEFAULT.consistency(Consistency.stale()))
-                    .served();
+            Served served = client.keys().read(ANY_KEY, Consistency.stale()).served();
             return Map.of("served", served.toString());
         } catch (ClientException refused) {
             if (refused.code() == Status.Code.PERMISSION_DENIED) {

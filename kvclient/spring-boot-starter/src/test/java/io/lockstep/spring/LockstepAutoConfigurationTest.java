@@ -49,9 +49,9 @@ final class LockstepAutoConfigurationTest {
     }
 
     @Configuration(proxyBeanMethods = false)
-    static class Patience {
+    static class Limits {
         @Bean
-        KvClientCustomizer patience() {
+        KvClientCustomizer limits() {
             return builder -> builder.limits(CallLimits.DEFAULT.refuseWhenFull());
         }
     }
@@ -59,7 +59,7 @@ final class LockstepAutoConfigurationTest {
     @Test
     void endpoints_set_clientWorksAndIsClosedWithTheApplication(EmbeddedCluster cluster) {
         KvClient[] closed = new KvClient[1];
-        with(cluster).withUserConfiguration(Patience.class).run(context -> {
+        with(cluster).withUserConfiguration(Limits.class).run(context -> {
             closed[0] = context.getBean(KvClient.class);
             SyncKvClient kv = context.getBean(SyncKvClient.class);
             kv.put("greeting", "hello");
@@ -134,6 +134,7 @@ final class LockstepAutoConfigurationTest {
         "lockstep.endpoints, 127.0.0.1:http, the port \"http\" is not a number",
         "lockstep.timeout, -1s, it must be above 0",
         "lockstep.keep-alive, 1s, servers allow PT5S or more",
+        "lockstep.lease-ttl, 0s, it must be at least 1 s",
         "lockstep.timeout, soon, 'soon' is not a valid duration",
         "lockstep.user, '', the user's name is empty",
         "lockstep.tls.ca, /no/such/file.pem, name a PEM file that exists",

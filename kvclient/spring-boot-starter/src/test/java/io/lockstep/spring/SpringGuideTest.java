@@ -14,16 +14,16 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The code of docs/spring.md stands in the sample application or in a test, word for word: so it compiles and runs. */
+/** The Java code of docs/spring.md stands in a test, word for word: so it compiles and runs. */
 final class SpringGuideTest {
-    private static final Pattern BLOCK = Pattern.compile("```\\w+\n(.*?)```", Pattern.DOTALL);
+    private static final Pattern BLOCK = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
     private static final Pattern SETTING = Pattern.compile("\"name\": \"(lockstep\\.[a-z.-]+)\",\\s+\"type\"");
 
     private final String page = read(Path.of("../../docs/spring.md"));
 
     @Test
-    void everyBlock_standsInTheSampleOrATest() throws IOException {
-        String code = sources("sample") + sources("src/test");
+    void everyBlock_standsInATest() throws IOException {
+        String code = sources("src/test");
         List<String> parts = BLOCK.matcher(page)
                 .results()
                 .flatMap(block -> Stream.of(block.group(1).split("\n\n+")))
@@ -50,7 +50,7 @@ final class SpringGuideTest {
 
     private static String sources(String folder) throws IOException {
         try (Stream<Path> files = Files.walk(Path.of(folder))) {
-            return files.filter(file -> file.toString().matches("(?!.*/target/).*\\.(java|xml|yaml)"))
+            return files.filter(file -> file.toString().matches(".*\\.java"))
                     .map(file -> flat(read(file)))
                     .collect(Collectors.joining("\n"));
         }

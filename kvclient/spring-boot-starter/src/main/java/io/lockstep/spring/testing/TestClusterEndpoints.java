@@ -15,6 +15,9 @@ import org.springframework.test.context.MergedContextConfiguration;
  * @param tests the class with the annotation
  */
 record TestClusterEndpoints(Class<?> tests) implements ContextCustomizer {
+    /** The application has a link of its own, so that a test can cut it off. */
+    private static final String LINK = "application";
+
     @Override
     public void customizeContext(ConfigurableApplicationContext context, MergedContextConfiguration configuration) {
         EmbeddedCluster cluster = LockstepExtension.sharedBy(tests)
@@ -23,6 +26,9 @@ record TestClusterEndpoints(Class<?> tests) implements ContextCustomizer {
         context.getEnvironment()
                 .getPropertySources()
                 .addFirst(new MapPropertySource(
-                        "@Lockstep", Map.of("lockstep.endpoints", String.join(",", cluster.endpoints()))));
+                        "@Lockstep",
+                        Map.of(
+                                "lockstep.endpoints",
+                                String.join(",", cluster.link(LINK).endpoints()))));
     }
 }

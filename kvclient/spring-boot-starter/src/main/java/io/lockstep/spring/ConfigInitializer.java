@@ -1,0 +1,101 @@
+package io.lockstep.spring;
+
+import io.lockstep.client.ClientException;
+import io.lockstep.client.Keyspace;
+import io.lockstep.client.KvClient;
+import io.lockstep.client.Replica;
+import org.apache.commons.logging.LogFactory;
+import org.springframework.beans.factory.support.BeanDefinitionRegistryPostProcessor;
+import org.springframework.beans.factory.support.DefaultSingletonBeanRegistry;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.bind.PropertySourcesPlaceholdersResolver;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
+import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
+import org.springframework.boot.convert.ApplicationConversionService;
+import org.springframework.context.ApplicationContextInitializer;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.env.Environment;
+import org.springframework.core.env.MutablePropertySources;
+import org.springframework.core.env.StandardEnvironment;
+
+/**
+ * Adds the keys below {@code lockstep.config.prefix} to the environment.
+ *
+ * <p>It does so after all initializers, one of which sets the endpoints of a test's cluster, and before configuration classes are read,
+ * so that their conditions see the keys. No bean exists at that time, so the keys are read by a client of their own.
+ */
+final class ConfigInitializer implements ApplicationContextInitializer<ConfigurableApplicationContext> {
+    private static final String PREFIX = "lockstep.config.prefix";
+
+    @Override
+    public void initialize(ConfigurableApplicationContext application) {
+        application.addBeanFactoryPostProcessor((BeanDefinitionRegistryPostProcessor) definitions -> {
+            Binder binder = binder(application.getEnvironment());
+            binder.bind(PREFIX, String.class)
+                    .ifBound(prefix ->
+                            addSource(application, binder.bindOrCreate("lockstep", LockstepProperties.class), prefix));
+        });
+    }
+
+    private static Binder binder(Environment environment) {
+        ApplicationConversionService conversions = new ApplicationConversionService();
+        conversions.addConverter(new EndpointConverter());
+        return new Binder(
+                ConfigurationPropertySources.get(environment),
+                new PropertySourcesPlaceholdersResolver(environment),
+                conversions);
+    }
+
+    private static void addSource(
+            ConfigurableApplicationContext application, LockstepProperties settings, String prefix) {
+        if (prefix.isEmpty()) {
+            throw invalid(prefix, "all keys would be properties: name a prefix such as config/, or remove the setting");
+        }
+        if (settings.endpoints().isEmpty()) {
+            if (settings.config().optional()) {
+                return;
+            }
+            throw invalid(prefix, "there is no cluster to read it from: set lockstep.endpoints");
+        }
+        KvClient client = ConfiguredClient.builder(settings).build();
+        // Spring calls this also if the start fails.
+        ((DefaultSingletonBeanRegistry) application.getBeanFactory())
+                .registerDisposableBean("lockstepConfigClient", client::close);
+        Replica replica = load(client, settings, settings.prefix() + prefix);
+        application.addApplicationListener(new PropertyChanges(replica, application));
+
+        MutablePropertySources sources = application.getEnvironment().getPropertySources();
+        String variables = StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME;
+        if (sources.contains(variables)) {
+            sources.addAfter(variables, new ReplicaPropertySource(replica));
+        } else {
+            sources.addFirst(new ReplicaPropertySource(replica));
+        }
+    }
+
+    private static Replica load(KvClient client, LockstepProperties settings, String prefix) {
+        Keyspace keys = client.keys().withPrefix(prefix);
+        String failed = "the properties below \"" + prefix + "\" can't be loaded: ";
+        if (settings.config().optional()) {
+            Replica replica = keys.replicaInBackground("");
+            if (!replica.awaitLoaded(settings.timeout())) {
+                String why =
+                        replica.failure().map(Throwable::getMessage).orElse("no answer from " + settings.endpoints());
+                LogFactory.getLog(ConfigInitializer.class)
+                        .warn(failed + why
+                                + "; the application starts without them, and gets them when the cluster answers");
+            }
+            return replica;
+        }
+        try {
+            return keys.replica("");
+        } catch (ClientException e) {
+            throw new IllegalStateException(
+                    failed + e.getMessage() + "; to start without them, set lockstep.config.optional=true", e);
+        }
+    }
+
+    private static InvalidConfigurationPropertyValueException invalid(String prefix, String reason) {
+        return new InvalidConfigurationPropertyValueException(PREFIX, prefix, reason);
+    }
+}

@@ -1,0 +1,23 @@
+package io.lockstep.spring;
+
+import io.lockstep.client.Keyspace;
+import io.lockstep.client.Mutex;
+import org.springframework.integration.support.locks.LockRegistry;
+
+/**
+ * Spring Integration's locks as mutexes below {@code locks/}. This is compiled with version 6, whose interface has no type parameter. For
+ * version 7 it is a raw type with the same method.
+ */
+final class MutexRegistry implements LockRegistry {
+    private final Keyspace keys;
+
+    MutexRegistry(Keyspace keys) {
+        this.keys = keys;
+    }
+
+    /** Slashes are escaped, because a holder of the mutex {@code a/b} would also block {@code a}. */
+    @Override
+    public Mutex obtain(Object key) {
+        return keys.mutex("locks/" + key.toString().replace("%", "%25").replace("/", "%2F"));
+    }
+}
