@@ -1,8 +1,11 @@
 package io.lockstep.client.internal.queue;
 
+import io.grpc.Status;
+import io.lockstep.client.ClientException;
 import io.lockstep.client.internal.call.Blocking;
 import io.lockstep.client.internal.lock.KeptLease;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
@@ -93,8 +96,7 @@ final class WorkerThread {
             try {
                 KeptLease lease = Blocking.await(job.lease()::get);
                 watch(lease);
-                Blocking.await(() -> Taking.start(job.source(), lease, TAKE_TIMEOUT))
-                        .ifPresent(this::work);
+                take(lease).ifPresent(this::work);
                 pauseMillis = FIRST_PAUSE_MILLIS;
             } catch (CancellationException interrupted) {
                 // The lease was lost, or the worker has stopped. A settlement continues without this thread.
@@ -102,6 +104,18 @@ final class WorkerThread {
                 pause(failure, pauseMillis);
                 pauseMillis = Math.min(2 * pauseMillis, LONGEST_PAUSE_MILLIS);
             }
+        }
+    }
+
+    /** A lease that ends meanwhile is no trouble by itself. The client is being closed, or the next lease shows what is wrong. */
+    private Optional<Taken> take(KeptLease lease) {
+        try {
+            return Blocking.await(() -> Taking.start(job.source(), lease, TAKE_TIMEOUT));
+        } catch (ClientException failure) {
+            if (lease.isAlive()) {
+                throw failure;
+            }
+            return Optional.empty();
         }
     }
 
@@ -125,7 +139,10 @@ final class WorkerThread {
         if (!continues()) {
             return;
         }
-        log.warn(WorkerLog.Kind.CLUSTER, "a call failed, and the worker will try again: " + failure, null);
+        boolean closing = failure instanceof ClientException known && known.code() == Status.Code.CANCELLED;
+        if (!closing) {
+            log.warn(WorkerLog.Kind.CLUSTER, "a call failed, and the worker will try again: " + failure, null);
+        }
         try {
             Thread.sleep(ThreadLocalRandom.current().nextLong(millis / 2, millis));
         } catch (InterruptedException interrupted) {
