@@ -198,9 +198,22 @@ public final class WorkQueue {
         boolean waits = !WorkerRules.checkDelay(delay).isZero();
         ByteString id = newId();
         Op put = Op.put(keys.item(id), value);
-        Op[] steps = waits
-                ? new Op[] {put, Hold.delay(keys, id, Blocking.await(() -> TimerLease.grant(caller, delay)))}
-                : new Op[] {put};
+        if (!waits) {
+            commit(put);
+            return;
+        }
+        long timer = Blocking.await(() -> TimerLease.grant(caller, delay));
+        try {
+            commit(put, Hold.delay(keys, id, timer));
+        } catch (DefiniteFailure failure) {
+            if (!OnceTxn.isNoLease(failure)) {
+                throw failure;
+            }
+            commit(put); // the delay was over before the write arrived
+        }
+    }
+
+    private void commit(Op... steps) {
         var unused = write(mark -> Txn.when(mark.isUnchanged()).then(steps).then(mark.change(ByteString.EMPTY)));
     }
 

@@ -65,24 +65,35 @@ final class QueueStepsTest {
     void release_ofAFailingItem_delaysIt_andFencesItsConsumer() {
         WorkQueue queue = keys.queue("release");
         List.of("bad", "good").forEach(queue::add);
+        for (int i = 0; i < 9; i++) { // so that the delay outlasts this test
+            WorkQueue.Item bad = take(queue);
+            bad.release(Duration.ZERO);
+            awaitLoss(bad);
+        }
         WorkQueue.Item bad = take(queue);
-        long claimed = keys.read("any").served().revision();
-        CompletableFuture<WatchEvent> change = new CompletableFuture<>();
-        keys.watch(
-                WatchOptions.prefix("release.queue/taken/").from(claimed + 1),
-                change::complete,
-                change::completeExceptionally);
+        assertThat(bad.value() + bad.attempt()).isEqualTo("bad10");
 
         bad.release();
 
-        // The delay may be over by now, so look at what has happened instead of at the queue.
-        assertThat(change.join().deleted()).isFalse();
-        assertThat(change.join().keyValue().lease()).isNotIn(0L, lease.id());
-        assertThat(keys.commit(Txn.when(bad.held())).succeeded()).isFalse();
+        awaitLoss(bad);
         assertThatThrownBy(bad::done).isInstanceOf(DefiniteFailure.class);
-        assertThat(List.of(take(queue), take(queue)))
-                .extracting(item -> item.value() + item.attempt())
-                .containsExactlyInAnyOrder("good1", "bad2");
+        assertThat(take(queue).value()).isEqualTo("good");
+        assertThat(queue.take(lease, Duration.ZERO)).isEmpty();
+        assertThat(queue.length()).isEqualTo(2);
+    }
+
+    private void awaitLoss(WorkQueue.Item item) {
+        await().atMost(LONG)
+                .pollDelay(Duration.ZERO)
+                .until(() -> !keys.commit(Txn.when(item.held())).succeeded());
+    }
+
+    @Test
+    void item_withAShortDelay_comesByItself() {
+        WorkQueue queue = keys.queue("short");
+        queue.add("soon", Duration.ofMillis(1));
+        WorkQueue.Item item = take(queue);
+        assertThat(item.value() + item.attempt()).isEqualTo("soon1");
     }
 
     @Test

@@ -194,6 +194,15 @@ final class UpdateTest {
         assertThat(connection.lost).hasValueGreaterThanOrEqualTo(2);
     }
 
+    @Test
+    void commitOnce_whoseRejectionIsLost_failsDefinitely() {
+        Txn unknownLease = Txn.of(Op.put("rejected", "1", PutOptions.DEFAULT.lease(12345)));
+        assertThatThrownBy(() -> lossy.keys().commitOnce(unknownLease))
+                .isInstanceOf(DefiniteFailure.class)
+                .hasMessageContaining("lease not found");
+        assertThat(connection.lost).hasPositiveValue();
+    }
+
     private static List<String> reads(TxnResult result) {
         return result.reads().stream()
                 .map(found -> found.first()

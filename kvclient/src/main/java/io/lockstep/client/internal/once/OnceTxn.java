@@ -97,13 +97,11 @@ public final class OnceTxn {
             Txn txn = form.apply(mark).then(mark.read()).otherwise(mark.read());
             steps.run(txn, this::isWanted).whenComplete((answer, failure) -> {
                 if (answer == null) {
-                    failed(failure);
-                    return;
-                }
-                if (shown(answer).getModRevision() != mark.seen().getModRevision()) {
-                    changed(shown(answer), answer);
+                    rejected(failure);
+                } else if (shown(answer).getModRevision() != mark.seen().getModRevision()) {
+                    changed(answer);
                 } else if (isInDoubt()) {
-                    stopCopies(answer);
+                    stopCopies(() -> outcome.complete(Outcome.nothing(answer)));
                 } else {
                     end(Outcome.nothing(answer));
                 }
@@ -119,7 +117,17 @@ public final class OnceTxn {
             return isInDoubt() ? mark.lease().ageNanos() < Marks.TTL.toNanos() : isNeeded.getAsBoolean();
         }
 
-        private void stopCopies(TxnResponse first) {
+        /** If the server rejects a copy, an earlier one may still have happened. The mark settles that. */
+        private void rejected(Throwable failure) {
+            if (isInDoubt() && failure instanceof DefiniteFailure && !steps.passes(failure)) {
+                stopCopies(() -> outcome.completeExceptionally(failure));
+            } else {
+                failed(failure);
+            }
+        }
+
+        /** @param stopped runs if no copy has happened */
+        private void stopCopies(Runnable stopped) {
             Txn stop = Txn.when(mark.isUnchanged())
                     .then(mark.change(STOPPED))
                     .then(mark.read())
@@ -127,19 +135,18 @@ public final class OnceTxn {
             steps.run(stop, this::isWanted).whenComplete((answer, failure) -> {
                 if (answer == null) {
                     failed(failure);
+                } else if (shown(answer).getValue().equals(STOPPED)) {
+                    stopped.run();
                 } else {
-                    changed(shown(answer), first);
+                    changed(answer);
                 }
             });
         }
 
-        private void changed(KeyValue shown, TxnResponse answer) {
+        private void changed(TxnResponse answer) {
+            KeyValue shown = shown(answer);
             if (shown.getModRevision() == 0) {
                 failed(caller.refusal(Status.Code.NOT_FOUND, NO_LEASE));
-                return;
-            }
-            if (shown.getValue().equals(STOPPED)) {
-                outcome.complete(Outcome.nothing(answer));
             } else {
                 mark.saw(shown);
                 end(new Outcome(shown.getValue(), shown.getModRevision(), answer));
@@ -152,7 +159,7 @@ public final class OnceTxn {
         }
 
         private void failed(Throwable failure) {
-            boolean noLease = failure instanceof DefiniteFailure && NO_LEASE.equals(failure.getMessage());
+            boolean noLease = isNoLease(failure);
             if (noLease) {
                 leases.drop(mark.lease());
             }
@@ -165,6 +172,11 @@ public final class OnceTxn {
                 outcome.completeExceptionally(failure);
             }
         }
+    }
+
+    /** Whether a write was rejected because one of its leases has ended. */
+    public static boolean isNoLease(Throwable failure) {
+        return failure instanceof DefiniteFailure && NO_LEASE.equals(failure.getMessage());
     }
 
     private static KeyValue shown(TxnResponse answer) {

@@ -8,7 +8,7 @@ import io.lockstep.api.TxnResponse;
  *
  * @param note what it has written into its mark
  * @param revision of its changes; 0: a condition did not hold, so nothing has happened or will
- * @param answer the first one that arrived. If an earlier copy has happened, this answer is from the branch {@code otherwise}
+ * @param answer the transaction's own, unless it has happened and this answer has not succeeded. Then its own was lost
  */
 public record Outcome(ByteString note, long revision, TxnResponse answer) {
     static Outcome nothing(TxnResponse answer) {
