@@ -1,6 +1,7 @@
 package io.lockstep.client;
 
 import io.lockstep.api.RangeRequest;
+import io.lockstep.client.internal.call.Durations;
 import java.time.Duration;
 
 /**
@@ -71,7 +72,8 @@ public sealed interface Consistency {
 
         @Override
         public void applyTo(RangeRequest.Builder request) {
-            request.setSerializable(false).setMaxStalenessMillis(staleness.toMillis());
+            request.setSerializable(false)
+                    .setMaxStalenessMillis(Durations.bounded(staleness).toMillis());
         }
     }
 

@@ -76,7 +76,7 @@ public final class LeaderLatch implements AutoCloseable {
      */
     public Compare leads() {
         QueuePlace place = candidate.leading();
-        return place == null ? never : place.isMine().whole();
+        return place == null ? never : place.held().whole();
     }
 
     /** Waits until this latch leads. Returns false after the timeout, or if the latch is stopped meanwhile. */

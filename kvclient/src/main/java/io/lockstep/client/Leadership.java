@@ -15,11 +15,9 @@ public final class Leadership implements AutoCloseable {
     private final QueuePlace place;
     private final LeaderKey leader;
     private final Elections elections;
-    private final Compare leads;
 
     Leadership(QueuePlace place, ByteString name, Elections elections) {
         this.place = place.guard();
-        this.leads = place.isMine().whole();
         this.leader = LeaderKey.newBuilder()
                 .setName(name)
                 .setKey(place.key())
@@ -52,7 +50,7 @@ public final class Leadership implements AutoCloseable {
 
     /** Returns a condition that is true as long as this caller leads. It works in the transactions of every keyspace. */
     public Compare leads() {
-        return leads;
+        return place.held().whole();
     }
 
     /**

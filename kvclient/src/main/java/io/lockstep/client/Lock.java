@@ -13,11 +13,9 @@ import java.util.concurrent.CompletableFuture;
 public final class Lock implements AutoCloseable {
     private final QueuePlace place;
     private final Prefix prefix;
-    private final Compare held;
 
     Lock(QueuePlace place, Prefix prefix) {
         this.place = place.guard();
-        this.held = place.isMine().whole();
         this.prefix = prefix;
     }
 
@@ -49,7 +47,7 @@ public final class Lock implements AutoCloseable {
 
     /** Returns a condition that is true as long as the lock is held. It works in the transactions of every keyspace. */
     public Compare held() {
-        return held;
+        return place.held().whole();
     }
 
     /**

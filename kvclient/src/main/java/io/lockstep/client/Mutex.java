@@ -201,7 +201,7 @@ public final class Mutex implements java.util.concurrent.locks.Lock {
      * @throws IllegalMonitorStateException if this thread has not locked it
      */
     public Compare held() {
-        return own().place().isMine().whole();
+        return own().place().held().whole();
     }
 
     /**

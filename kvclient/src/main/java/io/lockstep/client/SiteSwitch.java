@@ -7,6 +7,7 @@ import io.lockstep.client.SiteStatus.Link;
 import io.lockstep.client.SiteStatus.Role;
 import io.lockstep.client.Sites.Switched;
 import io.lockstep.client.internal.call.Channels;
+import io.lockstep.client.internal.call.Durations;
 import io.lockstep.client.internal.call.Failure;
 import io.lockstep.proto.site.LeadSiteRequest;
 import io.lockstep.proto.site.SitesGrpc;
@@ -51,7 +52,7 @@ final class SiteSwitch {
     SiteSwitch(KvClient from, KvClient to, Duration patience) {
         this.from = from;
         this.to = to;
-        this.endNanos = System.nanoTime() + patience.toNanos();
+        this.endNanos = System.nanoTime() + Durations.nanos(patience);
     }
 
     CompletableFuture<Switched> start() {

@@ -183,8 +183,9 @@ final class RetryPlan {
 
     /** @param jitter between 0.5 and 1.5, drawn at random */
     private long backoffNanos(int waitsBefore, double jitter) {
-        double middle =
-                Math.min(policy.maxBackoff().toNanos(), policy.firstBackoff().toNanos() * Math.pow(2, waitsBefore));
+        double middle = Math.min(
+                Durations.nanos(policy.maxBackoff()),
+                Durations.nanos(policy.firstBackoff()) * Math.pow(2, waitsBefore));
         return (long) (middle * jitter);
     }
 }

@@ -12,7 +12,6 @@ import io.lockstep.client.internal.call.Blocking;
 import io.lockstep.client.internal.call.Caller;
 import io.lockstep.client.internal.call.Channels;
 import io.lockstep.client.internal.call.Slot;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -35,8 +34,6 @@ public final class KeepAliver {
             LeaseGrpc.getLeaseKeepAliveMethod();
 
     private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
-
-    private static final Duration REVOKE_TIMEOUT = Duration.ofSeconds(2);
 
     private final Channels channels;
     private final Map<Long, KeptLease> leases = new HashMap<>();
@@ -74,7 +71,7 @@ public final class KeepAliver {
         return closed;
     }
 
-    /** The client is being closed. Revokes all leases, and blocks until that is done, for at most {@link #REVOKE_TIMEOUT}. */
+    /** The client is being closed. Revokes all leases, and blocks until that is done, for at most half the client's timeout or 5 s. */
     public void close(Caller caller) {
         List<KeptLease> lost;
         synchronized (this) {
@@ -85,7 +82,7 @@ public final class KeepAliver {
         }
         // First, so that no holder believes in its lock when another process gets it.
         lost.forEach(KeptLease::lose);
-        LeaseCalls calls = new LeaseCalls(caller.withTimeout(REVOKE_TIMEOUT));
+        LeaseCalls calls = new LeaseCalls(caller.withTimeout(caller.timeout().dividedBy(2)));
         Blocking.farewell(CompletableFuture.allOf(
                 lost.stream().map(lease -> calls.revoke(lease.id())).toArray(CompletableFuture<?>[]::new)));
     }

@@ -49,7 +49,7 @@ final class LeasePlaces {
             return enter(place);
         }
         Owned owned = new Owned(wanted.key(), owner);
-        place.assign(byOwner.computeIfAbsent(owned, first -> unused(wanted.key())));
+        place.assign(wanted.withKey(byOwner.computeIfAbsent(owned, first -> unused(wanted.key()))));
         byKey.computeIfAbsent(place.key(), key -> new SameKey()).owned = owned;
         return enter(place);
     }

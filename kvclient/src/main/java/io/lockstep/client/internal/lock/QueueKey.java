@@ -32,6 +32,10 @@ public record QueueKey(
                 null);
     }
 
+    QueueKey withKey(ByteString other) {
+        return new QueueKey(other, value, tombstone, owner);
+    }
+
     /** Whether the key may be created. */
     Compare[] isFree() {
         Compare isMissing = Compare.missing(key);

@@ -36,7 +36,6 @@ public final class QueuePlace {
 
     private final Caller caller;
     private final KeptLease lease;
-    private final QueueKey own;
     private final Turn turn;
     private final RepeatedTxn steps;
     private final TurnWait<QueuePlace> wait;
@@ -49,7 +48,7 @@ public final class QueuePlace {
     private final Loss loss;
 
     /** Assigned before the first call, by the thread that takes the place; read by any thread. */
-    private volatile ByteString key;
+    private volatile QueueKey own;
 
     /** Set by the thread that releases the place, read by any thread. */
     private volatile boolean left;
@@ -63,6 +62,9 @@ public final class QueuePlace {
     /** What was there when the turn came. */
     private volatile Turn.Look seen = new Turn.Look(0, List.of());
 
+    /** The revision that created the key whose turn came. It stays, while {@link #delete} may find a later key to remove. */
+    private volatile long won = -1;
+
     /** A request that creates the key may still arrive. Written and read on the event loop, which may have several threads. */
     private volatile boolean mayComeBack;
 
@@ -70,23 +72,23 @@ public final class QueuePlace {
         this.caller = caller;
         this.lease = contest.lease();
         this.own = contest.key();
-        this.key = own.key();
         this.turn = contest.turn();
         this.loss = new Loss(caller.listening());
         this.steps = new RepeatedTxn(caller);
         this.wait = new TurnWait<>(caller, steps, turn, lease::isAlive, look -> {
             seen = look;
+            won = created;
             announce(look);
             return this;
         });
     }
 
     public ByteString key() {
-        return key;
+        return own.key();
     }
 
-    void assign(ByteString free) {
-        key = free;
+    void assign(QueueKey free) {
+        own = free;
     }
 
     public KeptLease lease() {
@@ -180,10 +182,10 @@ public final class QueuePlace {
             return;
         }
         List<Op> arrival = new ArrayList<>();
-        arrival.add(Op.put(key, own.value(), PutOptions.DEFAULT.lease(lease.id())));
-        arrival.add(Op.get(key));
+        arrival.add(Op.put(key(), own.value(), PutOptions.DEFAULT.lease(lease.id())));
+        arrival.add(Op.get(key()));
         arrival.addAll(turn.question(0, 1));
-        Txn enqueue = Txn.when(own.isFree()).then(arrival.toArray(Op[]::new)).otherwise(Op.get(key));
+        Txn enqueue = Txn.when(own.isFree()).then(arrival.toArray(Op[]::new)).otherwise(Op.get(key()));
         steps.run(enqueue, wait::isWanted).whenComplete((answer, failure) -> {
             if (answer == null) {
                 queued.complete(null);
@@ -226,7 +228,7 @@ public final class QueuePlace {
 
     /** The key existed already, with another value of the same lease. */
     private void rename() {
-        Txn rename = Txn.when(isMine()).then(Op.put(key, own.value(), PutOptions.DEFAULT.lease(lease.id())));
+        Txn rename = Txn.when(isMine()).then(Op.put(key(), own.value(), PutOptions.DEFAULT.lease(lease.id())));
         steps.run(rename, wait::isWanted).whenComplete((answer, failure) -> {
             if (answer == null) {
                 wait.fail(failure);
@@ -238,26 +240,31 @@ public final class QueuePlace {
 
     /** If the turn came at once, nobody can have noticed that this place had to wait. */
     private void announce(Turn.Look look) {
-        List<Op> announcement = turn.announcement(key);
+        List<Op> announcement = turn.announcement(key());
         if (look.revision() > created && !announcement.isEmpty()) {
             var unused = steps.run(Txn.when(isMine()).then(announcement.toArray(Op[]::new)), lease::isAlive);
         }
     }
 
+    /** A condition that is true from when the turn has come until the key is gone. */
+    public Compare held() {
+        return Compare.createRevision(key()).equalTo(won);
+    }
+
     /** A condition that is true as long as the place exists. */
-    public Compare isMine() {
-        return Compare.createRevision(key).equalTo(created);
+    private Compare isMine() {
+        return Compare.createRevision(key()).equalTo(created);
     }
 
     /** No place of this lease needs the key any more, whichever of them created it. */
     private CompletableFuture<Void> delete() {
         mayComeBack |= steps.mayStillArrive();
-        List<Op> farewell = new ArrayList<>(turn.farewell(key));
-        farewell.add(Op.delete(key));
+        List<Op> farewell = new ArrayList<>(turn.farewell(key()));
+        farewell.add(Op.delete(key()));
         if (mayComeBack && own.tombstone() != null) {
             farewell.add(Op.put(own.tombstone(), ByteString.EMPTY, PutOptions.DEFAULT.lease(lease.id())));
         }
-        Txn delete = Txn.when(isMine()).then(farewell.toArray(Op[]::new)).otherwise(Op.get(key));
+        Txn delete = Txn.when(isMine()).then(farewell.toArray(Op[]::new)).otherwise(Op.get(key()));
         return steps.run(delete, lease::isAlive)
                 .handle((answer, failure) -> answer)
                 .thenCompose(answer -> {
