@@ -2,6 +2,7 @@ package io.lockstep.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import io.lockstep.node.embedded.EmbeddedCluster;
 import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
@@ -35,6 +36,28 @@ class FrozenMemberTest extends OnThreeNodes {
 
             assertThat(heard.take()).isEqualTo("1");
             assertThat(heard.take()).isEqualTo("2");
+        }
+    }
+
+    @Test
+    void electionObserver_atAFrozenMember_continuesElsewhere() throws InterruptedException {
+        int leader = cluster.awaitLeader();
+        int frozen = (leader + 1) % 3;
+        BlockingQueue<String> heard = new LinkedBlockingQueue<>();
+        cluster.pause(frozen);
+        try (KvClient observing = builder()
+                        .endpoints(cluster.endpoint(frozen), cluster.endpoint(leader))
+                        .keepAlive(Duration.ofHours(1))
+                        .build();
+                KvClient writer = builder().endpoints(cluster.endpoint(leader)).build();
+                Observer observer = observing
+                        .elections()
+                        .observe(
+                                ByteString.copyFromUtf8("vote"),
+                                answer -> heard.add(answer.getKv().getValue().toStringUtf8()))) {
+            writer.keys().put("vote/1", "Ada");
+
+            assertThat(heard.take()).isEqualTo("Ada");
         }
     }
 

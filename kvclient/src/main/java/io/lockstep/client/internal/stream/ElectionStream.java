@@ -9,6 +9,7 @@ import io.lockstep.api.election.LeaderRequest;
 import io.lockstep.api.election.LeaderResponse;
 import io.lockstep.client.internal.call.Caller;
 import io.lockstep.client.internal.call.Channels;
+import io.lockstep.client.internal.call.Heartbeat;
 import io.lockstep.client.internal.call.Slot;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -93,6 +94,7 @@ public final class ElectionStream implements AutoCloseable {
             next = slot.channel().newCall(ElectionGrpc.getObserveMethod(), CallOptions.DEFAULT);
             call = next;
         }
+        CompletableFuture<Void> ended = new CompletableFuture<>();
         next.start(
                 new ClientCall.Listener<>() {
                     @Override
@@ -103,6 +105,7 @@ public final class ElectionStream implements AutoCloseable {
 
                     @Override
                     public void onClose(Status status, Metadata trailers) {
+                        ended.complete(null);
                         var unused = inOrder(() -> goOn(slot, status));
                     }
                 },
@@ -110,6 +113,10 @@ public final class ElectionStream implements AutoCloseable {
         next.request(1);
         next.sendMessage(request);
         next.halfClose();
+        Heartbeat heartbeat = channels.heartbeat(slot);
+        Runnable onSilence = () -> next.cancel("the member does not answer", null);
+        heartbeat.add(onSilence);
+        ended.thenRun(() -> heartbeat.remove(onSilence));
     }
 
     private CompletableFuture<Void> inOrder(Runnable task) {
