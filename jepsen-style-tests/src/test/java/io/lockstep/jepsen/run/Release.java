@@ -29,7 +29,7 @@ enum Release {
     /** What its node says of data at today's feature level. */
     final String refusal;
 
-    private final String commit;
+    final String commit;
 
     Release(String version, String commit, int featureLevel, String refusal) {
         this.version = version;
@@ -45,14 +45,19 @@ enum Release {
 
     /** For nodes in this JVM: see {@link ReleasedNode}. The caller closes them after the last node. */
     URLClassLoader classes() throws IOException {
-        List<URL> jars = new ArrayList<>();
-        for (String jar : classPath().split(File.pathSeparator, -1)) {
-            jars.add(Path.of(jar).toUri().toURL());
-        }
-        return new URLClassLoader(version, jars.toArray(URL[]::new), ClassLoader.getPlatformClassLoader());
+        return new URLClassLoader(version, urls(classPath()), ClassLoader.getPlatformClassLoader());
     }
 
-    private String classPath() throws IOException {
+    static URL[] urls(String classPath) throws IOException {
+        List<URL> jars = new ArrayList<>();
+        for (String jar : classPath.split(File.pathSeparator, -1)) {
+            jars.add(Path.of(jar).toUri().toURL());
+        }
+        return jars.toArray(URL[]::new);
+    }
+
+    /** Of its node. */
+    String classPath() throws IOException {
         Path script = Path.of("..", ".ci", "released").toAbsolutePath().normalize();
         Machine.require(Files.isExecutable(script), "no " + script);
         Process build = new ProcessBuilder(script.toString(), commit)

@@ -1,0 +1,183 @@
+package io.lockstep.jepsen.run;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lockstep.client.Keyspace;
+import io.lockstep.client.KvClient;
+import io.lockstep.client.Lease;
+import io.lockstep.client.Mutex;
+import io.lockstep.client.Txn;
+import io.lockstep.client.WorkQueue;
+import io.lockstep.node.KvNode;
+import io.lockstep.node.config.NodeConfig;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.net.URISyntaxException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Programs that were compiled against a release run unchanged with today's client, and both clients work side by side. */
+@Tag("cluster")
+@Tag("full")
+@Timeout(300)
+final class ReleasedProgramsTest {
+    private static final Duration WAIT = Duration.ofSeconds(60);
+    /** For a lock that is known to be held. */
+    private static final Duration BRIEFLY = Duration.ofMillis(500);
+
+    private static final Map<Release, ReleasedPrograms> PROGRAMS = new EnumMap<>(Release.class);
+
+    @TempDir
+    static Path temp;
+
+    private static KvNode node;
+    private static String endpoint;
+    private static KvClient client;
+    private static Keyspace keys;
+
+    @BeforeAll
+    static void start() throws IOException, URISyntaxException {
+        for (Release release : Release.values()) {
+            PROGRAMS.put(release, new ReleasedPrograms(release, temp.resolve(release.version)));
+        }
+        node = KvNode.start(NodeConfig.embedded(temp.resolve("node"))
+                .clientUrls("http://127.0.0.1:0")
+                .build());
+        endpoint = "127.0.0.1:" + node.clientAddresses().get(0).getPort();
+        client = KvClient.builder()
+                .endpoints(endpoint)
+                .timeout(WAIT)
+                .leaseTtl(WAIT)
+                .build();
+        keys = client.keys();
+        keys.put("ready", "yes");
+    }
+
+    @AfterAll
+    static void stop() throws IOException {
+        if (node != null) {
+            client.close();
+            node.close();
+        }
+        for (ReleasedPrograms programs : PROGRAMS.values()) {
+            programs.close();
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void sources_withTodaysClient_stillCompile(Release release, @TempDir Path classes) throws IOException {
+        PROGRAMS.get(release).compileWithTodaysClient(classes);
+
+        assertThat(classes.resolve("io/lockstep/examples/ShopCommand.class")).exists();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void examples_withTodaysClient_keepTheirInvariants(Release release) throws ReflectiveOperationException {
+        for (String example : List.of("shop", "bank", "leaderboard", "document")) {
+            StringWriter printed = new StringWriter();
+            int exitCode = PROGRAMS.get(release)
+                    .examples()
+                    .setOut(new PrintWriter(printed))
+                    .setErr(new PrintWriter(printed))
+                    .execute(example, "--endpoints", endpoint, "--seconds", "1");
+
+            assertThat(exitCode).as("%s: %s", example, printed).isZero();
+            assertThat(printed.toString()).contains("ok: ");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "V0_1_0, FirstTour, fenced after a loss: false",
+        "V0_2_0, FirstTour, fenced after a loss: false",
+        "V0_2_0, SecondTour, after a release: 2"
+    })
+    void tour_withTodaysClient_seesWhatItSawWithItsOwn(Release release, String tour, String oneLine) {
+        ReleasedPrograms programs = PROGRAMS.get(release);
+
+        Object then = programs.callWithItsClient(tour + ".run", endpoint, release + tour + "-then/");
+        Object today = programs.callWithTodaysClient(tour + ".run", endpoint, release + tour + "-today/");
+
+        assertThat(then).asString().contains(oneLine);
+        assertThat(today).isEqualTo(then);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void lock_ofAReleasedClientAndTodaysMutex_excludeEachOther(Release release) {
+        ReleasedPrograms programs = PROGRAMS.get(release);
+        String name = "lock-" + release;
+        Mutex mutex = keys.mutex(name);
+        List<Boolean> enteredToo = new ArrayList<>();
+        Runnable tryToo = () -> enteredToo.add(mutex.tryLock());
+        Runnable nothing = () -> {};
+
+        programs.callWithItsClient("Locker.runLocked", endpoint, name, WAIT, tryToo);
+        assertThat(enteredToo).containsExactly(false);
+
+        mutex.lock();
+        try {
+            assertThat(programs.callWithItsClient("Locker.runLocked", endpoint, name, BRIEFLY, nothing))
+                    .isEqualTo(false);
+        } finally {
+            mutex.unlock();
+        }
+        assertThat(programs.callWithItsClient("Locker.runLocked", endpoint, name, WAIT, nothing))
+                .isEqualTo(true);
+    }
+
+    /** 0.1.0 has no counters and no queues. */
+    @Test
+    void counter_ofAReleasedClientAndTodays_isTheSame() {
+        ReleasedPrograms programs = PROGRAMS.get(Release.V0_2_0);
+
+        assertThat(keys.counter("visits").add(1)).isEqualTo(1);
+        assertThat(programs.callWithItsClient("Sharer.count", endpoint, "visits", 10L))
+                .isEqualTo(11L);
+        assertThat(keys.counter("visits").add(100)).isEqualTo(111);
+    }
+
+    @Test
+    void queue_ofAReleasedClientAndTodays_givesEachItemToOneOfThemInOrder() {
+        ReleasedPrograms programs = PROGRAMS.get(Release.V0_2_0);
+        WorkQueue queue = keys.queue("jobs");
+        queue.add("a");
+        programs.callWithItsClient("Sharer.add", endpoint, "jobs", "b");
+        keys.commitOnce(Txn.of(queue.adding("c")));
+        programs.callWithItsClient("Sharer.add", endpoint, "jobs", "d");
+        List<String> taken = new ArrayList<>();
+
+        try (Lease lease = keys.openLease(WAIT)) {
+            // Each client takes an item while the other one holds the item before it.
+            List<WorkQueue.Item> held = new ArrayList<>();
+            Consumer<String> work = value -> {
+                held.add(queue.take(lease, WAIT).orElseThrow());
+                taken.add(value + " by the release");
+                taken.add(held.get(held.size() - 1).value() + " by today's");
+            };
+            programs.callWithItsClient("Sharer.work", endpoint, "jobs", work);
+            programs.callWithItsClient("Sharer.work", endpoint, "jobs", work);
+            held.forEach(WorkQueue.Item::done);
+        }
+
+        assertThat(taken).containsExactly("a by the release", "b by today's", "c by the release", "d by today's");
+        assertThat(queue.length()).isZero();
+    }
+}
