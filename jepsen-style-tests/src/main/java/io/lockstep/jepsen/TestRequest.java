@@ -29,6 +29,7 @@ final class TestRequest {
                 "lease: none ends early, all end, and their keys at once",
                 "lock: nobody gets it too early; what it protects is written by one after the other",
                 "recipes: the Java client's locks, semaphores, barriers, counters and queues keep their promises",
+                "managed: the Java client's mutex, latch, worker and update keep theirs, also while it is cut off",
                 "compaction: what was forgotten can't be read, what was not can",
                 "mix: all of the API on the same keys, beside watches, leases and locks",
                 "sites: two clusters, of which one follows the other, are as one store"

@@ -11,6 +11,7 @@ import com.google.gson.JsonSerializationContext;
 import com.google.gson.JsonSerializer;
 import io.lockstep.jepsen.check.CheckResult;
 import io.lockstep.jepsen.check.EventLog;
+import io.lockstep.jepsen.recipe.ManagedHistory;
 import io.lockstep.jepsen.recipe.RecipeHistory;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -35,19 +36,22 @@ import org.jspecify.annotations.Nullable;
  * All that a participant was told, and what it did: enough to judge it, now or from a file.
  *
  * @param recipes null: it used none
+ * @param managed null: it used none of the recipes whose leases the client manages
  */
 public record Seen(
         Kind kind,
         List<WatchRecord> watches,
         List<LeaseLife> leases,
         List<LockHold> locks,
-        @Nullable RecipeHistory recipes) {
+        @Nullable RecipeHistory recipes,
+        @Nullable ManagedHistory managed) {
     /** Who saw it. */
     public enum Kind {
         WATCHES,
         LEASES,
         LOCKS,
-        RECIPES
+        RECIPES,
+        MANAGED
     }
 
     public Seen {
@@ -57,11 +61,15 @@ public record Seen(
     }
 
     Seen(Kind kind, List<WatchRecord> watches, List<LeaseLife> leases, List<LockHold> locks) {
-        this(kind, watches, leases, locks, null);
+        this(kind, watches, leases, locks, null, null);
     }
 
     static Seen ofRecipes(RecipeHistory recipes) {
-        return new Seen(Kind.RECIPES, List.of(), List.of(), List.of(), recipes);
+        return new Seen(Kind.RECIPES, List.of(), List.of(), List.of(), recipes, null);
+    }
+
+    static Seen ofManaged(ManagedHistory managed) {
+        return new Seen(Kind.MANAGED, List.of(), List.of(), List.of(), null, managed);
     }
 
     /** As it lies in a file. */
@@ -78,6 +86,7 @@ public record Seen(
                 List.of(LeaseChecker.check(leases, watches, log, leeway), WatchChecker.check(watches, log, leeway));
             case LOCKS -> List.of(LockChecker.check(locks, log, leeway));
             case RECIPES -> Objects.requireNonNull(recipes).check(log, leeway::shortest);
+            case MANAGED -> Objects.requireNonNull(managed).check(log, leeway::shortest);
         };
     }
 

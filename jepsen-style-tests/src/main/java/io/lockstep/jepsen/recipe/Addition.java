@@ -1,7 +1,9 @@
 package io.lockstep.jepsen.recipe;
 
+import io.lockstep.client.ClientException;
 import io.lockstep.jepsen.history.Outcome;
 import java.util.Locale;
+import java.util.function.LongSupplier;
 
 /**
  * A call of a counter. Times are of the harness's monotonic clock.
@@ -10,6 +12,17 @@ import java.util.Locale;
  * @param total what the counter answered
  */
 record Addition(long amount, long sentNanos, long answeredNanos, Outcome outcome, long total) {
+    /** Makes a call that returns the total. */
+    static Addition of(int amount, LongSupplier call) {
+        long sentNanos = System.nanoTime();
+        try {
+            long total = call.getAsLong();
+            return new Addition(amount, sentNanos, System.nanoTime(), Outcome.OK, total);
+        } catch (ClientException e) {
+            return new Addition(amount, sentNanos, System.nanoTime(), Workplace.outcomeOf(e), 0);
+        }
+    }
+
     /** Of an addition: what the counter showed just before it. */
     long before() {
         return total - amount;

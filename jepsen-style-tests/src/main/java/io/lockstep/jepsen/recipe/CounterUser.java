@@ -1,12 +1,8 @@
 package io.lockstep.jepsen.recipe;
 
-import io.lockstep.client.ClientException;
 import io.lockstep.client.Counter;
-import io.lockstep.client.UnknownOutcome;
-import io.lockstep.jepsen.history.Outcome;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.LongSupplier;
 
 /** Adds to a counter, and reads it. One thread. */
 final class CounterUser implements Runnable {
@@ -36,25 +32,13 @@ final class CounterUser implements Runnable {
                 read();
             } else {
                 int amount = 1 + place.random().nextInt(MAX_AMOUNT);
-                call(amount, () -> counter.add(amount));
+                additions.add(Addition.of(amount, () -> counter.add(amount)));
             }
         });
     }
 
     /** The last read, when nobody adds any more, shows the sum. */
     void read() {
-        call(0, counter::get);
-    }
-
-    private void call(int amount, LongSupplier call) {
-        long sentNanos = System.nanoTime();
-        Outcome outcome = Outcome.OK;
-        long total = 0;
-        try {
-            total = call.getAsLong();
-        } catch (ClientException e) {
-            outcome = e instanceof UnknownOutcome ? Outcome.UNKNOWN : Outcome.FAIL;
-        }
-        additions.add(new Addition(amount, sentNanos, System.nanoTime(), outcome, total));
+        additions.add(Addition.of(0, counter::get));
     }
 }

@@ -5,12 +5,12 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * One hold of a lock or of a permit, as its holder knows it. Times are of the harness's monotonic clock.
+ * One hold of a lock or of a permit, or one term of a latch, as its holder knows it. Times are of the harness's monotonic clock.
  *
  * @param what the key below which the lock or the semaphore lies
  * @param holder a name that no other hold has
  * @param share how much of the capacity it takes: a writer takes all of it, a reader or the holder of a permit 1
- * @param revision at which it was certainly held
+ * @param revision at which it was certainly held; {@link #UNKNOWN_REVISION}: only its marks in the log show one
  * @param acquiredNanos when the holder learned that it has it
  * @param heldNanos when the holder last found it certainly held, by its own clock
  * @param marks what it wrote on the condition that it was still held
@@ -24,6 +24,7 @@ record Hold(
         long acquiredNanos,
         long heldNanos,
         List<Mark> marks) {
+    static final long UNKNOWN_REVISION = 0;
 
     /**
      * A fenced write.
@@ -50,12 +51,12 @@ record Hold(
     public String toString() {
         return String.format(
                 Locale.ROOT,
-                "%s, who had %d of %d of %s for %.3f s, from revision %d",
+                "%s, who had %d of %d of %s for %.3f s%s",
                 holder,
                 share,
                 capacity,
                 what,
                 (heldNanos - acquiredNanos) / 1e9,
-                revision);
+                revision == UNKNOWN_REVISION ? "" : ", from revision " + revision);
     }
 }

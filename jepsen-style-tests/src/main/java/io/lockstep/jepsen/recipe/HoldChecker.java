@@ -11,7 +11,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Judges read-write locks and semaphores: at no moment do holders have more than there is. It looks at two scales.
+ * Judges locks, semaphores and latches: at no moment do holders have more than there is. It looks at two scales.
  *
  * <ul>
  *   <li>Revisions need no clock. A hold lasts at least until its last mark in the log, whatever its holder learned of that.
@@ -56,12 +56,16 @@ final class HoldChecker {
         List<Span<Hold>> byRevision = new ArrayList<>();
         List<Span<Hold>> byTime = new ArrayList<>();
         for (Hold hold : holds) {
+            long first = hold.revision() == Hold.UNKNOWN_REVISION ? Long.MAX_VALUE : hold.revision();
             long last = hold.revision();
             for (Hold.Mark mark : hold.marks()) {
                 checkMark(hold, mark, written.containsKey(mark.value()));
+                if (hold.revision() == Hold.UNKNOWN_REVISION) {
+                    first = Math.min(first, written.getOrDefault(mark.value(), first));
+                }
                 last = Math.max(last, written.getOrDefault(mark.value(), 0L));
             }
-            byRevision.add(new Span<>(hold, hold.share(), hold.revision(), last));
+            byRevision.add(new Span<>(hold, hold.share(), first, last));
             byTime.add(new Span<>(hold, hold.share(), hold.acquiredNanos(), hold.heldNanos() - driftNanos));
         }
         int capacity = holds.get(0).capacity();

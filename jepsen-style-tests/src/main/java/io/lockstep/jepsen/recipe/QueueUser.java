@@ -81,7 +81,7 @@ final class QueueUser implements Runnable {
         try {
             queue.add(value);
         } catch (ClientException e) {
-            outcome = e instanceof UnknownOutcome ? Outcome.UNKNOWN : Outcome.FAIL;
+            outcome = Workplace.outcomeOf(e);
         }
         added.add(new Added(value, sentNanos, System.nanoTime(), outcome));
     }

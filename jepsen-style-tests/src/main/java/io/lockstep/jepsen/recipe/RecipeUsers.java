@@ -4,8 +4,6 @@ import io.lockstep.client.KvClient;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
 /**
@@ -26,12 +24,9 @@ public final class RecipeUsers implements AutoCloseable {
     private final List<BarrierUser> barrierUsers;
     private final List<CounterUser> counterUsers;
     private final List<QueueUser> queueUsers;
-    private final List<Thread> threads = new ArrayList<>();
-    /** Written by the users' threads, read by the owner. */
-    private final List<String> surprises = new CopyOnWriteArrayList<>();
+    private final Crew crew = new Crew();
 
     private boolean emptied;
-    private volatile boolean working = true; // the owner to the users' threads
 
     /**
      * @param members their addresses, each as "host:port"
@@ -55,10 +50,10 @@ public final class RecipeUsers implements AutoCloseable {
         queueUsers = numbers(QUEUE_USERS)
                 .mapToObj(i -> new QueueUser(workplace("worker", i)))
                 .toList();
-        holdUsers.forEach(this::start);
-        barrierUsers.forEach(this::start);
-        counterUsers.forEach(this::start);
-        queueUsers.forEach(this::start);
+        holdUsers.forEach(crew::start);
+        barrierUsers.forEach(crew::start);
+        counterUsers.forEach(crew::start);
+        queueUsers.forEach(crew::start);
     }
 
     private static IntStream numbers(int count) {
@@ -78,29 +73,12 @@ public final class RecipeUsers implements AutoCloseable {
     }
 
     private Workplace workplace(String name, KvClient client) {
-        return new Workplace(client, client.withPrefix(prefix), prefix, name, () -> working, random.split());
-    }
-
-    private void start(Runnable user) {
-        Thread thread = new Thread(user, "recipe-user-" + threads.size());
-        thread.setDaemon(true);
-        thread.setUncaughtExceptionHandler(
-                (who, e) -> surprises.add(user.getClass().getSimpleName() + " got " + e));
-        threads.add(thread);
-        thread.start();
+        return new Workplace(client, client.withPrefix(prefix), prefix, name, crew::isWorking, random.split());
     }
 
     /** All members can be reached again: ends the work, reads the counter and empties the queue. */
     public void settle(long deadlineNanos) {
-        working = false;
-        for (Thread thread : threads) {
-            try {
-                thread.join(Math.max(1, TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime())));
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                throw new IllegalStateException("interrupted", e);
-            }
-        }
+        crew.join(deadlineNanos);
         counterUsers.get(0).read();
         emptied = queueUsers.get(0).drain(deadlineNanos);
     }
@@ -116,12 +94,12 @@ public final class RecipeUsers implements AutoCloseable {
                 queueUsers.stream().flatMap(user -> user.added().stream()).toList(),
                 queueUsers.stream().flatMap(user -> user.taken().stream()).toList(),
                 emptied,
-                surprises);
+                crew.surprises());
     }
 
     @Override
     public void close() {
-        working = false;
+        crew.stop();
         clients.forEach(KvClient::close);
     }
 }

@@ -4,7 +4,9 @@ import io.lockstep.client.ClientException;
 import io.lockstep.client.Keyspace;
 import io.lockstep.client.KvClient;
 import io.lockstep.client.Lease;
+import io.lockstep.client.UnknownOutcome;
 import io.lockstep.jepsen.cluster.Pause;
+import io.lockstep.jepsen.history.Outcome;
 import java.time.Duration;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
@@ -34,6 +36,10 @@ record Workplace(
                 Pause.millis(RETRY_MILLIS);
             }
         }
+    }
+
+    static Outcome outcomeOf(ClientException failure) {
+        return failure instanceof UnknownOutcome ? Outcome.UNKNOWN : Outcome.FAIL;
     }
 
     boolean oneIn(int many) {

@@ -6,6 +6,7 @@ import io.lockstep.jepsen.nemesis.FaultKind;
 import io.lockstep.jepsen.nemesis.Nemesis;
 import io.lockstep.jepsen.participant.LeaseHolders;
 import io.lockstep.jepsen.participant.LockHolders;
+import io.lockstep.jepsen.participant.ManagedRecipes;
 import io.lockstep.jepsen.participant.Participant;
 import io.lockstep.jepsen.participant.Recipes;
 import io.lockstep.jepsen.participant.Seen;
@@ -33,6 +34,7 @@ record Participants(List<Participant> all) implements AutoCloseable {
                     case BesideWorkload.LEASE -> List.of(leases(hosts, seed));
                     case BesideWorkload.LOCK -> List.of(locks(hosts, seed));
                     case BesideWorkload.RECIPES -> List.of(recipes(hosts, seed));
+                    case BesideWorkload.MANAGED -> List.of(managed(hosts, seed));
                     case MixWorkload.NAME ->
                         List.of(
                                 watchers(hosts, MixWorkload.SOME_KEY, cluster, seed),
@@ -57,6 +59,10 @@ record Participants(List<Participant> all) implements AutoCloseable {
 
     private static Participant recipes(List<String> hosts, long seed) {
         return new Recipes(hosts, Cluster.CLIENT_PORT, BesideWorkload.OTHERS_PREFIX, seed);
+    }
+
+    private static Participant managed(List<String> hosts, long seed) {
+        return new ManagedRecipes(hosts, Cluster.CLIENT_PORT, BesideWorkload.OTHERS_PREFIX, seed);
     }
 
     /** Everything is mended: ends what they change. */

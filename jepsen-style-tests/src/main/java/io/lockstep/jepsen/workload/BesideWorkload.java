@@ -10,8 +10,12 @@ public final class BesideWorkload implements Workload {
     public static final String LEASE = "lease";
     public static final String LOCK = "lock";
     public static final String RECIPES = "recipes";
+    public static final String MANAGED = "managed";
     /** Keys that only holders of leases or locks, and users of recipes, change. */
     public static final String OTHERS_PREFIX = "l/";
+
+    /** Where the Java client notes that an update or a transaction has happened. */
+    private static final String MARKS_PREFIX = Character.toString(Character.MAX_CODE_POINT) + "lockstep-once/";
 
     private static final String KEY = "k";
     private static final int SHARE_OF_WRITES = 30;
@@ -42,11 +46,11 @@ public final class BesideWorkload implements Workload {
 
     @Override
     public boolean needsChronicle() {
-        return name.equals(RECIPES);
+        return name.equals(RECIPES) || name.equals(MANAGED);
     }
 
     @Override
     public boolean leavesToOthers(String key) {
-        return key.startsWith(OTHERS_PREFIX);
+        return key.startsWith(OTHERS_PREFIX) || (name.equals(MANAGED) && key.startsWith(MARKS_PREFIX));
     }
 }

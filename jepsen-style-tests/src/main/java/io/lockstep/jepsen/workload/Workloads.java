@@ -20,7 +20,8 @@ public final class Workloads {
             CompactionWorkload.NAME,
             MixWorkload.NAME,
             SitesWorkload.NAME,
-            BesideWorkload.RECIPES);
+            BesideWorkload.RECIPES,
+            BesideWorkload.MANAGED);
 
     private Workloads() {}
 
@@ -45,7 +46,11 @@ public final class Workloads {
     /** Whether the workload has leases, which are only as long as the drift of a clock allows. */
     private static boolean hasLeases(String name) {
         return switch (name) {
-            case BesideWorkload.LEASE, BesideWorkload.LOCK, BesideWorkload.RECIPES, MixWorkload.NAME -> true;
+            case BesideWorkload.LEASE,
+                    BesideWorkload.LOCK,
+                    BesideWorkload.RECIPES,
+                    BesideWorkload.MANAGED,
+                    MixWorkload.NAME -> true;
             default -> false;
         };
     }
@@ -84,7 +89,8 @@ public final class Workloads {
             case SessionWorkload.NAME -> new SessionWorkload(threads);
             case AckWorkload.NAME -> new AckWorkload();
             case WatchWorkload.NAME -> new WatchWorkload();
-            case BesideWorkload.LEASE, BesideWorkload.LOCK, BesideWorkload.RECIPES -> new BesideWorkload(name);
+            case BesideWorkload.LEASE, BesideWorkload.LOCK, BesideWorkload.RECIPES, BesideWorkload.MANAGED ->
+                new BesideWorkload(name);
             case CompactionWorkload.NAME -> new CompactionWorkload();
             case MixWorkload.NAME -> new MixWorkload();
             case SitesWorkload.NAME -> new SitesWorkload(threads);

@@ -1,0 +1,52 @@
+package io.lockstep.jepsen.recipe;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+
+/** The threads of a run's users. One thread owns it. */
+final class Crew {
+    private final List<Thread> threads = new ArrayList<>();
+    /** Written by the users' threads, read by the owner. */
+    private final List<String> surprises = new CopyOnWriteArrayList<>();
+
+    private volatile boolean working = true; // the owner to the users' threads
+
+    void start(Runnable user) {
+        Thread thread = new Thread(user, "recipe-user-" + threads.size());
+        thread.setDaemon(true);
+        thread.setUncaughtExceptionHandler(
+                (who, e) -> surprises.add(user.getClass().getSimpleName() + " got " + e));
+        threads.add(thread);
+        thread.start();
+    }
+
+    boolean isWorking() {
+        return working;
+    }
+
+    /** Asks all users to come to an end. */
+    void stop() {
+        working = false;
+    }
+
+    /** Stops the users, and waits for them. Returns whether all have ended. */
+    boolean join(long deadlineNanos) {
+        stop();
+        for (Thread thread : threads) {
+            try {
+                thread.join(Math.max(1, TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime())));
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new IllegalStateException("interrupted", e);
+            }
+        }
+        return threads.stream().noneMatch(Thread::isAlive);
+    }
+
+    /** The exceptions of which users died. */
+    List<String> surprises() {
+        return surprises;
+    }
+}
