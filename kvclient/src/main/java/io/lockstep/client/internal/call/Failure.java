@@ -4,6 +4,7 @@ import io.grpc.Status;
 import io.lockstep.client.ClientException;
 import io.lockstep.client.DefiniteFailure;
 import io.lockstep.client.UnknownOutcome;
+import java.nio.channels.ClosedChannelException;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -103,7 +104,8 @@ public record Failure(
     }
 
     /** @param handedOver whether the attempt was given to a live connection: from then on it may have been sent */
-    static Failure of(Status status, boolean write, boolean handedOver) {
+    static Failure of(Status reported, boolean write, boolean handedOver) {
+        Status status = withCodeOfLostConnection(reported);
         String text = textOf(status);
         boolean definite = !write || !handedOver || isRefusal(status, text);
         Retry retry = definite ? retryOf(status, text, handedOver) : Retry.NEVER;
@@ -114,6 +116,13 @@ public record Failure(
                 retry,
                 evidenceOf(status, text, handedOver),
                 status.getCause());
+    }
+
+    /** grpc reports Unknown if it writes to a connection that has just closed, although that passes like every other loss. */
+    private static Status withCodeOfLostConnection(Status status) {
+        return status.getCode() == Status.Code.UNKNOWN && status.getCause() instanceof ClosedChannelException
+                ? Status.UNAVAILABLE.withDescription(status.getDescription()).withCause(status.getCause())
+                : status;
     }
 
     private static Evidence evidenceOf(Status status, String text, boolean handedOver) {

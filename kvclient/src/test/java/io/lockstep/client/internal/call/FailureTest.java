@@ -6,6 +6,7 @@ import io.grpc.Status;
 import io.lockstep.client.internal.call.Failure.Effect;
 import io.lockstep.client.internal.call.Failure.Retry;
 import io.lockstep.node.error.KvError;
+import java.nio.channels.ClosedChannelException;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -52,6 +53,16 @@ final class FailureTest {
 
         assertThat(failure.effect()).isEqualTo(effect);
         assertThat(failure.retry()).isEqualTo(retry);
+    }
+
+    @Test
+    void connection_thatClosesJustBeforeItIsWrittenTo_isLostLikeAnyOther() {
+        Status closed = Status.UNKNOWN.withDescription("channel closed").withCause(new ClosedChannelException());
+
+        assertThat(Failure.of(closed, false, true).retry()).isEqualTo(Retry.NEXT_ENDPOINT);
+        assertThat(Failure.of(closed, true, false).retry()).isEqualTo(Retry.NEXT_ENDPOINT);
+        assertThat(Failure.of(closed, true, true).effect()).isEqualTo(Effect.UNKNOWN);
+        assertThat(Failure.of(closed, true, true).code()).isEqualTo(Status.Code.UNAVAILABLE);
     }
 
     @ParameterizedTest
