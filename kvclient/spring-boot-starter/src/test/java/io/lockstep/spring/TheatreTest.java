@@ -119,7 +119,7 @@ class TheatreTest {
         @Scheduled(fixedDelay = 1000)
         void write() {
             if (latch.isLeader()) {
-                keys.commit(Txn.when(latch.leads())
+                keys.commitOnce(Txn.when(latch.leads())
                         .then(Op.put("report", Instant.now().toString())));
             }
         }
