@@ -29,6 +29,7 @@ final class RoutineLines extends TurboFilter {
             "Fail to add a learner replicator",
             "Fail to check replicator connection to ",
             "Fail to check install snapshot connection to ",
+            "Fail to run ConfigurationChangeDone", // a leader was stopped right after its election
             "Failed to find a usable hardware address from the network interfaces");
 
     static void addTo(ILoggerFactory logback) {
