@@ -9,7 +9,7 @@ import java.util.OptionalLong;
 import java.util.stream.Collectors;
 
 /**
- * What an acknowledged write has reached, read off an answer: {@code Acked.of(answer)}.
+ * The result of a write.
  *
  * @param revision of the store after the write; empty: it was only accepted ({@link Ack#ACCEPTED}), has no revision yet and
  *     may be lost
@@ -21,29 +21,29 @@ public record Acked(OptionalLong revision, List<Long> missing) {
         missing = List.copyOf(missing);
     }
 
-    /** Of a put. */
+    /** Converts the answer to a put. */
     public static Acked of(PutResponse answer) {
         return of(answer.getHeader());
     }
 
-    /** Of a deletion. */
+    /** Converts the answer to a deletion. */
     public static Acked of(DeleteRangeResponse answer) {
         return of(answer.getHeader());
     }
 
-    /** Of a transaction. */
+    /** Converts the answer to a transaction. */
     public static Acked of(TxnResponse answer) {
         return of(answer.getHeader());
     }
 
-    /** Of any answer's header. */
+    /** Converts the header of any answer. */
     public static Acked of(ResponseHeader header) {
         boolean accepted = header.hasRevisionKnown() && !header.getRevisionKnown();
         return new Acked(
                 accepted ? OptionalLong.empty() : OptionalLong.of(header.getRevision()), header.getAckMissingList());
     }
 
-    /** For people: {@code committed as revision 42, not reported by 8e9e05c52164694d}. */
+    /** Returns a text for people: {@code committed as revision 42, not reported by 8e9e05c52164694d}. */
     @Override
     public String toString() {
         if (revision.isEmpty()) {

@@ -41,9 +41,9 @@ import io.lockstep.client.internal.call.Caller;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Users, roles and what they may do. Once auth is on, only users of the role root may change or list them; any user may ask
- * about itself and its roles. Futures are as those of {@link KvClient}. A change is never repeated once it may have
- * happened: a failed one may have to be looked up.
+ * Manages users, roles and permissions. Once auth is on, only users with the role root may change or list them; any user may ask
+ * about itself and its roles. Futures work as in an {@link AsyncKeyspace}. The client never repeats a change that may have
+ * happened, so check the result after an {@link UnknownOutcome}.
  */
 public final class Auth {
     private final Caller caller;
@@ -52,22 +52,22 @@ public final class Auth {
         this.caller = caller;
     }
 
-    /** From now on every call needs a user. Fails unless there is a user root that has the role root. */
+    /** Turns auth on, so that every call needs a user. Fails unless a user root exists and has the role root. */
     public CompletableFuture<AuthEnableResponse> enable() {
         return change(AuthGrpc.getAuthEnableMethod(), AuthEnableRequest.getDefaultInstance());
     }
 
-    /** From now on no call needs a user; users and roles stay. Who is logged in no longer is. */
+    /** Turns auth off and logs everybody out. Users and roles are kept. */
     public CompletableFuture<AuthDisableResponse> disable() {
         return change(AuthGrpc.getAuthDisableMethod(), AuthDisableRequest.getDefaultInstance());
     }
 
-    /** Whether auth is on, and the revision of users and roles. */
+    /** Returns whether auth is on, and the revision of users and roles. */
     public CompletableFuture<AuthStatusResponse> status() {
         return look(AuthGrpc.getAuthStatusMethod(), AuthStatusRequest.getDefaultInstance());
     }
 
-    /** A user with no role yet. Fails if there is one of that name. */
+    /** Adds a user without roles. Fails if the name is in use. */
     public CompletableFuture<AuthUserAddResponse> userAdd(String user, String password) {
         return change(
                 AuthGrpc.getUserAddMethod(),
@@ -77,7 +77,7 @@ public final class Auth {
                         .build());
     }
 
-    /** One who is known by a certificate alone. */
+    /** Adds a user who can log in only with a certificate. */
     public CompletableFuture<AuthUserAddResponse> userAddWithoutPassword(String user) {
         return change(
                 AuthGrpc.getUserAddMethod(),
@@ -87,14 +87,14 @@ public final class Auth {
                         .build());
     }
 
-    /** What the user is logged in with ends. */
+    /** Deletes the user, whose tokens stop working. */
     public CompletableFuture<AuthUserDeleteResponse> userDelete(String user) {
         return change(
                 AuthGrpc.getUserDeleteMethod(),
                 AuthUserDeleteRequest.newBuilder().setName(user).build());
     }
 
-    /** What the user is logged in with ends. */
+    /** Changes the password. The user's tokens stop working. */
     public CompletableFuture<AuthUserChangePasswordResponse> userChangePassword(String user, String password) {
         return change(
                 AuthGrpc.getUserChangePasswordMethod(),
@@ -104,7 +104,7 @@ public final class Auth {
                         .build());
     }
 
-    /** Fails if there is no such user or role; the role root needs none. */
+    /** Gives the user a role. Both must exist, except for the role root. */
     public CompletableFuture<AuthUserGrantRoleResponse> userGrantRole(String user, String role) {
         return change(
                 AuthGrpc.getUserGrantRoleMethod(),
@@ -114,7 +114,7 @@ public final class Auth {
                         .build());
     }
 
-    /** Fails if the user does not have the role. */
+    /** Takes a role from the user. Fails if the user does not have it. */
     public CompletableFuture<AuthUserRevokeRoleResponse> userRevokeRole(String user, String role) {
         return change(
                 AuthGrpc.getUserRevokeRoleMethod(),
@@ -124,33 +124,33 @@ public final class Auth {
                         .build());
     }
 
-    /** The roles of a user, who may ask this too. */
+    /** Returns the roles of a user. Users may ask this about themselves. */
     public CompletableFuture<AuthUserGetResponse> userGet(String user) {
         return look(
                 AuthGrpc.getUserGetMethod(),
                 AuthUserGetRequest.newBuilder().setName(user).build());
     }
 
-    /** The names of all users. */
+    /** Lists the names of all users. */
     public CompletableFuture<AuthUserListResponse> userList() {
         return look(AuthGrpc.getUserListMethod(), AuthUserListRequest.getDefaultInstance());
     }
 
-    /** A role that may do nothing yet. Fails if there is one of that name. */
+    /** Adds a role without permissions. Fails if the name is in use. */
     public CompletableFuture<AuthRoleAddResponse> roleAdd(String role) {
         return change(
                 AuthGrpc.getRoleAddMethod(),
                 AuthRoleAddRequest.newBuilder().setName(role).build());
     }
 
-    /** Takes it from all users, too. */
+    /** Deletes the role, and takes it from all users. */
     public CompletableFuture<AuthRoleDeleteResponse> roleDelete(String role) {
         return change(
                 AuthGrpc.getRoleDeleteMethod(),
                 AuthRoleDeleteRequest.newBuilder().setRole(role).build());
     }
 
-    /** A range that the role has already gets this type instead of its own. */
+    /** Gives the role a permission. It replaces an earlier permission for the same range. */
     public CompletableFuture<AuthRoleGrantPermissionResponse> roleGrantPermission(
             String role, Permission.Type type, KeyRange keys) {
         return change(
@@ -164,7 +164,7 @@ public final class Auth {
                         .build());
     }
 
-    /** @param keys exactly as they were granted */
+    /** Takes a permission from the role. The range must be exactly the one that was granted. */
     public CompletableFuture<AuthRoleRevokePermissionResponse> roleRevokePermission(String role, KeyRange keys) {
         return change(
                 AuthGrpc.getRoleRevokePermissionMethod(),
@@ -175,14 +175,14 @@ public final class Auth {
                         .build());
     }
 
-    /** What a role may do; its users may ask this too. */
+    /** Returns the permissions of a role. Users may ask this about their own roles. */
     public CompletableFuture<AuthRoleGetResponse> roleGet(String role) {
         return look(
                 AuthGrpc.getRoleGetMethod(),
                 AuthRoleGetRequest.newBuilder().setRole(role).build());
     }
 
-    /** The names of all roles. */
+    /** Lists the names of all roles. */
     public CompletableFuture<AuthRoleListResponse> roleList() {
         return look(AuthGrpc.getRoleListMethod(), AuthRoleListRequest.getDefaultInstance());
     }

@@ -22,7 +22,7 @@ public record CallLimits(int maxCalls, long maxBytes, int maxWaiting) {
         }
     }
 
-    /** The same limits, but a call beyond them is refused at once instead of waiting. */
+    /** Returns the same limits without waiting: a call beyond them is refused at once. */
     public CallLimits refuseWhenFull() {
         return new CallLimits(maxCalls, maxBytes, 0);
     }

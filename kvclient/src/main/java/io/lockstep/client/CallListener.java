@@ -5,7 +5,7 @@ import io.lockstep.client.internal.call.TwoListeners;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Is notified of each call that has ended, for metrics: {@code KvClientBuilder.listener}. Runs on the thread that ends
+ * A listener for metrics and traces, see {@link KvClientBuilder#listener}. It runs on the thread that ends
  * the call, mostly the event loop: it must not block. Its exceptions are ignored.
  */
 @FunctionalInterface
@@ -13,7 +13,7 @@ public interface CallListener {
     /** Called once per call, after all attempts and waits. */
     void onCallEnded(CallReport report);
 
-    /** Is notified of the end of one call. */
+    /** A listener for the end of one call. */
     @FunctionalInterface
     interface OfOneCall {
         /** @param failure as the caller gets it; null: there was an answer, or the caller has cancelled the call */
@@ -21,17 +21,17 @@ public interface CallListener {
     }
 
     /**
-     * Called when a call begins, on the thread that makes it, for traces and for what counts calls in flight.
+     * Called when a call begins, on the thread that makes it, for traces and for counting calls in flight.
      *
      * @param method as grpc names it: {@code etcdserverpb.KV/Range}
-     * @param headers what it adds here is sent with each attempt
-     * @return is notified when this call has ended; by default, that is {@link #onCallEnded}
+     * @param headers headers that you add here are sent with each attempt
+     * @return the listener for the end of this call; by default it calls {@link #onCallEnded}
      */
     default OfOneCall onCallStarted(String method, Metadata headers) {
         return (report, failure) -> onCallEnded(report);
     }
 
-    /** Both listeners, this one first. */
+    /** Returns a listener that notifies this one and then the other. */
     default CallListener and(CallListener other) {
         return new TwoListeners(this, other);
     }

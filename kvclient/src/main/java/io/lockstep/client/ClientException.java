@@ -28,7 +28,7 @@ public abstract sealed class ClientException extends RuntimeException permits De
     private final @Nullable Asked asked;
 
     /**
-     * What was tried.
+     * The attempts of a call.
      *
      * @param count how many times the call was tried; 0: it never left the client
      * @param endpoint the one whose failure is shown, as {@code host:port}
@@ -66,7 +66,7 @@ public abstract sealed class ClientException extends RuntimeException permits De
         return made.count();
     }
 
-    /** What was tried. */
+    /** Returns the attempts of the call. */
     public Attempts made() {
         return made;
     }

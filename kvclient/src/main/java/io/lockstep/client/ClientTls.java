@@ -4,10 +4,10 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * TLS towards the servers, PEM files.
+ * The PEM files for TLS connections to the servers.
  *
- * @param ca who may have signed the servers' certificates; absent: the JVM's trust store
- * @param certificate the client's own chain; together with {@code key} or not at all
+ * @param ca the authorities that may sign the servers' certificates; empty: the JVM's trust store
+ * @param certificate the client's own certificate chain; give both this and {@code key}, or neither
  * @param key its key, not encrypted: RSA, EC or Ed25519, as PKCS#8, PKCS#1 or SEC 1
  */
 public record ClientTls(Optional<Path> ca, Optional<Path> certificate, Optional<Path> key) {
@@ -20,7 +20,7 @@ public record ClientTls(Optional<Path> ca, Optional<Path> certificate, Optional<
         }
     }
 
-    /** Server certificates are checked by the JVM's trust store, and the client shows none. */
+    /** Returns settings that check the servers against the JVM's trust store, without a client certificate. */
     public static ClientTls systemTrust() {
         return new ClientTls(Optional.empty(), Optional.empty(), Optional.empty());
     }

@@ -16,7 +16,7 @@ import io.lockstep.client.internal.call.Caller;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Who belongs to the cluster. Any thread; nothing blocks. */
+/** Lists and changes the members of the cluster. Thread safe; nothing blocks. */
 public final class Cluster {
     private final Caller caller;
 
@@ -41,10 +41,10 @@ public final class Cluster {
     }
 
     /**
-     * Adds a member, whose node is started after this; it gets the data from the others. Not tried again once it may have
+     * Adds a member. Start its node afterwards; it gets the data from the others. The call is not repeated once it may have
      * happened.
      *
-     * @param peerUrls where the others are going to reach it; one
+     * @param peerUrls the one URL at which the others will reach it
      * @param learner whether it holds the data without a vote; otherwise it votes once it has caught up
      */
     public CompletableFuture<MemberAddResponse> add(List<String> peerUrls, boolean learner) {
@@ -55,7 +55,7 @@ public final class Cluster {
         return caller.outer(caller.write(ClusterGrpc.getMemberAddMethod(), request));
     }
 
-    /** Removes a member, which then stops; answers once it has no part in the cluster any more. */
+    /** Removes a member, which then stops. The future completes when the member has left the cluster. */
     public CompletableFuture<MemberRemoveResponse> remove(long memberId) {
         MemberRemoveRequest request =
                 MemberRemoveRequest.newBuilder().setID(memberId).build();
@@ -71,7 +71,7 @@ public final class Cluster {
         return caller.outer(caller.write(ClusterGrpc.getMemberUpdateMethod(), request));
     }
 
-    /** Gives a learner its vote; refused until it has caught up. */
+    /** Makes a learner a voter. The cluster refuses this until the learner has caught up. */
     public CompletableFuture<MemberPromoteResponse> promote(long memberId) {
         MemberPromoteRequest request =
                 MemberPromoteRequest.newBuilder().setID(memberId).build();

@@ -4,23 +4,23 @@ import java.nio.charset.StandardCharsets;
 import java.util.function.Function;
 
 /**
- * Turns values of an application into bytes and back. Runs on the thread that makes the call, which also gets what it throws.
+ * Converts an application's values to bytes and back. If it throws, the call fails with that exception.
  *
  * <pre>{@code
  * Codec<Duration> codec = Codec.ofText(Duration::toString, Duration::parse);
- * client.sync().put("timeout", Duration.ofSeconds(5), codec);
+ * keys.put("timeout", Duration.ofSeconds(5), codec);
  * }</pre>
  *
  * @param <V> the application's type
  */
 public interface Codec<V> {
-    /** The bytes to store. */
+    /** Returns the bytes to store. */
     byte[] encode(V value);
 
-    /** The value that these bytes were made of. */
+    /** Returns the value of these stored bytes. */
     V decode(byte[] bytes);
 
-    /** Values that have a text, such as numbers, dates and enums. It is stored as UTF-8. */
+    /** Returns a codec for values that have a text form, such as numbers, dates and enums. The text is stored as UTF-8. */
     static <V> Codec<V> ofText(Function<V, String> write, Function<String, V> read) {
         return new Codec<>() {
             @Override

@@ -24,89 +24,89 @@ public final class Compare {
         this.whole = whole;
     }
 
-    /** The key's value; not of a missing key. */
+    /** Compares the key's value. Every such condition is false if the key does not exist. */
     public static OfValue value(ByteString key) {
         return new OfValue(key);
     }
 
-    /** The key's value; not of a missing key. */
+    /** Compares the key's value. Every such condition is false if the key does not exist. */
     public static OfValue value(String key) {
         return value(ByteString.copyFromUtf8(key));
     }
 
-    /** How often the key was written since it was created; 0: it is not there. */
+    /** Compares how often the key was written since it was created. That is 0 for a missing key. */
     public static OfNumber version(ByteString key) {
         return new OfNumber(key, CompareTarget.VERSION);
     }
 
-    /** How often the key was written since it was created; 0: it is not there. */
+    /** Compares how often the key was written since it was created. That is 0 for a missing key. */
     public static OfNumber version(String key) {
         return version(ByteString.copyFromUtf8(key));
     }
 
-    /** The revision that created the key; 0: it is not there. */
+    /** Compares the revision that created the key. That is 0 for a missing key. */
     public static OfNumber createRevision(ByteString key) {
         return new OfNumber(key, CompareTarget.CREATE);
     }
 
-    /** The revision that created the key; 0: it is not there. */
+    /** Compares the revision that created the key. That is 0 for a missing key. */
     public static OfNumber createRevision(String key) {
         return createRevision(ByteString.copyFromUtf8(key));
     }
 
-    /** The revision that last changed the key; 0: it is not there. */
+    /** Compares the revision that last changed the key. That is 0 for a missing key. */
     public static OfNumber modRevision(ByteString key) {
         return new OfNumber(key, CompareTarget.MOD);
     }
 
-    /** The revision that last changed the key; 0: it is not there. */
+    /** Compares the revision that last changed the key. That is 0 for a missing key. */
     public static OfNumber modRevision(String key) {
         return modRevision(ByteString.copyFromUtf8(key));
     }
 
-    /** The lease that the key is bound to; 0: none. */
+    /** Compares the id of the lease that the key is attached to. That is 0 without a lease. */
     public static OfNumber lease(ByteString key) {
         return new OfNumber(key, CompareTarget.LEASE);
     }
 
-    /** The lease that the key is bound to; 0: none. */
+    /** Compares the id of the lease that the key is attached to. That is 0 without a lease. */
     public static OfNumber lease(String key) {
         return lease(ByteString.copyFromUtf8(key));
     }
 
-    /** The key is not there. */
+    /** Holds if the key does not exist. */
     public static Compare missing(ByteString key) {
         return createRevision(key).equalTo(0);
     }
 
-    /** The key is not there. */
+    /** Holds if the key does not exist. */
     public static Compare missing(String key) {
         return missing(ByteString.copyFromUtf8(key));
     }
 
-    /** The key is there. */
+    /** Holds if the key exists. */
     public static Compare exists(ByteString key) {
         return createRevision(key).greaterThan(0);
     }
 
-    /** The key is there. */
+    /** Holds if the key exists. */
     public static Compare exists(String key) {
         return exists(ByteString.copyFromUtf8(key));
     }
 
-    /** The same condition for every key that begins with the given one; with none of them, for a missing key. */
+    /** Applies the condition to every key that has its key as a prefix. If there is none, it applies to a missing key. */
     public Compare forPrefix() {
         KeyRange range = KeyRange.prefix(message.getKey());
         return new Compare(
                 message.toBuilder().setKey(range.key()).setRangeEnd(range.end()).build(), whole);
     }
 
-    /** The same condition for every key from the given one up to, and without, {@code end}. */
+    /** Applies the condition to every key from its own up to {@code end}, which is excluded. */
     public Compare forRange(ByteString end) {
         return new Compare(message.toBuilder().setRangeEnd(end).build(), whole);
     }
 
-    /** The same condition for every key from the given one up to, and without, {@code end}. */
+    /** Applies the condition to every key from its own up to {@code end}, which is excluded. */
     public Compare forRange(String end) {
         return forRange(ByteString.copyFromUtf8(end));
     }
@@ -125,7 +125,7 @@ public final class Compare {
         return whole ? message : prefix.added(message);
     }
 
-    /** The value is on the left side; what it is compared with comes next. Unsigned byte order. */
+    /** The left side of a comparison of values. The order is that of unsigned bytes. */
     public static final class OfValue {
         private final ByteString key;
 
@@ -133,42 +133,42 @@ public final class Compare {
             this.key = key;
         }
 
-        /** Byte by byte the same. */
+        /** Holds if the value has these bytes. */
         public Compare equalTo(ByteString value) {
             return is(CompareResult.EQUAL, value);
         }
 
-        /** The same text. */
+        /** Holds if the value is this text. */
         public Compare equalTo(String value) {
             return equalTo(ByteString.copyFromUtf8(value));
         }
 
-        /** Not the same; false for a missing key. */
+        /** Holds if the key exists and has another value. */
         public Compare notEqualTo(ByteString value) {
             return is(CompareResult.NOT_EQUAL, value);
         }
 
-        /** Another text; false for a missing key. */
+        /** Holds if the key exists and has another value. */
         public Compare notEqualTo(String value) {
             return notEqualTo(ByteString.copyFromUtf8(value));
         }
 
-        /** Before the given one. */
+        /** Holds if the key's value sorts before this one. */
         public Compare lessThan(ByteString value) {
             return is(CompareResult.LESS, value);
         }
 
-        /** Before the given one. */
+        /** Holds if the key's value sorts before this one. */
         public Compare lessThan(String value) {
             return lessThan(ByteString.copyFromUtf8(value));
         }
 
-        /** After the given one. */
+        /** Holds if the key's value sorts after this one. */
         public Compare greaterThan(ByteString value) {
             return is(CompareResult.GREATER, value);
         }
 
-        /** After the given one. */
+        /** Holds if the key's value sorts after this one. */
         public Compare greaterThan(String value) {
             return greaterThan(ByteString.copyFromUtf8(value));
         }
@@ -183,7 +183,7 @@ public final class Compare {
         }
     }
 
-    /** A version, revision or lease is on the left side; what it is compared with comes next. */
+    /** The left side of a comparison of a version, a revision or a lease id. */
     public static final class OfNumber {
         private final ByteString key;
         private final CompareTarget target;
@@ -193,22 +193,22 @@ public final class Compare {
             this.target = target;
         }
 
-        /** The same number. */
+        /** Holds if the key has this number. */
         public Compare equalTo(long number) {
             return is(CompareResult.EQUAL, number);
         }
 
-        /** Another number. */
+        /** Holds if the key has another number. */
         public Compare notEqualTo(long number) {
             return is(CompareResult.NOT_EQUAL, number);
         }
 
-        /** A smaller number than the given one. */
+        /** Holds if the key's number is smaller. */
         public Compare lessThan(long number) {
             return is(CompareResult.LESS, number);
         }
 
-        /** A larger number than the given one. */
+        /** Holds if the key's number is larger. */
         public Compare greaterThan(long number) {
             return is(CompareResult.GREATER, number);
         }

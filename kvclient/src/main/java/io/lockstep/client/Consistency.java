@@ -5,8 +5,8 @@ import io.lockstep.client.internal.call.Durations;
 import java.time.Duration;
 
 /**
- * Where between replication and synchronisation a read takes place. Each setting writes itself into the request; what a
- * read then got is in the answer's header: how it was served, and how stale it may be.
+ * How fresh a read must be. A fresher read needs more members, and a staler one is more available. The result's
+ * {@link Served} says how the read was served, and how stale it may be.
  */
 public sealed interface Consistency {
     /** Sees every write that was acknowledged before the read began, on any node. The default; needs a quorum. */
@@ -14,13 +14,13 @@ public sealed interface Consistency {
         return Linearizable.INSTANCE;
     }
 
-    /** What the node that answers has applied; always answered, also in a minority. */
+    /** Sees whatever the answering member has. It is always answered, also by a partitioned member. */
     static Consistency stale() {
         return Stale.INSTANCE;
     }
 
     /**
-     * Sees at least every write that was acknowledged this long before the read began: answered by the asked node if it can
+     * Sees at least every write that was acknowledged this long before the read began: the member answers by itself if it can
      * prove that, else linearizably.
      *
      * @param staleness in whole milliseconds, not negative
@@ -30,7 +30,7 @@ public sealed interface Consistency {
     }
 
     /**
-     * Sees at least the state of this revision: answered by the asked node as soon as it has that. One that the cluster has
+     * Sees at least the state of this revision: the member answers as soon as it has that revision. One that the cluster has
      * not reached is refused.
      */
     static Consistency atLeast(long revision) {
@@ -42,7 +42,7 @@ public sealed interface Consistency {
 
     /** See {@link Consistency#linearizable()}. */
     enum Linearizable implements Consistency {
-        /** There is one. */
+        /** The only instance. */
         INSTANCE;
 
         @Override
@@ -53,7 +53,7 @@ public sealed interface Consistency {
 
     /** See {@link Consistency#stale()}. */
     enum Stale implements Consistency {
-        /** There is one. */
+        /** The only instance. */
         INSTANCE;
 
         @Override

@@ -19,7 +19,7 @@ public record Found(List<KeyValue> keyValues, long count, Served served) impleme
         keyValues = List.copyOf(keyValues);
     }
 
-    /** Of a read. */
+    /** Converts the answer to a read. */
     public static Found of(RangeResponse answer) {
         return of(answer, answer.getHeader());
     }
@@ -32,7 +32,7 @@ public record Found(List<KeyValue> keyValues, long count, Served served) impleme
         return new Found(shown, answer.getCount() - (answer.getKvsCount() - shown.size()), Served.of(header));
     }
 
-    /** The only one, if one key was read; empty: nothing was found. */
+    /** Returns the first key, which is the only one unless a range was read. It is empty if nothing was found. */
     public Optional<KeyValue> first() {
         return keyValues.stream().findFirst();
     }

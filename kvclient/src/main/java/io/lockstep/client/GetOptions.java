@@ -4,14 +4,14 @@ import com.google.protobuf.ByteString;
 import io.lockstep.api.RangeRequest;
 
 /**
- * What to read besides the plain key. Immutable: each method returns a changed copy, so options can be constants.
+ * The options of a read. Immutable: each method returns a changed copy, so options can be constants.
  *
  * <pre>{@code
- * client.get(utf8("user/"), GetOptions.DEFAULT.withPrefix().limit(100).keysOnly());
+ * keys.read("user/", GetOptions.DEFAULT.withPrefix().limit(100).keysOnly());
  * }</pre>
  */
 public final class GetOptions {
-    /** The one key, linearizably. */
+    /** Reads one key, linearizably. */
     public static final GetOptions DEFAULT = new GetOptions(
             Shape.SINGLE, ByteString.EMPTY, Consistency.linearizable(), RangeRequest.getDefaultInstance());
 
@@ -34,62 +34,62 @@ public final class GetOptions {
         this.template = template;
     }
 
-    /** All keys that begin with the given one. */
+    /** Reads all keys that have the given key as a prefix. */
     public GetOptions withPrefix() {
         return new GetOptions(Shape.PREFIX, ByteString.EMPTY, consistency, template);
     }
 
-    /** The given key and all after it. */
+    /** Reads the given key and all keys after it. */
     public GetOptions fromKey() {
         return new GetOptions(Shape.FROM_KEY, ByteString.EMPTY, consistency, template);
     }
 
-    /** From the given key up to, and without, {@code end}. */
+    /** Reads from the given key up to {@code end}, which is excluded. */
     public GetOptions range(ByteString end) {
         return new GetOptions(Shape.RANGE, end, consistency, template);
     }
 
-    /** From the given key up to, and without, {@code end}. */
+    /** Reads from the given key up to {@code end}, which is excluded. */
     public GetOptions range(String end) {
         return range(ByteString.copyFromUtf8(end));
     }
 
-    /** Where between replication and synchronisation the read takes place. */
+    /** Sets how fresh the read must be. */
     public GetOptions consistency(Consistency consistency) {
         return new GetOptions(shape, end, consistency, template);
     }
 
-    /** The state as of this revision; 0: the newest. */
+    /** Reads the state as of this revision; 0 means the newest. */
     public GetOptions revision(long revision) {
         return with(template.toBuilder().setRevision(revision));
     }
 
-    /** At most so many keys; 0: all. */
+    /** Returns at most this many keys; 0 means all. */
     public GetOptions limit(long limit) {
         return with(template.toBuilder().setLimit(limit));
     }
 
-    /** In which order the keys come; by key and ascending unless set. */
+    /** Sets the order of the keys. The default is by key, ascending. */
     public GetOptions sort(RangeRequest.SortTarget target, RangeRequest.SortOrder order) {
         return with(template.toBuilder().setSortTarget(target).setSortOrder(order));
     }
 
-    /** Without values. */
+    /** Leaves out the values. */
     public GetOptions keysOnly() {
         return with(template.toBuilder().setKeysOnly(true));
     }
 
-    /** Only how many keys there are. */
+    /** Only counts the keys. */
     public GetOptions countOnly() {
         return with(template.toBuilder().setCountOnly(true));
     }
 
-    /** Only keys last changed at a revision in [min, max]; 0: no bound on that side. */
+    /** Selects the keys that were last changed at a revision in [min, max]; 0 means no bound on that side. */
     public GetOptions modRevisions(long min, long max) {
         return with(template.toBuilder().setMinModRevision(min).setMaxModRevision(max));
     }
 
-    /** Only keys created at a revision in [min, max]; 0: no bound on that side. */
+    /** Selects the keys that were created at a revision in [min, max]; 0 means no bound on that side. */
     public GetOptions createRevisions(long min, long max) {
         return with(template.toBuilder().setMinCreateRevision(min).setMaxCreateRevision(max));
     }
@@ -98,7 +98,7 @@ public final class GetOptions {
         return new GetOptions(shape, end, consistency, changed.build());
     }
 
-    /** The request for this key as it goes over the wire. */
+    /** Returns etcd's message, for {@link RawCalls#range(RangeRequest)}. */
     public RangeRequest toRequest(ByteString key) {
         KeyRange range = switch (shape) {
             case SINGLE -> KeyRange.single(key);

@@ -11,42 +11,42 @@ import io.lockstep.api.DeleteRangeRequest;
 public record KeyRange(ByteString key, ByteString end) {
     private static final ByteString ZERO = ByteString.copyFrom(new byte[] {0});
 
-    /** Just this key. */
+    /** Selects only this key. */
     public static KeyRange single(ByteString key) {
         return new KeyRange(key, ByteString.EMPTY);
     }
 
-    /** From the first up to, and without, the second. */
+    /** Selects the keys from {@code key} up to {@code end}, which is excluded. */
     public static KeyRange between(ByteString key, ByteString end) {
         return new KeyRange(key, end);
     }
 
-    /** The key and all after it; the empty key: all keys. */
+    /** Selects this key and all keys after it. The empty key selects all keys. */
     public static KeyRange from(ByteString key) {
         return new KeyRange(key.isEmpty() ? ZERO : key, ZERO);
     }
 
-    /** All keys that begin so; the empty prefix: all keys. */
+    /** Selects all keys with this prefix. The empty prefix selects all keys. */
     public static KeyRange prefix(ByteString prefix) {
         return prefix.isEmpty() ? from(prefix) : new KeyRange(prefix, prefixEnd(prefix));
     }
 
-    /** Just this key. */
+    /** Selects only this key. */
     public static KeyRange single(String key) {
         return single(ByteString.copyFromUtf8(key));
     }
 
-    /** From the first up to, and without, the second. */
+    /** Selects the keys from {@code key} up to {@code end}, which is excluded. */
     public static KeyRange between(String key, String end) {
         return between(ByteString.copyFromUtf8(key), ByteString.copyFromUtf8(end));
     }
 
-    /** The key and all after it; the empty key: all keys. */
+    /** Selects this key and all keys after it. The empty key selects all keys. */
     public static KeyRange from(String key) {
         return from(ByteString.copyFromUtf8(key));
     }
 
-    /** All keys that begin so; the empty prefix: all keys. */
+    /** Selects all keys with this prefix. The empty prefix selects all keys. */
     public static KeyRange prefix(String prefix) {
         return prefix(ByteString.copyFromUtf8(prefix));
     }
@@ -55,7 +55,7 @@ public record KeyRange(ByteString key, ByteString end) {
         return DeleteRangeRequest.newBuilder().setKey(key).setRangeEnd(end).build();
     }
 
-    /** The first key after all that begin so: the last byte below 0xff, raised by one, and nothing after it. */
+    /** Returns the first key after all keys with this prefix: it ends with the prefix's last byte below 0xff, raised by one. */
     private static ByteString prefixEnd(ByteString prefix) {
         for (int i = prefix.size() - 1; i >= 0; i--) {
             if (prefix.byteAt(i) != (byte) 0xff) {

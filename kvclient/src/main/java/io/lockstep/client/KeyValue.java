@@ -10,11 +10,11 @@ import com.google.protobuf.ByteString;
  * @param createRevision the revision that created the key
  * @param modRevision the revision that last changed it
  * @param version how often it was written since it was created; 0: it is deleted
- * @param lease whose end deletes the key; 0: none
+ * @param lease the id of the lease that the key is attached to; 0: none
  */
 public record KeyValue(
         ByteString keyBytes, ByteString valueBytes, long createRevision, long modRevision, long version, long lease) {
-    /** From the message that goes over the wire. */
+    /** Converts etcd's message. */
     public static KeyValue of(io.lockstep.api.mvcc.KeyValue message) {
         return new KeyValue(
                 message.getKey(),
@@ -25,17 +25,17 @@ public record KeyValue(
                 message.getLease());
     }
 
-    /** The key as text. */
+    /** Returns the key as text. */
     public String key() {
         return keyBytes.toStringUtf8();
     }
 
-    /** The value as text. */
+    /** Returns the value as text. */
     public String value() {
         return valueBytes.toStringUtf8();
     }
 
-    /** The value as the application's own type. */
+    /** Returns the value as one of your own types. */
     public <V> V value(Codec<V> codec) {
         return codec.decode(valueBytes.toByteArray());
     }

@@ -107,7 +107,7 @@ public final class KvClient implements AutoCloseable {
 
     /** Returns the calls that decide which of several clusters leads, and which follow it. */
     public Sites sites() {
-        return new Sites(this);
+        return new Sites(caller());
     }
 
     /**

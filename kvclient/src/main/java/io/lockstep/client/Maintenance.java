@@ -29,7 +29,7 @@ import java.util.Iterator;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
 
-/** What operators ask of a cluster and of its members. Any thread; nothing blocks but {@link #snapshot}. */
+/** An operator's calls to the cluster and to its members. Thread safe; nothing blocks but {@link #snapshot}. */
 public final class Maintenance {
     private final Caller caller;
 
@@ -37,12 +37,12 @@ public final class Maintenance {
         this.caller = caller;
     }
 
-    /** The alarms that are raised; linearizable. */
+    /** Lists the raised alarms, linearizably. */
     public CompletableFuture<AlarmResponse> alarms() {
         return caller.outer(caller.read(MaintenanceGrpc.getAlarmMethod(), AlarmRequest.getDefaultInstance()));
     }
 
-    /** Ends an alarm; the answer has it, or nothing if it was not raised. */
+    /** Clears an alarm. The answer contains the alarm if it was raised. */
     public CompletableFuture<AlarmResponse> disarm(AlarmMember alarm) {
         AlarmRequest request = AlarmRequest.newBuilder()
                 .setAction(AlarmRequest.AlarmAction.DEACTIVATE)
@@ -52,7 +52,7 @@ public final class Maintenance {
         return caller.outer(caller.write(MaintenanceGrpc.getAlarmMethod(), request));
     }
 
-    /** Has this member rewrite its files so that they hold only what is live; answers when done. Tried once. */
+    /** Asks this member to rewrite its files without obsolete data, and completes when it is done. The call is tried once. */
     public CompletableFuture<DefragmentResponse> defragment(Endpoint member) {
         return caller.outer(caller.at(
                 member,
@@ -62,10 +62,10 @@ public final class Maintenance {
     }
 
     /**
-     * Hands leadership on; answers once the other member leads. Tried once.
+     * Transfers the leadership, and completes when the target leads. The call is tried once.
      *
-     * @param leader the member that leads now: another refuses
-     * @param target by member id
+     * @param leader the member that leads now; any other refuses the call
+     * @param target the id of the next leader
      */
     public CompletableFuture<MoveLeaderResponse> moveLeader(Endpoint leader, long target) {
         MoveLeaderRequest request =
@@ -114,11 +114,11 @@ public final class Maintenance {
     }
 
     /**
-     * Writes a backup of this member's state; blocks until all of it is written, for as long as bytes come. What was
-     * written of one that fails is no backup.
+     * Writes a backup of this member's state; blocks until all of it is written, as long as bytes arrive. After a failure,
+     * discard what was written.
      *
-     * @param remaining told after each piece how many bytes are still to come
-     * @throws IOException if it can't be written, or the member fails or ends early: one line
+     * @param remaining receives the number of bytes that are still to come, after each piece
+     * @throws IOException if it can't be written, or the member fails or ends the backup early
      */
     public void snapshot(Endpoint member, OutputStream out, LongConsumer remaining) throws IOException {
         Status logIn = caller.logIn(member).join();

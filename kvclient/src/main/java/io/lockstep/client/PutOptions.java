@@ -3,9 +3,9 @@ package io.lockstep.client;
 import com.google.protobuf.ByteString;
 import io.lockstep.api.PutRequest;
 
-/** What a put does besides. Immutable: each method returns a changed copy. */
+/** The options of a put. Immutable: each method returns a changed copy. */
 public final class PutOptions {
-    /** Just the value, acknowledged by a quorum. */
+    /** Writes the value without a lease, and waits for a majority. */
     public static final PutOptions DEFAULT = new PutOptions(PutRequest.getDefaultInstance());
 
     private final PutRequest template;
@@ -14,32 +14,32 @@ public final class PutOptions {
         this.template = template;
     }
 
-    /** Answer with what the key was before. */
+    /** Asks for the previous value. Only the answer of {@link RawCalls#put} has it. */
     public PutOptions previous() {
         return new PutOptions(template.toBuilder().setPrevKv(true).build());
     }
 
-    /** Bind the key to this lease; 0: to none. */
+    /** Attaches the key to the lease with this id; 0 means none. */
     public PutOptions lease(long lease) {
         return new PutOptions(template.toBuilder().setLease(lease).build());
     }
 
-    /** Delete the key when this lease ends. */
+    /** Attaches the key to this lease, so that it is deleted when the lease ends. */
     public PutOptions lease(Lease lease) {
         return lease(lease.id());
     }
 
-    /** Keep the value the key has; the key must exist and the given value be empty. */
+    /** Keeps the key's value. The key must exist, and the given value must be empty. */
     public PutOptions keepValue() {
         return new PutOptions(template.toBuilder().setIgnoreValue(true).build());
     }
 
-    /** Keep the lease the key has; the key must exist. */
+    /** Keeps the key's lease. The key must exist. */
     public PutOptions keepLease() {
         return new PutOptions(template.toBuilder().setIgnoreLease(true).build());
     }
 
-    /** When the write is acknowledged; default: {@link Ack#QUORUM}. */
+    /** Sets when the write is acknowledged. The default is {@link Ack#QUORUM}. */
     public PutOptions ack(Ack ack) {
         return new PutOptions(template.toBuilder().setAck(ack.wire()).build());
     }

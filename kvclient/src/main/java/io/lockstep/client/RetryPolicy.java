@@ -7,10 +7,10 @@ import java.time.Duration;
  *
  * @param maxAttempts all attempts of one call, the first included
  * @param maxUnreached attempts in a row that reached no server, after which the call gives up: low for a person, who
- *     may have mistyped an address, and high for a service, which had better wait
- * @param firstBackoff the middle of the first wait; each further one is twice as long. A wait is drawn at random
- *     between half and one and a half times its middle, so that clients that failed together do not return together
- * @param maxBackoff the limit for the middle of a wait
+ *     may have mistyped an address, and high for a service, which should wait
+ * @param firstBackoff the mean of the first wait; each further one is twice as long. A wait is drawn at random
+ *     between half and one and a half times its mean, so that clients that failed together do not return together
+ * @param maxBackoff the limit for the mean of a wait
  */
 public record RetryPolicy(int maxAttempts, int maxUnreached, Duration firstBackoff, Duration maxBackoff) {
     /** Up to 20 attempts, with pauses from 25 ms to half a second. */
@@ -29,7 +29,7 @@ public record RetryPolicy(int maxAttempts, int maxUnreached, Duration firstBacko
         }
     }
 
-    /** The same policy with another {@link #maxUnreached}. */
+    /** Returns the same policy with another {@link #maxUnreached}. */
     public RetryPolicy withMaxUnreached(int attempts) {
         return new RetryPolicy(maxAttempts, attempts, firstBackoff, maxBackoff);
     }

@@ -8,42 +8,42 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * How a read was served and how stale it may be at most, read off an answer: {@code Served.of(answer)}. The answer itself
- * stays what came over the wire, and is not copied.
+ * How a read was served, and how stale it may be at most. {@link Found#served} returns it, and {@code Served.of} converts
+ * etcd's messages.
  *
  * @param path which rule the answer was given by
  * @param staleness the answer contains every write that was acknowledged at least so long before the request was sent;
  *     zero: every one acknowledged before it; empty: the member has proven nothing, which it does not until its first
  *     round with the leader, and never if it is an etcd
- * @param member who answered, as an unsigned number
+ * @param member the id of the member that answered, as an unsigned number
  * @param revision of the state that was read
  */
 public record Served(Path path, Optional<Duration> staleness, long member, long revision) {
-    /** By which rule a read is answered. */
+    /** The rule by which a read was answered. */
     public enum Path {
         /** The server does not say: it is an etcd. */
         UNKNOWN,
-        /** A quorum was asked. */
+        /** The member asked a majority. */
         LINEARIZABLE,
-        /** From what the member had, without a bound. */
+        /** The member answered from its own state, however old. */
         STALE,
-        /** From what the member had, since it proved the bound. */
+        /** The member answered from its own state, which it proved to be fresh enough. */
         BOUNDED,
-        /** From what the member had, as soon as that was the revision. */
+        /** The member answered from its own state, once that had reached the revision. */
         REVISION
     }
 
-    /** Of a read. */
+    /** Converts the answer to a read. */
     public static Served of(RangeResponse answer) {
         return of(answer.getHeader());
     }
 
-    /** Of a transaction that only read. */
+    /** Converts the answer to a transaction that only read. */
     public static Served of(TxnResponse answer) {
         return of(answer.getHeader());
     }
 
-    /** Of any answer's header. */
+    /** Converts the header of any answer. */
     public static Served of(ResponseHeader header) {
         Path path = switch (header.getServed()) {
             case READ_PATH_LINEARIZABLE -> Path.LINEARIZABLE;
@@ -58,7 +58,7 @@ public record Served(Path path, Optional<Duration> staleness, long member, long 
         return new Served(path, staleness, header.getMemberId(), header.getRevision());
     }
 
-    /** For people: {@code at most 87 ms stale (bounded, member 8e9e05c52164694d, revision 42)}. */
+    /** Returns a text for people: {@code at most 87 ms stale (bounded, member 8e9e05c52164694d, revision 42)}. */
     @Override
     public String toString() {
         String bound = staleness

@@ -29,15 +29,15 @@ public final class Session {
     private final SessionPort port;
 
     /**
-     * What a session has seen: to hand over to another process, or to another session.
+     * The newest revision that a session has seen. Pass it to another session or process to continue there.
      *
      * @param clusterId 0: nothing was seen yet
      */
     public record Token(long clusterId, long revision) {
         /**
-         * What {@link #toString} gave.
+         * Reads the text that {@link #toString} returns.
          *
-         * @throws IllegalArgumentException with one line if it is something else
+         * @throws IllegalArgumentException if the text has another form
          */
         public static Token parse(String text) {
             int colon = text.indexOf(':');
@@ -52,7 +52,7 @@ public final class Session {
             throw new IllegalArgumentException("\"" + text + "\" is no session token: one looks like cafe:42");
         }
 
-        /** The cluster's id in hexadecimal and the revision, {@code cafe:42}: to hand over, in a cookie or a header. */
+        /** Returns the cluster's id in hexadecimal and the revision, such as {@code cafe:42}, for a cookie or a header. */
         @Override
         public String toString() {
             return Long.toHexString(clusterId) + ":" + revision;

@@ -5,7 +5,7 @@ import static java.util.stream.Collectors.joining;
 import java.util.List;
 
 /**
- * A whole cluster, as other ones know it.
+ * A whole cluster, as other sites know it.
  *
  * @param clusterId 0: not known yet
  * @param endpoints the client ports of its members
@@ -28,7 +28,7 @@ public record Site(long clusterId, List<Endpoint> endpoints) {
                 .build();
     }
 
-    /** Its endpoints, with commas: {@code 10.0.0.1:2379,10.0.0.2:2379}. */
+    /** Returns the endpoints, separated by commas: {@code 10.0.0.1:2379,10.0.0.2:2379}. */
     @Override
     public String toString() {
         return endpoints.stream().map(Endpoint::toString).collect(joining(","));

@@ -11,10 +11,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * How a site stands to others, as one of its members knows it.
+ * The role of a site and its relation to other sites, as one of its members knows them.
  *
  * @param clusterId of this site
- * @param member who answered, as an unsigned number
+ * @param member the id of the member that answered, as an unsigned number
  * @param revision the newest one that this member has
  * @param role whether the site leads
  * @param epoch grows with each change of the site that leads: of two sites that lead, the one with the higher epoch is
@@ -25,7 +25,7 @@ import java.util.stream.Stream;
  * @param copiedRevision the revision of the source that is being copied, because this site was too far behind to follow.
  *     Until the copy is complete, reads see the state before it. 0: there is no copy in progress
  * @param link what the member knows about the source; empty: the site does not follow one
- * @param problem of a site that does not follow one: one line that says why somebody has to act, and how; empty: nothing
+ * @param problem for a site that is no standby, one line that says why somebody has to act, and how; empty: nothing
  *     is wrong, as far as is known
  * @param others further sites with the same history, such as a lost one that may return
  * @param timeline the id of the newest timeline, as an unsigned number; 0: the site keeps no timelines
@@ -48,7 +48,7 @@ public record SiteStatus(
         long timeline,
         boolean detached,
         List<String> warnings) {
-    /** Without what release 0.3.0 has added. */
+    /** Creates a status with the components of release 0.2.0. */
     public SiteStatus(
             long clusterId,
             long member,
@@ -79,7 +79,7 @@ public record SiteStatus(
                 List.of());
     }
 
-    /** Without {@code problem}. */
+    /** Creates a status without a {@code problem}. */
     public SiteStatus(
             long clusterId,
             long member,
@@ -140,7 +140,7 @@ public record SiteStatus(
             long receivedBytes,
             Optional<String> unregistered) {
 
-        /** Without {@code unregistered}. */
+        /** Creates a link without {@code unregistered}. */
         public Link(
                 boolean copies,
                 boolean connected,
@@ -222,7 +222,7 @@ public record SiteStatus(
                 && record.getTimelines(count - 1).getCause() == Timeline.Cause.DETACH;
     }
 
-    /** How many revisions of the source this member lacks, as far as it knows; 0 at a site that leads. */
+    /** Returns how many revisions of the source this member lacks, as far as it knows; 0 at a site that leads. */
     public long behind() {
         return link.map(known -> Math.max(0, known.newestRevision() - revision)).orElse(0L);
     }

@@ -1,7 +1,12 @@
 package io.lockstep.client;
 
 import io.grpc.Status;
+import io.lockstep.client.internal.call.Caller;
 import io.lockstep.client.internal.call.Failure;
+import io.lockstep.client.internal.call.Futures;
+import io.lockstep.client.internal.site.SiteCalls;
+import io.lockstep.client.internal.site.SiteSwitch;
+import io.lockstep.client.internal.site.SwitchAbort;
 import io.lockstep.proto.site.DetachSiteRequest;
 import io.lockstep.proto.site.FinishUpgradeRequest;
 import io.lockstep.proto.site.FollowSiteRequest;
@@ -24,12 +29,8 @@ import java.util.concurrent.CompletableFuture;
  * where auth is on. Thread safe; nothing blocks.
  */
 public final class Sites {
-    private static final SiteStatusRequest CURRENT = SiteStatusRequest.newBuilder()
-            .setLinearizable(true)
-            .setLinkOfLeader(true)
-            .build();
-
-    private final KvClient client;
+    private final Caller caller;
+    private final SiteCalls calls;
 
     /** How a site begins to follow another one. */
     public enum FollowOption {
@@ -112,30 +113,24 @@ public final class Sites {
                     heard ? Optional.of(Duration.ofMillis(wire.getHeardMillisAgo())) : Optional.empty());
         }
 
-        /** How many revisions are missing here, as far as is known. */
+        /** Returns how many revisions are missing here, as far as is known. */
         public long missing() {
             return Math.max(0, sourceRevision - sharedRevision);
         }
     }
 
-    Sites(KvClient client) {
-        this.client = client;
+    Sites(Caller caller) {
+        this.caller = caller;
+        this.calls = new SiteCalls(caller, SiteStatus::of, Site::wire);
     }
 
-    /** How this site stands to others, as the member that answers knows it. */
+    /** Returns the status of this site, as the member that answers knows it. */
     public CompletableFuture<SiteStatus> status() {
-        return client.caller().outer(statusInner());
+        return caller.outer(statusInner());
     }
 
     CompletableFuture<SiteStatus> statusInner() {
-        return client.caller()
-                .localRead(SitesGrpc.getStatusMethod(), SiteStatusRequest.getDefaultInstance())
-                .thenApply(SiteStatus::of);
-    }
-
-    /** Returns the status with everything that this site has committed, and with its leader's link. */
-    CompletableFuture<SiteStatusResponse> current() {
-        return client.caller().localRead(SitesGrpc.getStatusMethod(), CURRENT);
+        return calls.status();
     }
 
     /**
@@ -145,30 +140,28 @@ public final class Sites {
      */
     public CompletableFuture<Comparison> compare(KvClient other) {
         // In this order, a standby that follows meanwhile does not seem to be ahead of its source.
-        return client.caller()
-                .outer(current()
-                        .thenCompose(here -> other.sites().current().thenApply(there -> Comparison.of(here, there))));
+        return caller.outer(calls.current()
+                .thenCompose(here -> other.sites().calls.current().thenApply(there -> Comparison.of(here, there))));
     }
 
-    /** How this site stands to others, as this member knows it. Tried once. */
+    /** Returns the status of this site, as this member knows it. The call is tried once. */
     public CompletableFuture<SiteStatus> status(Endpoint member) {
-        return client.caller().outer(statusInner(member));
+        return caller.outer(statusInner(member));
     }
 
     CompletableFuture<SiteStatus> statusInner(Endpoint member) {
-        return client.caller()
-                .at(member, SitesGrpc.getStatusMethod(), SiteStatusRequest.getDefaultInstance())
+        return caller.at(member, SitesGrpc.getStatusMethod(), SiteStatusRequest.getDefaultInstance())
                 .thenApply(SiteStatus::of);
     }
 
     /**
-     * From now on this site follows another one, which may be a plain etcd, and refuses writes.
+     * Makes this site a standby, which refuses writes. Its source may be a plain etcd.
      *
      * @param source the client ports of its members, as this site's members reach them
      * @param force follow although this site has keys of its own: those that the source lacks are deleted
      */
     public CompletableFuture<SiteStatus> follow(List<Endpoint> source, boolean force) {
-        return client.caller().outer(followInner(source, force));
+        return caller.outer(followInner(source, force));
     }
 
     CompletableFuture<SiteStatus> followInner(List<Endpoint> source, boolean force) {
@@ -177,7 +170,7 @@ public final class Sites {
 
     /** As {@link #follow(List, boolean)}, with more options. */
     public CompletableFuture<SiteStatus> follow(List<Endpoint> source, Set<FollowOption> options) {
-        return client.caller().outer(followInner(source, options));
+        return caller.outer(followInner(source, options));
     }
 
     private CompletableFuture<SiteStatus> followInner(List<Endpoint> source, Set<FollowOption> options) {
@@ -189,17 +182,14 @@ public final class Sites {
         if (options.contains(FollowOption.WITH_USERS) || options.contains(FollowOption.OWN_USERS)) {
             request.setWithUsers(options.contains(FollowOption.WITH_USERS));
         }
-        return client.caller()
-                .write(SitesGrpc.getFollowMethod(), request.build())
-                .thenApply(wire -> {
-                    if (request.getWithUsers() && !keeps && !wire.getRecord().getCopiesUsers()) {
-                        throw client.caller()
-                                .refusal(
-                                        Status.Code.FAILED_PRECONDITION,
-                                        "this site follows, but can't copy users: upgrade all its members to 0.3.0 first");
-                    }
-                    return SiteStatus.of(wire);
-                });
+        return caller.write(SitesGrpc.getFollowMethod(), request.build()).thenApply(wire -> {
+            if (request.getWithUsers() && !keeps && !wire.getRecord().getCopiesUsers()) {
+                throw caller.refusal(
+                        Status.Code.FAILED_PRECONDITION,
+                        "this site follows, but can't copy users: upgrade all its members to 0.3.0 first");
+            }
+            return SiteStatus.of(wire);
+        });
     }
 
     /**
@@ -208,15 +198,15 @@ public final class Sites {
      * begun. If this site follows a plain etcd, stop its writers first.
      *
      * @param from a client of the site that this one follows
-     * @param patience how long to wait. Once the other site has stopped, this one takes over even if nobody waits
-     * @return a {@link DefiniteFailure}: the other site still accepts writes; an {@link UnknownOutcome}: perhaps not
+     * @param timeout how long to wait. Once the other site has stopped, this one takes over even if nobody waits
+     * @return fails with a {@link DefiniteFailure} if the other site still accepts writes, else with an {@link UnknownOutcome}
      */
-    public CompletableFuture<Switched> takeOver(KvClient from, Duration patience) {
-        return client.caller().outer(takeOverInner(from, patience));
+    public CompletableFuture<Switched> takeOver(KvClient from, Duration timeout) {
+        return caller.outer(takeOverInner(from, timeout));
     }
 
-    CompletableFuture<Switched> takeOverInner(KvClient from, Duration patience) {
-        return new SiteSwitch(from, client, patience).start();
+    CompletableFuture<Switched> takeOverInner(KvClient from, Duration timeout) {
+        return new SiteSwitch(from.sites().calls, calls, timeout).start();
     }
 
     /**
@@ -227,7 +217,7 @@ public final class Sites {
      * @return the status of the site that leads again
      */
     public CompletableFuture<SiteStatus> abortSwitch(KvClient other) {
-        return client.caller().outer(SwitchAbort.between(client, other));
+        return caller.outer(SwitchAbort.between(calls, other.sites().calls));
     }
 
     /**
@@ -235,10 +225,8 @@ public final class Sites {
      * Nothing is merged later. Does nothing at a site that leads.
      */
     public CompletableFuture<SiteStatus> detach() {
-        return client.caller()
-                .outer(client.caller()
-                        .write(SitesGrpc.getDetachMethod(), DetachSiteRequest.getDefaultInstance())
-                        .thenApply(SiteStatus::of));
+        return caller.outer(caller.write(SitesGrpc.getDetachMethod(), DetachSiteRequest.getDefaultInstance())
+                .thenApply(SiteStatus::of));
     }
 
     /**
@@ -246,38 +234,36 @@ public final class Sites {
      * release afterwards. Refused until all of them are upgraded.
      */
     public CompletableFuture<SiteStatus> finishUpgrade() {
-        return client.caller()
-                .outer(client.caller()
-                        .write(SitesGrpc.getFinishUpgradeMethod(), FinishUpgradeRequest.getDefaultInstance())
-                        .thenApply(SiteStatus::of));
+        return caller.outer(caller.write(SitesGrpc.getFinishUpgradeMethod(), FinishUpgradeRequest.getDefaultInstance())
+                .thenApply(SiteStatus::of));
     }
 
     /**
-     * Has this site accept writes although the one that it follows is lost. What never arrived here is missing, see
+     * Makes this standby the leading site, because its source is lost. What never arrived here is missing, see
      * {@link Promoted}. Refused while the other site still answers. If that site has {@code --site-lease}, the call
      * waits until the lease has ended.
      *
      * @param force promote even then, or if this site has received nothing, or while a copy of the other site is incomplete: the copy is undone first
      */
     public CompletableFuture<Promoted> promote(boolean force) {
-        return client.caller().outer(promoteInner(force));
+        return caller.outer(promoteInner(force));
     }
 
     CompletableFuture<Promoted> promoteInner(boolean force) {
         LeadSiteRequest request =
                 LeadSiteRequest.newBuilder().setPromote(true).setForce(force).build();
         // The server holds each call for as long as it can, and the lease has a limit, so this ends.
-        return lead(request)
+        return calls.lead(request)
                 .thenApply(Promoted::of)
-                .exceptionallyCompose(failure -> SiteSwitch.causeOf(failure) instanceof ClientException known
+                .exceptionallyCompose(failure -> Futures.cause(failure) instanceof ClientException known
                                 && known.reason().startsWith(Failure.SITE_NOT_READY + ": the promotion waits")
                         ? promoteInner(force)
-                        : CompletableFuture.failedFuture(SiteSwitch.causeOf(failure)));
+                        : CompletableFuture.failedFuture(Futures.cause(failure)));
     }
 
     /**
      * Removes a site that is gone for good from those that this site knows and asks. One that still follows
-     * introduces itself again.
+     * registers again.
      *
      * @param clusterId of that site
      */
@@ -285,13 +271,6 @@ public final class Sites {
         RegisterSiteRequest request = RegisterSiteRequest.newBuilder()
                 .setStandby(new Site(clusterId, List.of()).wire())
                 .build();
-        return client.caller()
-                .outer(client.caller()
-                        .write(SitesGrpc.getRegisterMethod(), request)
-                        .thenApply(SiteStatus::of));
-    }
-
-    CompletableFuture<LeadSiteResponse> lead(LeadSiteRequest request) {
-        return client.caller().write(SitesGrpc.getLeadMethod(), request);
+        return caller.outer(caller.write(SitesGrpc.getRegisterMethod(), request).thenApply(SiteStatus::of));
     }
 }

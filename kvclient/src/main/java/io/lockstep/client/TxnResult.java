@@ -10,14 +10,14 @@ import java.util.stream.Stream;
  *
  * @param succeeded whether its conditions held, so that the steps of {@link Txn#then} ran
  * @param reads what each {@link Op#get(String)} among the steps that ran has found, in their order
- * @param acked what the transaction has reached, if it changed something
+ * @param acked the revision of its writes, if it changed something
  */
 public record TxnResult(boolean succeeded, List<Found> reads, Acked acked) {
     public TxnResult {
         reads = List.copyOf(reads);
     }
 
-    /** Of a transaction. */
+    /** Converts the answer to a transaction. */
     public static TxnResult of(TxnResponse answer) {
         List<Found> reads =
                 reads(answer).map(read -> Found.of(read, answer.getHeader())).toList();

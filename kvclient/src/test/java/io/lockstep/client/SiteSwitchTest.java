@@ -15,6 +15,7 @@ import io.lockstep.api.MemberListRequest;
 import io.lockstep.api.MemberListResponse;
 import io.lockstep.api.ResponseHeader;
 import io.lockstep.client.Sites.Switched;
+import io.lockstep.client.internal.site.SiteSwitch;
 import io.lockstep.proto.site.LeadSiteRequest;
 import io.lockstep.proto.site.LeadSiteResponse;
 import io.lockstep.proto.site.Site;

@@ -1,14 +1,22 @@
-package io.lockstep.client;
+package io.lockstep.client.internal.site;
 
 import io.grpc.Status;
+import io.lockstep.api.ClusterGrpc;
 import io.lockstep.api.Member;
+import io.lockstep.api.MemberListRequest;
 import io.lockstep.api.MemberListResponse;
+import io.lockstep.client.ClientException;
+import io.lockstep.client.Endpoint;
+import io.lockstep.client.Site;
+import io.lockstep.client.SiteStatus;
 import io.lockstep.client.SiteStatus.Link;
 import io.lockstep.client.SiteStatus.Role;
 import io.lockstep.client.Sites.Switched;
+import io.lockstep.client.UnknownOutcome;
 import io.lockstep.client.internal.call.Channels;
 import io.lockstep.client.internal.call.Durations;
 import io.lockstep.client.internal.call.Failure;
+import io.lockstep.client.internal.call.Futures;
 import io.lockstep.proto.site.LeadSiteRequest;
 import io.lockstep.proto.site.SitesGrpc;
 import io.lockstep.proto.site.YieldSiteRequest;
@@ -17,7 +25,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -26,9 +33,9 @@ import org.jspecify.annotations.Nullable;
  * up, and then the other one to lead. Each step may happen twice without harm, so after a failure that may pass it
  * looks again. Runs on the event loop, one step at a time.
  */
-final class SiteSwitch {
+public final class SiteSwitch {
     /** Applied within a second or so. With more, writers would wait for too long. */
-    static final long MAX_BEHIND = 10_000;
+    public static final long MAX_BEHIND = 10_000;
 
     /** Longer than an election takes. A site that is silent for longer may be lost, and then a switch can't succeed. */
     private static final long MAX_SILENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -36,8 +43,8 @@ final class SiteSwitch {
     private static final Set<Status.Code> PASSING =
             Set.of(Status.Code.UNAVAILABLE, Status.Code.DEADLINE_EXCEEDED, Status.Code.CANCELLED, Status.Code.UNKNOWN);
 
-    private final KvClient from;
-    private final KvClient to;
+    private final SiteCalls from;
+    private final SiteCalls to;
     private final long endNanos;
     private final CompletableFuture<Switched> done = new CompletableFuture<>();
 
@@ -49,13 +56,13 @@ final class SiteSwitch {
     /** Since when this client or this site does not reach the other one; null: both do. */
     private @Nullable Long silentNanos;
 
-    SiteSwitch(KvClient from, KvClient to, Duration patience) {
+    public SiteSwitch(SiteCalls from, SiteCalls to, Duration timeout) {
         this.from = from;
         this.to = to;
-        this.endNanos = System.nanoTime() + Durations.nanos(patience);
+        this.endNanos = System.nanoTime() + Durations.nanos(timeout);
     }
 
-    CompletableFuture<Switched> start() {
+    public CompletableFuture<Switched> start() {
         look();
         return done;
     }
@@ -65,8 +72,8 @@ final class SiteSwitch {
             return;
         }
         long lookedNanos = System.nanoTime();
-        CompletableFuture<SiteStatus> there = from.sites().statusInner();
-        to.sites().current().thenApply(SiteStatus::of).whenComplete((here, failure) -> {
+        CompletableFuture<SiteStatus> there = from.status();
+        to.current().thenApply(to.form()).whenComplete((here, failure) -> {
             if (here == null) {
                 again(failure);
                 return;
@@ -149,12 +156,12 @@ final class SiteSwitch {
     }
 
     private void askToYield(long clusterId) {
-        to.cluster()
-                .membersInner(Consistency.stale())
+        to.caller()
+                .localRead(ClusterGrpc.getMemberListMethod(), MemberListRequest.getDefaultInstance())
                 .thenApply(SiteSwitch::endpoints)
                 .thenCompose(endpoints -> {
                     YieldSiteRequest request = YieldSiteRequest.newBuilder()
-                            .setTo(new Site(clusterId, endpoints).wire())
+                            .setTo(from.wire().apply(new Site(clusterId, endpoints)))
                             .build();
                     askedNanos = askedNanos == null ? System.nanoTime() : askedNanos;
                     return from.caller().write(SitesGrpc.getYieldMethod(), request);
@@ -170,7 +177,7 @@ final class SiteSwitch {
     }
 
     private void yieldFailed(Throwable failure) {
-        if (causeOf(failure) instanceof UnknownOutcome) {
+        if (Futures.cause(failure) instanceof UnknownOutcome) {
             mayHaveYielded = true;
         } else if (!mayHaveYielded) {
             askedNanos = null;
@@ -197,7 +204,7 @@ final class SiteSwitch {
     }
 
     private void lead() {
-        to.sites().lead(LeadSiteRequest.getDefaultInstance()).whenComplete((leads, failure) -> {
+        to.lead(LeadSiteRequest.getDefaultInstance()).whenComplete((leads, failure) -> {
             if (leads != null) {
                 succeed(leads.getHeader().getRevision());
             } else {
@@ -216,12 +223,12 @@ final class SiteSwitch {
     private void again(Throwable failure) {
         boolean late = endNanos - System.nanoTime() < Channels.PAUSE_NANOS;
         if (!passes(failure) || late || to.caller().channels().later(Channels.PAUSE_NANOS, this::look) == null) {
-            done.completeExceptionally(outcome(causeOf(failure)));
+            done.completeExceptionally(outcome(Futures.cause(failure)));
         }
     }
 
     private static boolean passes(Throwable failure) {
-        return causeOf(failure) instanceof ClientException known && PASSING.contains(known.code());
+        return Futures.cause(failure) instanceof ClientException known && PASSING.contains(known.code());
     }
 
     private ClientException notYet(String why) {
@@ -245,11 +252,6 @@ final class SiteSwitch {
     }
 
     private static boolean isEtcd(Throwable failure) {
-        return causeOf(failure) instanceof ClientException known && known.code() == Status.Code.UNIMPLEMENTED;
-    }
-
-    static Throwable causeOf(Throwable failure) {
-        Throwable cause = failure.getCause();
-        return failure instanceof CompletionException && cause != null ? cause : failure;
+        return Futures.cause(failure) instanceof ClientException known && known.code() == Status.Code.UNIMPLEMENTED;
     }
 }

@@ -1,6 +1,7 @@
-package io.lockstep.client;
+package io.lockstep.client.internal.site;
 
 import io.grpc.Status;
+import io.lockstep.client.SiteStatus;
 import io.lockstep.proto.site.DeclineSiteRequest;
 import io.lockstep.proto.site.LeadSiteRequest;
 import io.lockstep.proto.site.SiteRecord;
@@ -13,8 +14,8 @@ import java.util.function.Function;
  * Takes back an unfinished switch. The successor declines first, so that it can't take over any more. Then the site that
  * has yielded leads again; it also does that by itself.
  */
-final class SwitchAbort {
-    private record Side(KvClient client, SiteStatusResponse status) {
+public final class SwitchAbort {
+    private record Side(SiteCalls site, SiteStatusResponse status) {
         SiteRecord record() {
             return status.getRecord();
         }
@@ -28,12 +29,12 @@ final class SwitchAbort {
 
     private SwitchAbort() {}
 
-    static CompletableFuture<SiteStatus> between(KvClient one, KvClient other) {
+    public static CompletableFuture<SiteStatus> between(SiteCalls one, SiteCalls other) {
         return side(one).thenCombine(side(other), SwitchAbort::abort).thenCompose(Function.identity());
     }
 
-    private static CompletableFuture<Side> side(KvClient client) {
-        return client.sites().current().thenApply(status -> new Side(client, status));
+    private static CompletableFuture<Side> side(SiteCalls site) {
+        return site.current().thenApply(status -> new Side(site, status));
     }
 
     private static CompletableFuture<SiteStatus> abort(Side one, Side other) {
@@ -41,28 +42,27 @@ final class SwitchAbort {
             String leader = one.record().getRole() == SiteRecord.Role.LEADS
                     ? ": this site leads"
                     : other.record().getRole() == SiteRecord.Role.LEADS ? ": the other site leads" : "";
-            throw one.client
+            throw one.site
                     .caller()
                     .refusal(Status.Code.FAILED_PRECONDITION, "no switch between the two sites is under way" + leader);
         }
         Side higher = one.record().getEpoch() > other.record().getEpoch() ? one : other;
         Side lower = higher == one ? other : one;
         if (higher.record().getDeclined()) {
-            return lead(lower.client);
+            return lead(lower.site);
         }
         DeclineSiteRequest decline = DeclineSiteRequest.newBuilder()
                 .setEpoch(higher.record().getEpoch())
                 .build();
-        return lower.client
+        return lower.site
                 .caller()
                 .write(SitesGrpc.getDeclineMethod(), decline)
-                .thenCompose(declined -> lead(higher.client));
+                .thenCompose(declined -> lead(higher.site));
     }
 
-    private static CompletableFuture<SiteStatus> lead(KvClient client) {
-        return client.sites()
-                .lead(LeadSiteRequest.getDefaultInstance())
-                .thenCompose(leads -> client.sites().current())
-                .thenApply(SiteStatus::of);
+    private static CompletableFuture<SiteStatus> lead(SiteCalls site) {
+        return site.lead(LeadSiteRequest.getDefaultInstance())
+                .thenCompose(leads -> site.current())
+                .thenApply(site.form());
     }
 }

@@ -1,0 +1,43 @@
+package io.lockstep.client.internal.site;
+
+import io.lockstep.client.Site;
+import io.lockstep.client.SiteStatus;
+import io.lockstep.client.internal.call.Caller;
+import io.lockstep.proto.site.LeadSiteRequest;
+import io.lockstep.proto.site.LeadSiteResponse;
+import io.lockstep.proto.site.SiteStatusRequest;
+import io.lockstep.proto.site.SiteStatusResponse;
+import io.lockstep.proto.site.SitesGrpc;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/**
+ * The calls to one site that a switch and a promotion are made of. The futures complete on the event loop.
+ *
+ * @param form converts the message of a status. The API package keeps its conversions to itself, since these messages are not part of it
+ * @param wire converts a site to its message
+ */
+public record SiteCalls(
+        Caller caller,
+        Function<SiteStatusResponse, SiteStatus> form,
+        Function<Site, io.lockstep.proto.site.Site> wire) {
+    private static final SiteStatusRequest CURRENT = SiteStatusRequest.newBuilder()
+            .setLinearizable(true)
+            .setLinkOfLeader(true)
+            .build();
+
+    /** Returns the status as the member that answers knows it. */
+    public CompletableFuture<SiteStatus> status() {
+        return caller.localRead(SitesGrpc.getStatusMethod(), SiteStatusRequest.getDefaultInstance())
+                .thenApply(form);
+    }
+
+    /** Returns the status with everything that this site has committed, and with its leader's link. */
+    public CompletableFuture<SiteStatusResponse> current() {
+        return caller.localRead(SitesGrpc.getStatusMethod(), CURRENT);
+    }
+
+    public CompletableFuture<LeadSiteResponse> lead(LeadSiteRequest request) {
+        return caller.write(SitesGrpc.getLeadMethod(), request);
+    }
+}

@@ -1,0 +1,5 @@
+/** The steps of a planned switch between two sites, and of taking it back. The event loop runs each step. */
+@NullMarked
+package io.lockstep.client.internal.site;
+
+import org.jspecify.annotations.NullMarked;
