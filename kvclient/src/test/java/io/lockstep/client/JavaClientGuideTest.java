@@ -12,31 +12,31 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.tools.ToolProvider;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** The code of docs/java-client.md compiles, in the order of the page. */
+/** The code of the client's pages compiles, and uses nothing that is deprecated. */
 final class JavaClientGuideTest {
     private static final Pattern BLOCK = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
 
     @TempDir
     Path directory;
 
-    @Test
-    void everyBlock_ofThePage_compiles() throws IOException {
-        Matcher block = BLOCK.matcher(Files.readString(Path.of("../docs/java-client.md")));
+    @ParameterizedTest
+    @ValueSource(strings = {"java-client.md", "java-locks.md", "java-queues.md"})
+    void everyBlock_ofThePage_compiles(String page) throws IOException {
+        Matcher block = BLOCK.matcher(Files.readString(Path.of("../docs", page)));
         List<String> methods = new ArrayList<>();
         while (block.find()) {
-            methods.add("void block" + methods.size() + "(ByteString key, ByteString value, KvClient a, KvClient b) {\n"
-                    + block.group(1) + "}\n");
+            methods.add("void block" + methods.size() + "() throws Exception {\n" + block.group(1) + "}\n");
         }
-        assertThat(methods).hasSize(2);
+        assertThat(methods).isNotEmpty();
         Path source = directory.resolve("Guide.java");
         Files.writeString(
                 source,
-                "import com.google.protobuf.ByteString;\nimport io.lockstep.api.PutResponse;\n"
-                        + "import io.lockstep.api.RangeResponse;\nimport io.lockstep.client.*;\n"
-                        + "import java.time.Duration;\nclass Guide {\n" + String.join("", methods) + "}\n");
+                "import io.lockstep.client.*;\nimport java.time.Duration;\nimport java.util.Optional;\n"
+                        + "class Guide {\nKvClient client, a, b;\nKeyspace keys;\n" + String.join("", methods) + "}\n");
 
         ByteArrayOutputStream complaints = new ByteArrayOutputStream();
         int exitCode = ToolProvider.getSystemJavaCompiler()
@@ -45,6 +45,8 @@ final class JavaClientGuideTest {
                         null,
                         complaints,
                         "-proc:none",
+                        "-Xlint:deprecation",
+                        "-Werror",
                         "-cp",
                         System.getProperty("java.class.path"),
                         "-d",
