@@ -156,6 +156,19 @@ final class QueueWorkerTest {
     }
 
     @Test
+    void deadLetter_whoseWorkerDiedWhileMovingIt_countsOnlyItsAttempts() {
+        WorkQueue queue = keys.queue("moved twice");
+        queue.add("a");
+        for (int claim = 1; claim <= 2; claim++) {
+            try (Lease dying = keys.openLease(HOUR)) {
+                assertThat(queue.take(dying, LONG)).isPresent();
+            }
+        }
+        queue.worker(AT_ONCE.attempts(1), this::note).start();
+        assertThat(deadLetter(queue).failure().orElseThrow().attempts()).isEqualTo(1);
+    }
+
+    @Test
     void item_thatWaitsForItsNextAttempt_doesNotBlockTheOthers() {
         WorkQueue queue = keys.queue("waiting");
         List.of("bad", "good").forEach(queue::add);

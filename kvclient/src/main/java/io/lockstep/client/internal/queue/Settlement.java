@@ -16,8 +16,9 @@ record Settlement(Taken item, WorkerRules rules, WorkerLog log) {
         return item.attempt() > rules.attempts();
     }
 
+    /** The claims after the last attempt were no attempts: their workers died before they had moved the item. */
     CompletableFuture<?> exhausted() {
-        return bury(item.attempt() - 1, "the worker died, lost its lease or released the item", null);
+        return bury(rules.attempts(), "the worker died, lost its lease or released the item", null);
     }
 
     /** @param thrown null: the handler has returned */
