@@ -79,7 +79,7 @@ final class ElectCommand extends ClientCommand {
             try (Leadership leadership = win(client, proposal, lease)) {
                 print(Waiting.on(client.raw()
                         .range(GetOptions.DEFAULT.toRequest(leadership.key().getKey()))));
-                return LockCommand.awaitLoss(lease);
+                return LockCommand.awaitLoss("leadership", leadership.lost());
             } finally {
                 LockCommand.forget(farewell);
             }

@@ -9,6 +9,7 @@ import io.lockstep.client.Lock;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -76,7 +77,7 @@ final class LockCommand extends ClientCommand {
             Runtime.getRuntime().addShutdownHook(farewell);
             try (Lock lock = acquire(client, lease)) {
                 RangeResponse held = Waiting.on(client.raw().range(GetOptions.DEFAULT.toRequest(lock.key())));
-                return command == null ? hold(held, lease) : execute(command, held);
+                return command == null ? hold(held, lock) : execute(command, held);
             } finally {
                 forget(farewell);
             }
@@ -99,16 +100,21 @@ final class LockCommand extends ClientCommand {
         }
     }
 
-    private int hold(RangeResponse held, Lease lease) {
+    private int hold(RangeResponse held, Lock lock) {
         Text line = console().text();
         output.printer().get(line, held);
         print(line);
-        return awaitLoss(lease);
+        return awaitLoss("lock", lock.lost());
     }
 
-    static int awaitLoss(Lease lease) {
-        var unused = Waiting.on(lease.lost());
-        throw new CommandFailed("the lease was lost: nobody could be reached in time to renew it, or it was revoked");
+    static int awaitLoss(String what, CompletableFuture<Void> lost) {
+        var unused = Waiting.on(lost);
+        throw lost(what);
+    }
+
+    private static CommandFailed lost(String what) {
+        return new CommandFailed("the " + what
+                + " was lost: its key was deleted, or its lease was revoked or could not be renewed in time");
     }
 
     /** Others may have the lock when it has ended, and not before. */
@@ -124,6 +130,9 @@ final class LockCommand extends ClientCommand {
     }
 
     private int execute(List<String> command, RangeResponse held) {
+        if (held.getKvsCount() == 0) {
+            throw lost("lock");
+        }
         ProcessBuilder builder =
                 new ProcessBuilder(command.stream().map(Bytes::text).toList()).inheritIO();
         builder.environment().put("ETCD_LOCK_KEY", held.getKvs(0).getKey().toStringUtf8());
