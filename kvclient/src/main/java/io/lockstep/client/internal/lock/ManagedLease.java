@@ -74,8 +74,8 @@ public final class ManagedLease {
             latest = lease;
         }
         if (before != null) {
-            // A new leader extends all leases, so the keys of the lost one could keep everybody waiting for another
-            // TTL.
+            before.lose(); // first, so that a late renewal can't revive it
+            // A new leader extends all leases, so its keys could keep everybody waiting for another TTL.
             var unused = new LeaseCalls(caller).revoke(before.id());
         }
     }
