@@ -1,5 +1,6 @@
 package io.lockstep.client;
 
+import java.util.Objects;
 import com.google.protobuf.ByteString;
 import io.lockstep.api.DeleteRangeResponse;
 import io.lockstep.api.RangeRequest;
@@ -209,6 +210,8 @@ public final class AsyncKeyspace {
     }
 
     WatchStream stream(WatchOptions options, Consumer<WatchEvent> listener, Consumer<ClientException> ended) {
+        Objects.requireNonNull(listener, "listener");
+        Objects.requireNonNull(ended, "ended");
         Consumer<WatchEvent> noting = event -> {
             port.saw(event.revision());
             if (!MarkPlaces.isMark(event.keyValue().keyBytes())) {
@@ -312,6 +315,7 @@ public final class AsyncKeyspace {
 
     /** See {@link Keyspace#observeLeader(String, Consumer, Consumer)}. */
     public Observer observeLeader(String name, Consumer<Optional<KeyValue>> listener, Consumer<ClientException> ended) {
+        Objects.requireNonNull(listener, "listener");
         return new Observer(new LeaderFeed(caller, port, name).follow(listener, ended));
     }
 

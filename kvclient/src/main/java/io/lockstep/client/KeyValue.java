@@ -14,6 +14,8 @@ import com.google.protobuf.ByteString;
  */
 public record KeyValue(
         ByteString keyBytes, ByteString valueBytes, long createRevision, long modRevision, long version, long lease) {
+    private static final int SHOWN_BYTES = 50;
+
     /** Converts etcd's message. */
     public static KeyValue of(io.lockstep.api.mvcc.KeyValue message) {
         return new KeyValue(
@@ -38,5 +40,12 @@ public record KeyValue(
     /** Returns the value as one of your own types. */
     public <V> V value(Codec<V> codec) {
         return codec.decode(valueBytes.toByteArray());
+    }
+
+    /** Returns a text for people, with at most 50 bytes of the value: {@code jobs/1 = sweep (revision 42)}. */
+    @Override
+    public String toString() {
+        String shown = valueBytes.size() <= SHOWN_BYTES ? value() : valueBytes.substring(0, SHOWN_BYTES).toStringUtf8() + "...";
+        return key() + " = " + shown + " (revision " + modRevision + ")";
     }
 }

@@ -1,5 +1,6 @@
 package io.lockstep.client;
 
+import java.util.Objects;
 import com.google.protobuf.ByteString;
 import io.lockstep.client.internal.call.Blocking;
 import io.lockstep.client.internal.keys.Port;
@@ -28,7 +29,7 @@ public final class LeaderLatch implements AutoCloseable {
     private final Compare never;
 
     LeaderLatch(Parts parts, Port port, String name, String value) {
-        ByteString stored = port.prefix().name(name);
+        ByteString stored = port.prefix().nonEmptyName(name);
         Claim claim = new Claim(parts.caller(), parts.managedLease(), stored, ByteString.copyFromUtf8(value));
         this.candidate = new Candidate(claim, port::saw);
         // The key is one that candidates have the permission to read.
@@ -91,7 +92,7 @@ public final class LeaderLatch implements AutoCloseable {
      * handler.
      */
     public LeaderLatch onChange(Consumer<Boolean> listener) {
-        candidate.onChange(listener);
+        candidate.onChange(Objects.requireNonNull(listener, "listener"));
         return this;
     }
 }

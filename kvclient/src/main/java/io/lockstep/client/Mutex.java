@@ -44,7 +44,7 @@ public final class Mutex implements java.util.concurrent.locks.Lock {
         this.parts = parts;
         this.port = port;
         this.name = name;
-        this.stored = port.prefix().name(name);
+        this.stored = port.prefix().nonEmptyName(name);
     }
 
     /** Waits for the lock without a time limit, also while the cluster is down. An interrupt only sets the thread's flag. */
@@ -108,6 +108,9 @@ public final class Mutex implements java.util.concurrent.locks.Lock {
         }
         Gates.Gate gate = parts.gates().pass(stored, Durations.nanos(timeout), interruptible);
         if (gate == null) {
+            if (parts.gates().isClosed()) {
+                throw parts.caller().closed();
+            }
             confirmBusy();
             return false;
         }

@@ -38,6 +38,7 @@ record Parts(
     }
 
     void close() {
+        gates.close();
         keepAliver.close(caller);
         caller.channels().close();
         caller.callbacks().close();

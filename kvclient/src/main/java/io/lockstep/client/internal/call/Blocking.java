@@ -31,6 +31,9 @@ public final class Blocking {
     /** Starts the call with a delivery to this thread, and returns its result or throws its failure. */
     public static <A> A call(Function<Delivery, CompletableFuture<A>> start) {
         refuseEventLoop();
+        if (Thread.currentThread().isInterrupted()) {
+            throw new CancellationException("interrupted; nothing was sent");
+        }
         Blocking caller = new Blocking();
         return caller.runUntil(start.apply(new Delivery(caller::add, caller::add)));
     }

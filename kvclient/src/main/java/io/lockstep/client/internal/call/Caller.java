@@ -40,6 +40,11 @@ public record Caller(Call.Setting calls, Callbacks callbacks, Duration timeout) 
                 .toException(new ClientException.Attempts(0, asked, channels().size(), List.of()));
     }
 
+    /** Returns the failure of a call that has sent no write because the client is closed. */
+    public ClientException closed() {
+        return refusal(Status.Code.CANCELLED, "the client was closed");
+    }
+
     public CompletableFuture<RangeResponse> range(RangeRequest request) {
         return call(KVGrpc.getRangeMethod(), request, isNear(request) ? Call.Kind.NEAR_READ : Call.Kind.READ);
     }

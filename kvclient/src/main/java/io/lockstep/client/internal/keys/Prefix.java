@@ -1,5 +1,6 @@
 package io.lockstep.client.internal.keys;
 
+import java.util.Objects;
 import com.google.protobuf.ByteString;
 import io.lockstep.api.Compare;
 import io.lockstep.api.DeleteRangeRequest;
@@ -36,7 +37,15 @@ public record Prefix(ByteString bytes) {
 
     /** Returns the stored name of a lock or another recipe. Unlike a key, it may be empty. */
     public ByteString name(String name) {
-        return then(name).bytes;
+        return then(Objects.requireNonNull(name, "the name is null")).bytes;
+    }
+
+    /** Like {@link #name}. A lock with the empty name would wait for every key below a slash that has a lease. */
+    public ByteString nonEmptyName(String name) {
+        if (name(name).size() == bytes.size()) {
+            throw new IllegalArgumentException("the name is empty: give one that no other lock or latch has");
+        }
+        return name(name);
     }
 
     public ByteString added(ByteString key) {

@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,10 +15,18 @@ import org.jspecify.annotations.Nullable;
 public final class Gates {
     private final Map<ByteString, Gate> byName = new ConcurrentHashMap<>();
 
+    /** Set by the thread that closes the client, read by those that wait. */
+    private volatile boolean closed;
+
     /** The threads of one name. Only the thread that has passed the gate calls its methods. */
     public final class Gate {
         private final ByteString name;
-        private final ReentrantLock threads = new ReentrantLock(true);
+        private final Semaphore turn = new Semaphore(1, true);
+
+        /** The thread that has passed. Each thread writes it only while it has the turn, and compares it only with itself. */
+        private volatile @Nullable Thread owner;
+
+        private long reentries;
 
         /** The threads that wait or have passed. Changed only inside the map's compute. */
         private int users;
@@ -42,25 +50,35 @@ public final class Gates {
             return Objects.requireNonNull(place);
         }
 
-        @SuppressWarnings("LockNotBeforeTry") // The user's unlock releases it.
         public void reenter() {
-            threads.lock();
+            reentries++;
         }
 
         public boolean isReentered() {
-            return threads.getHoldCount() > 1;
+            return reentries > 0;
         }
 
         /** Undoes one {@link #reenter}, or else the {@link #pass}. */
         public void exit() {
-            boolean last = !isReentered();
-            if (last) {
-                place = null;
+            if (isReentered()) {
+                reentries--;
+                return;
             }
-            threads.unlock();
-            if (last) {
-                forget();
+            place = null;
+            owner = null;
+            turn.release();
+            forget();
+        }
+
+        private boolean await(long timeoutNanos, boolean interruptible) throws InterruptedException {
+            if (interruptible) {
+                return turn.tryAcquire(timeoutNanos, TimeUnit.NANOSECONDS);
             }
+            if (timeoutNanos == 0) {
+                return turn.tryAcquire();
+            }
+            turn.acquireUninterruptibly();
+            return true;
         }
 
         private void forget() {
@@ -71,7 +89,7 @@ public final class Gates {
     /** Returns the gate if this thread has passed it. */
     public @Nullable Gate ofThisThread(ByteString name) {
         Gate gate = byName.get(name);
-        return gate != null && gate.threads.isHeldByCurrentThread() ? gate : null;
+        return gate != null && Thread.currentThread().equals(gate.owner) ? gate : null;
     }
 
     /** Whether some thread of this client holds the lock in the cluster. */
@@ -82,7 +100,7 @@ public final class Gates {
     }
 
     /**
-     * Waits for the threads that came before. Returns null after the timeout.
+     * Waits for the threads that came before. Returns null after the timeout, or if the client is closed.
      *
      * @param interruptible false: the timeout is either zero or has no limit
      */
@@ -94,20 +112,31 @@ public final class Gates {
         });
         boolean passed = false;
         try {
-            if (interruptible) {
-                passed = gate.threads.tryLock(timeoutNanos, TimeUnit.NANOSECONDS);
-            } else if (timeoutNanos == 0) {
-                passed = gate.threads.tryLock();
-            } else {
-                gate.reenter();
-                passed = true;
+            if (closed || !gate.await(timeoutNanos, interruptible)) {
+                return null;
             }
-            return passed ? gate : null;
+            if (closed) {
+                gate.turn.release(); // wakes the next thread
+                return null;
+            }
+            gate.owner = Thread.currentThread();
+            passed = true;
+            return gate;
         } finally {
             if (!passed) {
                 gate.forget();
             }
         }
+    }
+
+    /** Ends all waits. */
+    public void close() {
+        closed = true;
+        byName.values().forEach(gate -> gate.turn.release());
+    }
+
+    public boolean isClosed() {
+        return closed;
     }
 
     /** The number of names in use. */

@@ -122,7 +122,7 @@ final class Adding {
             read();
         };
         if (caller.channels().later(pauseNanos, again) == null) {
-            fail(caller.refusal(Status.Code.CANCELLED, "the client was closed"));
+            fail(caller.closed());
         }
     }
 

@@ -51,6 +51,9 @@ public final class Additions {
     public record Sum(long number, long revision) {}
 
     public CompletableFuture<Sum> add(OnceCaller once, Place place, long delta) {
+        if (once.caller().channels().isClosed()) {
+            return CompletableFuture.failedFuture(once.caller().closed());
+        }
         Addition addition = new Addition(delta, new CompletableFuture<>());
         OnceTxn.endWithClient(once.caller(), addition.sum());
         synchronized (this) {

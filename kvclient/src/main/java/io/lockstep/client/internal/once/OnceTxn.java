@@ -64,8 +64,12 @@ public final class OnceTxn {
      * @param write a future of one or more of these transactions
      */
     public static void endWithClient(Caller caller, CompletableFuture<?> write) {
-        Runnable closing = () ->
-                write.completeExceptionally(unknown(caller.refusal(Status.Code.CANCELLED, "the client was closed")));
+        endWithClient(caller, write, () -> true);
+    }
+
+    /** @param isInFlight whether a transaction may have been sent whose outcome is not known. A closed client sends no further one */
+    static void endWithClient(Caller caller, CompletableFuture<?> write, BooleanSupplier isInFlight) {
+        Runnable closing = () -> write.completeExceptionally(isInFlight.getAsBoolean() ? unknown(caller.closed()) : caller.closed());
         caller.channels().register(closing);
         write.whenComplete((done, failure) -> caller.channels().unregister(closing));
     }

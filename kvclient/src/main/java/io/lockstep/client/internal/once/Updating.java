@@ -23,7 +23,7 @@ import java.util.function.Function;
 
 /**
  * One update of a key. It reads the key, calls the user's function, and writes the result if the key is still unchanged. After a conflict
- * it starts again, see {@link Conflicts}. Only one step runs at a time, so the fields need no lock.
+ * it starts again, see {@link Conflicts}. Only one step runs at a time, so most fields need no lock.
  */
 public final class Updating<V> {
     private final OnceCaller once;
@@ -33,6 +33,9 @@ public final class Updating<V> {
     private final Order<V> order;
     private final ByteString key;
     private final CompletableFuture<Optional<V>> result = new CompletableFuture<>();
+
+    /** From the start of a write until it is known not to have happened. Also read by the thread that closes the client. */
+    private volatile boolean writing;
 
     private int conflicts;
     private long attemptedNanos;
@@ -56,7 +59,7 @@ public final class Updating<V> {
      */
     public static <V> CompletableFuture<Optional<V>> start(OnceCaller once, Port port, Executor users, Order<V> order) {
         Updating<V> updating = new Updating<>(once, port, users, order);
-        OnceTxn.endWithClient(once.caller(), updating.result);
+        OnceTxn.endWithClient(once.caller(), updating.result, () -> updating.writing);
         updating.read();
         return updating.result;
     }
@@ -113,11 +116,13 @@ public final class Updating<V> {
         Function<Mark, Txn> form = mark -> Txn.when(mark.isUnchanged(), isUnchanged)
                 .then(change, mark.change(ByteString.EMPTY))
                 .otherwise(Op.get(key));
+        writing = true;
         after(once.runFor(key, form), outcome -> {
             if (outcome.happened()) {
                 port.saw(outcome.revision());
                 result.complete(value);
             } else {
+                writing = false;
                 conflict(outcome.answer());
             }
         });

@@ -30,7 +30,7 @@ public record QueueKeys(ByteString start) {
     private static final long ORIGIN_NANOS = System.nanoTime();
 
     public static QueueKeys of(Prefix prefix, String name) {
-        return new QueueKeys(prefix.bytes().concat(ByteString.copyFromUtf8(name + SUFFIX)));
+        return new QueueKeys(prefix.name(name).concat(ByteString.copyFromUtf8(SUFFIX)));
     }
 
     /**

@@ -356,7 +356,9 @@ public final class WatchStream implements AutoCloseable {
                     then = afterwards;
                     afterwards = null;
                 }
-                call.request(1);
+                if (!isOver()) { // the listener may have closed the client, and so its event loop
+                    call.request(1);
+                }
                 if (then != null) {
                     then.run();
                 }

@@ -1,0 +1,92 @@
+package io.lockstep.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import org.junit.jupiter.api.AfterEach;
+import java.util.concurrent.CancellationException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import java.util.concurrent.TimeUnit;
+import io.lockstep.node.embedded.EmbeddedCluster;
+import io.lockstep.node.junit.Lockstep;
+import java.util.UUID;
+import java.util.concurrent.FutureTask;
+
+/** Calls that come too late or with wrong arguments fail at once, and say truly that nothing has happened. */
+@Lockstep(nodes = 1)
+final class ClosedClientTest {
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+    private final KvClient client;
+    private final Keyspace keys;
+
+    ClosedClientTest(EmbeddedCluster cluster) {
+        client = KvClient.builder().endpoints(cluster.endpoint(0)).timeout(TIMEOUT).leaseTtl(TIMEOUT).build();
+        keys = client.keys().withPrefix(UUID.randomUUID() + "/");
+    }
+
+    @AfterEach
+    void close() {
+        client.close();
+    }
+
+    @Test
+    void close_whileThreadsWaitBehindALocalHolder_endsTheirWaits() {
+        keys.mutex("m").lock();
+        List<FutureTask<Void>> waits = List.of(waitForTheMutex(), waitForTheMutex());
+
+        client.close();
+
+        for (FutureTask<Void> wait : waits) {
+            assertThatThrownBy(() -> wait.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
+                    .hasCauseInstanceOf(DefiniteFailure.class)
+                    .hasMessageContaining("the client was closed");
+        }
+    }
+
+    private FutureTask<Void> waitForTheMutex() {
+        FutureTask<Void> wait = new FutureTask<>(keys.mutex("m")::lock, null);
+        Thread thread = new Thread(wait);
+        thread.setDaemon(true);
+        thread.start();
+        await().atMost(TIMEOUT).until(() -> thread.getState() == Thread.State.WAITING);
+        return wait;
+    }
+
+    @Test
+    void writesThatHappenOnce_afterOrDuringClose_failDefinitely() {
+        assertThatThrownBy(() -> keys.update("k", before -> {
+                    client.close();
+                    return Optional.of("v");
+                }))
+                .isInstanceOf(DefiniteFailure.class);
+
+        assertThatThrownBy(() -> keys.update("k", before -> Optional.of("v"))).isInstanceOf(DefiniteFailure.class);
+        assertThatThrownBy(() -> keys.counter("n").add(1)).isInstanceOf(DefiniteFailure.class);
+    }
+
+    @Test
+    void call_ofAnInterruptedThread_sendsNothing() {
+        keys.put("k", "old");
+
+        Thread.currentThread().interrupt();
+        assertThatThrownBy(() -> keys.commitOnce(Txn.of(Op.put("k", "new"))))
+                .isInstanceOf(CancellationException.class)
+                .hasMessageContaining("nothing was sent");
+
+        assertThat(Thread.interrupted()).isTrue();
+        assertThat(keys.read("k").first().orElseThrow().toString()).startsWith("k = old (revision ");
+    }
+
+    @Test
+    void names_thatAreNullOrEmpty_areRefused() {
+        assertThatThrownBy(() -> keys.queue(null)).hasMessage("the name is null");
+        assertThatThrownBy(() -> keys.mutex("")).hasMessageStartingWith("the name is empty");
+        assertThatThrownBy(() -> keys.latch("")).hasMessageStartingWith("the name is empty");
+        assertThatThrownBy(() -> keys.watch("k", null)).hasMessage("listener");
+    }
+}
