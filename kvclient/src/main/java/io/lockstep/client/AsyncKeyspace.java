@@ -1,6 +1,5 @@
 package io.lockstep.client;
 
-import java.util.Objects;
 import com.google.protobuf.ByteString;
 import io.lockstep.api.DeleteRangeResponse;
 import io.lockstep.api.RangeRequest;
@@ -23,6 +22,7 @@ import io.lockstep.client.internal.stream.WatchEvents;
 import io.lockstep.client.internal.stream.WatchPublisher;
 import io.lockstep.client.internal.stream.WatchStream;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;

@@ -12,6 +12,7 @@ import io.lockstep.client.internal.lock.QueuePlace;
 import io.lockstep.client.internal.lock.Rivals;
 import io.lockstep.client.internal.lock.TurnWait;
 import java.time.Duration;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -69,6 +70,9 @@ public final class Barrier {
             // If the caller tries again, the others must not have entered with its former self.
             Blocking.farewell(arrived.place().givenUp());
             throw failure;
+        } catch (CancellationException interrupted) {
+            arrived.entered().cancel(false);
+            throw interrupted;
         }
     }
 

@@ -45,7 +45,9 @@ public record KeyValue(
     /** Returns a text for people, with at most 50 bytes of the value: {@code jobs/1 = sweep (revision 42)}. */
     @Override
     public String toString() {
-        String shown = valueBytes.size() <= SHOWN_BYTES ? value() : valueBytes.substring(0, SHOWN_BYTES).toStringUtf8() + "...";
+        String shown = valueBytes.size() <= SHOWN_BYTES
+                ? value()
+                : valueBytes.substring(0, SHOWN_BYTES).toStringUtf8() + "...";
         return key() + " = " + shown + " (revision " + modRevision + ")";
     }
 }

@@ -1,6 +1,5 @@
 package io.lockstep.client;
 
-import java.util.Objects;
 import com.google.protobuf.ByteString;
 import io.lockstep.client.internal.call.Blocking;
 import io.lockstep.client.internal.keys.Port;
@@ -8,6 +7,7 @@ import io.lockstep.client.internal.lock.Candidate;
 import io.lockstep.client.internal.lock.Claim;
 import io.lockstep.client.internal.lock.QueuePlace;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.function.Consumer;
 
 /**

@@ -1,5 +1,6 @@
 package io.lockstep.client;
 
+import io.lockstep.client.internal.call.Blocking;
 import io.lockstep.client.internal.call.Caller;
 import io.lockstep.client.internal.lock.Gates;
 import io.lockstep.client.internal.lock.KeepAliver;
@@ -39,6 +40,7 @@ record Parts(
 
     void close() {
         gates.close();
+        Blocking.farewell(managedLease.endUsers());
         keepAliver.close(caller);
         caller.channels().close();
         caller.callbacks().close();

@@ -4,29 +4,37 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import org.junit.jupiter.api.AfterEach;
-import java.util.concurrent.CancellationException;
+import io.lockstep.node.embedded.EmbeddedCluster;
+import io.lockstep.node.junit.Lockstep;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import org.junit.jupiter.api.Test;
-import java.util.concurrent.TimeUnit;
-import io.lockstep.node.embedded.EmbeddedCluster;
-import io.lockstep.node.junit.Lockstep;
 import java.util.UUID;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 
 /** Calls that come too late or with wrong arguments fail at once, and say truly that nothing has happened. */
 @Lockstep(nodes = 1)
 final class ClosedClientTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
+    private final EmbeddedCluster cluster;
     private final KvClient client;
+    private final String prefix = UUID.randomUUID() + "/";
     private final Keyspace keys;
 
     ClosedClientTest(EmbeddedCluster cluster) {
-        client = KvClient.builder().endpoints(cluster.endpoint(0)).timeout(TIMEOUT).leaseTtl(TIMEOUT).build();
-        keys = client.keys().withPrefix(UUID.randomUUID() + "/");
+        this.cluster = cluster;
+        client = KvClient.builder()
+                .endpoints(cluster.endpoint(0))
+                .timeout(TIMEOUT)
+                .leaseTtl(TIMEOUT)
+                .build();
+        keys = client.keys().withPrefix(prefix);
     }
 
     @AfterEach
@@ -88,5 +96,32 @@ final class ClosedClientTest {
         assertThatThrownBy(() -> keys.mutex("")).hasMessageStartingWith("the name is empty");
         assertThatThrownBy(() -> keys.latch("")).hasMessageStartingWith("the name is empty");
         assertThatThrownBy(() -> keys.watch("k", null)).hasMessage("listener");
+    }
+
+    @Test
+    void close_duringAHandler_costsTheItemNoAttempt() throws InterruptedException {
+        CountDownLatch handling = new CountDownLatch(1);
+        keys.queue("q").add("item");
+        keys.queue("q")
+                .worker(WorkerOptions.DEFAULT, item -> {
+                    handling.countDown();
+                    new CountDownLatch(1).await();
+                })
+                .start();
+        handling.await();
+
+        client.close();
+
+        try (KvClient next = KvClient.builder()
+                .endpoints(cluster.endpoint(0))
+                .timeout(TIMEOUT)
+                .build()) {
+            Keyspace same = next.keys().withPrefix(prefix);
+            assertThat(same.queue("q")
+                            .take(same.openLease(TIMEOUT), TIMEOUT)
+                            .orElseThrow()
+                            .attempt())
+                    .isEqualTo(1);
+        }
     }
 }

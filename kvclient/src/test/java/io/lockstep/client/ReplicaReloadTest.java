@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import io.grpc.Server;
+import io.grpc.Status;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
 import io.lockstep.api.KVGrpc;
@@ -17,6 +18,9 @@ import io.lockstep.api.WatchResponse;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -42,6 +46,8 @@ final class ReplicaReloadTest {
     /** Ends a watch as soon as it is created; without a reason, watches stay. */
     private final AtomicReference<WatchResponse> end = new AtomicReference<>(WatchResponse.getDefaultInstance());
 
+    private final List<StreamObserver<WatchResponse>> streams = new CopyOnWriteArrayList<>();
+
     private Server server;
     private KvClient client;
 
@@ -62,6 +68,7 @@ final class ReplicaReloadTest {
     private final class Watches extends WatchGrpc.WatchImplBase {
         @Override
         public StreamObserver<WatchRequest> watch(StreamObserver<WatchResponse> answers) {
+            streams.add(answers);
             return new StreamObserver<>() {
                 @Override
                 public void onNext(WatchRequest request) {
@@ -115,6 +122,18 @@ final class ReplicaReloadTest {
                     .until(() -> copy.getString("k").orElseThrow().equals("restored"));
             assertThat(copy.revision()).isEqualTo(3);
         }
+    }
+
+    @Test
+    void watch_whoseClusterWentBack_endsAsAfterACompaction() throws Exception {
+        CompletableFuture<ClientException> ended = new CompletableFuture<>();
+        Watch watch = client.keys().watch(WatchOptions.key("k"), event -> {}, ended::complete);
+        await().atMost(PATIENCE).until(watch::isStarted);
+
+        store.set(new Store(2, 3, "restored"));
+        streams.forEach(stream -> stream.onError(Status.UNAVAILABLE.asException()));
+
+        assertThat(ended.get().code()).isEqualTo(Status.Code.OUT_OF_RANGE);
     }
 
     @Test

@@ -313,7 +313,7 @@ public final class Channels {
         return user != null && reason != null && user.dropIfRefused(user.token(), reason);
     }
 
-    boolean isClosed() {
+    public boolean isClosed() {
         return closed;
     }
 

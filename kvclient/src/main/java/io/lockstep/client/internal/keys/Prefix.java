@@ -1,6 +1,5 @@
 package io.lockstep.client.internal.keys;
 
-import java.util.Objects;
 import com.google.protobuf.ByteString;
 import io.lockstep.api.Compare;
 import io.lockstep.api.DeleteRangeRequest;
@@ -14,6 +13,7 @@ import io.lockstep.api.WatchResponse;
 import io.lockstep.api.mvcc.Event;
 import io.lockstep.api.mvcc.KeyValue;
 import io.lockstep.client.KeyRange;
+import java.util.Objects;
 
 /**
  * What the keys of a keyspace begin with in the store. Adds it to requests, and removes it from the keys in answers.

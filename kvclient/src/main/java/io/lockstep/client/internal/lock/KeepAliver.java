@@ -195,8 +195,8 @@ public final class KeepAliver {
                 return;
             }
             // A lease that has counted as dead stays so: its holders may have been replaced.
-            if (answer.getTTL() > 0 && !lease.isOverdue(System.nanoTime())) {
-                lease.renewed(lease.askedNanos);
+            if (answer.getTTL() > 0 && !lease.isOverdue(System.nanoTime()) && lease.continuesAt(answer.getHeader())) {
+                lease.renewed(lease.askedNanos, answer.getHeader());
                 lease.askedNanos = 0;
                 return;
             }

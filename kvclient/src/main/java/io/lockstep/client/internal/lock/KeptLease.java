@@ -1,6 +1,7 @@
 package io.lockstep.client.internal.lock;
 
 import io.grpc.Status;
+import io.lockstep.api.ResponseHeader;
 import io.lockstep.client.UnknownOutcome;
 import io.lockstep.client.internal.call.Caller;
 import io.lockstep.client.internal.call.Channels;
@@ -29,6 +30,12 @@ public final class KeptLease {
     private volatile long aliveUntilNanos;
 
     private volatile boolean closed;
+
+    /** Written when the lease is granted, then by the keep-aliver; read on the event loop. */
+    private volatile HistoryMark history = new HistoryMark(0, 0);
+
+    /** Set by the managed lease before it is used, read on the event loop. */
+    private volatile boolean endsWithHistory;
 
     private KeptLease(long id, Duration ttl, long askedNanos, Caller caller, KeepAliver keepAliver) {
         this.id = id;
@@ -63,6 +70,7 @@ public final class KeptLease {
             if (granted != null) {
                 Duration got = Duration.ofSeconds(granted.getTTL());
                 KeptLease lease = new KeptLease(granted.getID(), got, askedNanos, caller, keepAliver);
+                lease.history = HistoryMark.of(granted.getHeader());
                 keepAliver.keep(lease);
                 if (!wait.result().complete(lease)) {
                     var unused = lease.revoke();
@@ -127,7 +135,18 @@ public final class KeptLease {
         return nowNanos - aliveUntilNanos >= 0;
     }
 
-    void renewed(long sinceNanos) {
+    void endWithHistory() {
+        endsWithHistory = true;
+    }
+
+    /** Whether the lease may continue in the history that this answer belongs to: see {@link HistoryMark}. */
+    boolean continuesAt(ResponseHeader header) {
+        return !endsWithHistory
+                || history.continuesIn(HistoryMark.of(header), caller.channels().knowsStandbys());
+    }
+
+    void renewed(long sinceNanos, ResponseHeader header) {
+        history = HistoryMark.of(header);
         aliveUntilNanos = sinceNanos + ttl.toNanos();
     }
 

@@ -3,7 +3,10 @@ package io.lockstep.client.internal.lock;
 import io.lockstep.client.internal.call.Caller;
 import io.lockstep.client.internal.call.Futures;
 import java.time.Duration;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,6 +18,7 @@ public final class ManagedLease {
     private final KeepAliver keepAliver;
     private final Duration ttl;
 
+    private final Set<Supplier<CompletableFuture<?>>> users = ConcurrentHashMap.newKeySet();
     private @Nullable KeptLease latest;
     private @Nullable CompletableFuture<KeptLease> opening;
 
@@ -50,6 +54,19 @@ public final class ManagedLease {
         return own;
     }
 
+    /** Adds what must end before the client revokes this lease. Its future completes when it has released what it holds. */
+    public void addUser(Supplier<CompletableFuture<?>> end) {
+        users.add(end);
+    }
+
+    public void removeUser(Supplier<CompletableFuture<?>> end) {
+        users.remove(end);
+    }
+
+    public CompletableFuture<?> endUsers() {
+        return CompletableFuture.allOf(users.stream().map(Supplier::get).toArray(CompletableFuture<?>[]::new));
+    }
+
     /** Whether the client is closed, or is being closed. */
     boolean isClosed() {
         return keepAliver.isClosed();
@@ -70,6 +87,7 @@ public final class ManagedLease {
             if (lease == null) {
                 return;
             }
+            lease.endWithHistory();
             before = latest;
             latest = lease;
         }

@@ -215,7 +215,11 @@ public final class QueuePlace {
             created = found.get(0).getCreateRevision();
         }
         queued.complete(null);
-        if (answer.getSucceeded()) {
+        if (!lease.continuesAt(answer.getHeader())) {
+            // The key may be one that a restore has brought back, ahead of the present holder.
+            lease.expire();
+            lease.lose();
+        } else if (answer.getSucceeded()) {
             wait.judge(answer, reads.subList(2, reads.size()), created, isMine());
         } else if (found.isEmpty()) {
             wait.end(TurnWait.GONE);

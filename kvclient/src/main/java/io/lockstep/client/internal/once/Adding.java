@@ -1,7 +1,6 @@
 package io.lockstep.client.internal.once;
 
 import com.google.protobuf.ByteString;
-import io.grpc.Status;
 import io.lockstep.api.RangeResponse;
 import io.lockstep.api.mvcc.KeyValue;
 import io.lockstep.client.Compare;

@@ -33,6 +33,9 @@ import java.util.function.Function;
  * <p><b>Why marks may end.</b> A mark disappears only with its lease. Each copy puts the mark under the same lease, and the
  * server rejects the whole transaction if that has ended. So no copy can mistake an ended mark for one that was never
  * written. Only a client that can't reach the cluster for as long as the lease lives reports an {@link UnknownOutcome}.
+ *
+ * <p><b>A mark can change otherwise</b>: a restore or a promotion brings back an older one, or somebody imports a copy of it. If it is
+ * older, or no copy of the transaction can have happened, the client treats it like an ended lease, and starts again with new marks.
  */
 public final class OnceTxn {
     private static final ByteString STOPPED = ByteString.copyFromUtf8("stopped");
@@ -69,7 +72,8 @@ public final class OnceTxn {
 
     /** @param isInFlight whether a transaction may have been sent whose outcome is not known. A closed client sends no further one */
     static void endWithClient(Caller caller, CompletableFuture<?> write, BooleanSupplier isInFlight) {
-        Runnable closing = () -> write.completeExceptionally(isInFlight.getAsBoolean() ? unknown(caller.closed()) : caller.closed());
+        Runnable closing = () ->
+                write.completeExceptionally(isInFlight.getAsBoolean() ? unknown(caller.closed()) : caller.closed());
         caller.channels().register(closing);
         write.whenComplete((done, failure) -> caller.channels().unregister(closing));
     }
@@ -149,7 +153,8 @@ public final class OnceTxn {
 
         private void changed(TxnResponse answer) {
             KeyValue shown = shown(answer);
-            if (shown.getModRevision() == 0) {
+            boolean mayBeOurs = answer.getSucceeded() || isInDoubt();
+            if (!mayBeOurs || shown.getModRevision() <= mark.seen().getModRevision()) {
                 failed(caller.refusal(Status.Code.NOT_FOUND, NO_LEASE));
             } else {
                 mark.saw(shown);

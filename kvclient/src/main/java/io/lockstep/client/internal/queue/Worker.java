@@ -6,6 +6,7 @@ import io.lockstep.client.internal.call.Durations;
 import io.lockstep.client.internal.lock.ManagedLease;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /** Starts and stops the threads of a queue worker. Each start has new ones. Any thread; nothing waits under the lock. */
@@ -13,7 +14,8 @@ public final class Worker {
     private final Job job;
     private final Channels channels;
     private final WorkerLog log;
-    private final Runnable closing = () -> retire().forEach(WorkerThread::abandon);
+    private final Supplier<CompletableFuture<?>> ending = () -> abandon(retire());
+    private final Runnable closing = () -> abandon(retire());
 
     /** Empty while the worker is stopped. */
     private List<WorkerThread> threads = List.of();
@@ -39,6 +41,7 @@ public final class Worker {
         threads = IntStream.range(0, job.rules().threads())
                 .mapToObj(i -> new WorkerThread(job, log))
                 .toList();
+        job.lease().addUser(ending);
         channels.register(closing); // runs at once if the client is closed
         if (!isRunning()) {
             throw new IllegalStateException("the client is closed: create the worker with an open one");
@@ -62,13 +65,18 @@ public final class Worker {
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         }
-        Blocking.farewell(CompletableFuture.allOf(
-                others.stream().map(WorkerThread::abandon).toArray(CompletableFuture<?>[]::new)));
+        Blocking.farewell(abandon(others));
+    }
+
+    private static CompletableFuture<?> abandon(List<WorkerThread> threads) {
+        return CompletableFuture.allOf(
+                threads.stream().map(WorkerThread::abandon).toArray(CompletableFuture<?>[]::new));
     }
 
     private synchronized List<WorkerThread> retire() {
         List<WorkerThread> retired = threads;
         threads = List.of();
+        job.lease().removeUser(ending);
         channels.unregister(closing);
         retired.forEach(WorkerThread::retire);
         return retired;

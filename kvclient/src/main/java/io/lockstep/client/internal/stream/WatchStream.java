@@ -4,6 +4,8 @@ import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.Status;
+import io.lockstep.api.RangeRequest;
+import io.lockstep.api.ResponseHeader;
 import io.lockstep.api.WatchCreateRequest;
 import io.lockstep.api.WatchGrpc;
 import io.lockstep.api.WatchProgressRequest;
@@ -35,6 +37,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>An idle watch asks for its progress. Otherwise it would continue from its last event, which may long be compacted. It asks only
  * while idle, because the answer of an etcd before 3.5.13 can overtake events.
+ *
+ * <p>A member that creates the watch below a revision that it has seen may only lag. But if a linearizable read is below it too, the
+ * cluster was restored or wiped. The watch would then miss changes in silence, so it ends as after a compaction.
  *
  * <p>One answer is processed at a time. Locked between the event loop, the thread that runs the listener, and the user's threads.
  */
@@ -68,6 +73,9 @@ public final class WatchStream implements AutoCloseable {
 
     /** The first revision that the listener has not seen; 0: not known before the first answer. */
     private long next;
+
+    /** The newest revision that any member has reported. */
+    private long newest;
 
     private @Nullable Stream stream;
     private String lastFailure = "no answer";
@@ -234,6 +242,10 @@ public final class WatchStream implements AutoCloseable {
         private boolean created;
         private boolean left;
         private boolean idle;
+
+        /** The cluster must have this revision, but this member did not when it created the watch; 0: there is no doubt. */
+        private long doubted;
+
         /** The latest progress request was the listener's, so it gets the answers. */
         private boolean showsProgress = true;
 
@@ -294,6 +306,48 @@ public final class WatchStream implements AutoCloseable {
                 }
                 idle = true;
             }
+            settleDoubt();
+        }
+
+        /** If the read fails, the next tick repeats it. */
+        private void settleDoubt() {
+            long revision;
+            synchronized (WatchStream.this) {
+                revision = doubted;
+                doubted = 0;
+            }
+            if (revision == 0) {
+                return;
+            }
+            RangeRequest any = RangeRequest.newBuilder()
+                    .setKey(request.getKey())
+                    .setCountOnly(true)
+                    .build();
+            caller.range(any).whenComplete((answer, failure) -> {
+                if (answer == null) {
+                    synchronized (WatchStream.this) {
+                        doubted = revision;
+                    }
+                } else if (answer.getHeader().getRevision() < revision) {
+                    caller.listening().execute(() -> wentBack(answer.getHeader()));
+                }
+            });
+        }
+
+        /** The listener gets one answer at a time, so a busy one has to wait for the next tick. */
+        private void wentBack(ResponseHeader now) {
+            synchronized (WatchStream.this) {
+                if (busy || left) {
+                    doubted = newest;
+                    return;
+                }
+                busy = true;
+            }
+            take(WatchResponse.newBuilder()
+                    .setHeader(now)
+                    .setCanceled(true)
+                    .setCompactRevision(now.getRevision())
+                    .build());
         }
 
         void askProgress(boolean forListener) {
@@ -319,6 +373,7 @@ public final class WatchStream implements AutoCloseable {
                 caller.listening().execute(() -> take(answer));
             } else {
                 started.complete(WatchStream.this);
+                settleDoubt();
                 call.request(1);
             }
         }
@@ -328,6 +383,10 @@ public final class WatchStream implements AutoCloseable {
             refusedTokens = 0;
             long header = answer.getHeader().getRevision();
             int events = answer.getEventsCount();
+            if (answer.getCreated() && header < newest) {
+                doubted = newest;
+            }
+            newest = Math.max(newest, header);
             if (events > 0) {
                 idle = false;
                 next = answer.getEvents(events - 1).getKv().getModRevision() + 1;

@@ -1,0 +1,164 @@
+package io.lockstep.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.lockstep.node.KvNode;
+import io.lockstep.node.Restore;
+import io.lockstep.node.config.HostPort;
+import io.lockstep.node.config.NodeConfig;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A client keeps running while its cluster goes back to a backup, at the same address. */
+@Tag("cluster")
+final class AfterARestoreTest {
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+    @TempDir
+    Path folder;
+
+    private String url;
+    private Map<String, String> peers;
+    private KvNode node;
+    private KvClient client;
+    private Keyspace keys;
+
+    @BeforeEach
+    void start() throws IOException {
+        try (ServerSocket first = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                ServerSocket second = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            url = "http://127.0.0.1:" + first.getLocalPort();
+            peers = Map.of("n", "http://127.0.0.1:" + second.getLocalPort());
+        }
+        startNode("before");
+        client = KvClient.builder().endpoints(url).timeout(TIMEOUT).build();
+        keys = client.keys();
+    }
+
+    private void startNode(String name) {
+        node = KvNode.start(NodeConfig.embedded(folder.resolve(name))
+                .memberOf("n", peers, name)
+                .clientUrls(url)
+                .build());
+    }
+
+    @AfterEach
+    void close() {
+        client.close();
+        node.close();
+    }
+
+    private void backUp() throws IOException {
+        try (OutputStream out = Files.newOutputStream(folder.resolve("backup"))) {
+            client.maintenance().snapshot(Endpoint.parse(url), out, left -> {});
+        }
+    }
+
+    private void restore() throws IOException {
+        for (int i = 0; i < 50; i++) {
+            keys.put("lost", "by the restore");
+        }
+        var unused = new Restore(
+                        "n",
+                        folder.resolve("after"),
+                        Map.of("n", HostPort.parse("peer", peers.get("n"))),
+                        "after",
+                        0,
+                        false,
+                        false)
+                .from(folder.resolve("backup"));
+        node.close();
+        startNode("after");
+        await().atMost(TIMEOUT).ignoreExceptions().until(() -> keys.get("lost").isEmpty());
+    }
+
+    @Test
+    void writesThatHappenOnce_whoseMarksWentBack_areStored() throws IOException {
+        Runnable addToEach = () -> {
+            keys.queue("q").add("item");
+            var unused = keys.counter("counter").add(1);
+            keys.update("text", text -> Optional.of(text.orElse("") + "x"));
+        };
+        addToEach.run();
+        backUp();
+        addToEach.run();
+        restore();
+
+        addToEach.run();
+
+        assertThat(keys.queue("q").length()).isEqualTo(2);
+        assertThat(keys.get("counter")).contains("2");
+        assertThat(keys.get("text")).contains("xx");
+    }
+
+    @Test
+    void counter_whoseKeysWereImportedAgain_losesNoAddition() {
+        var unused = keys.counter("counter").add(1);
+        keys.list("counter").forEach(key -> keys.put(key.key(), key.value()));
+
+        assertThat(keys.counter("counter").add(1)).isEqualTo(2);
+        assertThat(keys.get("counter")).contains("2");
+    }
+
+    /** The long TTL keeps renewals away, which would notice the restore too. */
+    @Test
+    void mutex_thatAWaiterGotAfterTheBackup_isNotTakenByItsOldKey() throws Exception {
+        try (KvClient first = KvClient.builder()
+                .endpoints(url)
+                .timeout(TIMEOUT)
+                .leaseTtl(Duration.ofHours(1))
+                .build()) {
+            Mutex mutex = first.keys().mutex("m");
+            assertThat(mutex.tryLock()).isTrue();
+            CompletableFuture<Lock> waiter = keys.async().lock("m", keys.openLease(Duration.ofHours(1)), TIMEOUT);
+            await().atMost(TIMEOUT).until(() -> keys.list("m/").count() == 2);
+            backUp();
+            mutex.unlock();
+            Lock holder = waiter.join();
+            restore();
+            await().atMost(TIMEOUT)
+                    .ignoreExceptions()
+                    .until(() -> first.keys().get("lost").isEmpty());
+
+            assertThat(mutex.tryLock()).isFalse();
+            assertThat(keys.commit(Txn.when(holder.held())).succeeded()).isTrue();
+        }
+    }
+
+    @Test
+    void mutexAndWorker_whoseKeysCameBack_workAgain() throws Exception {
+        Mutex mutex = keys.mutex("m");
+        assertThat(mutex.tryLock()).isTrue();
+        backUp();
+        try {
+            mutex.unlock();
+        } catch (LockLost onASlowMachine) {
+            // Then the backup has a key that nobody renews, which is the easier case.
+        }
+        keys.queue("q")
+                .worker(WorkerOptions.DEFAULT, item -> keys.put("handled", item.value()))
+                .start();
+        restore();
+
+        keys.queue("q").add("item");
+
+        await().atMost(TIMEOUT).until(() -> keys.get("handled").isPresent());
+        try (KvClient other = KvClient.builder().endpoints(url).timeout(TIMEOUT).build()) {
+            assertThat(other.keys().mutex("m").tryLock(TIMEOUT)).isTrue();
+        }
+    }
+}
