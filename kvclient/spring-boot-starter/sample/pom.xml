@@ -17,8 +17,6 @@
   <properties>
     <!-- For the embedded cluster of the tests. -->
     <argLine>-XX:TieredStopAtLevel=1 -Dcom.google.protobuf.use_unsafe_pre22_gencode=true</argLine>
-    <!-- A cluster writes a long log. -->
-    <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
   </properties>
 
   <dependencies>

@@ -1,6 +1,11 @@
 # Where the cluster is comes from outside: LOCKSTEP_ENDPOINTS=10.0.0.1:2379,10.0.0.2:2379,10.0.0.3:2379
 lockstep:
-  timeout: 3s
+  prefix: shop/
+  config:
+    # `kv put shop/flags/orders.paused true` pauses orders in all instances.
+    prefix: flags/
+    # The shop also starts while the cluster is down, and uses the flags' defaults until they arrive.
+    optional: true
 
 management:
   endpoint:

@@ -1,56 +1,57 @@
 package shop;
 
-import io.lockstep.client.Codec;
 import io.lockstep.client.Compare;
-import io.lockstep.client.KeyValue;
 import io.lockstep.client.Keyspace;
-import io.lockstep.client.KvClient;
+import io.lockstep.client.LeaderLatch;
 import io.lockstep.client.Op;
 import io.lockstep.client.Txn;
-import java.util.Optional;
-import org.springframework.stereotype.Service;
+import java.util.UUID;
+import org.springframework.core.env.Environment;
+import org.springframework.http.ResponseEntity;
+import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.web.bind.annotation.PathVariable;
+import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.web.bind.annotation.PutMapping;
+import org.springframework.web.bind.annotation.RequestBody;
+import org.springframework.web.bind.annotation.RestController;
 
-/** Sells what is in stock, and never more. */
-@Service
-class Shop {
-    private static final Codec<Integer> NUMBER = Codec.ofText(String::valueOf, Integer::valueOf);
-
-    private final Keyspace keys;
-
-    Shop(KvClient client) {
-        this.keys = client.withPrefix("shop/");
+@RestController
+record Shop(Keyspace keys, LeaderLatch reporter, Environment flags) {
+    @PutMapping("/stock/{item}")
+    void setStock(@PathVariable String item, @RequestBody int count) {
+        keys.commitOnce(Txn.of(Op.put("stock/" + item, String.valueOf(count))));
     }
 
-    int stock(String item) {
-        return keys.find("stock/" + item, NUMBER).orElse(0);
-    }
-
-    void setStock(String item, int pieces) {
-        keys.put("stock/" + item, pieces, NUMBER);
-    }
-
-    /**
-     * Takes the pieces from the stock and writes the order, both or none. The buyer chooses the order's number. After a
-     * failure, when nobody knows whether the order was written, the buyer sends it again: it is never sold twice.
-     *
-     * @return false: there are not enough pieces
-     */
-    boolean sell(String number, Order order) {
-        String orderKey = "orders/" + number;
-        String stockKey = "stock/" + order.item();
-        while (keys.find(orderKey).isEmpty()) {
-            Optional<KeyValue> seen = keys.find(stockKey);
-            int left = seen.map(stock -> stock.value(NUMBER)).orElse(0) - order.pieces();
-            if (left < 0) {
-                return false;
-            }
-            // Changes nothing if another buyer was faster: then look again.
-            keys.commit(Txn.when(
-                            Compare.missing(orderKey),
-                            Compare.modRevision(stockKey)
-                                    .equalTo(seen.orElseThrow().modRevision()))
-                    .then(Op.put(orderKey, order.toString()), Op.put(stockKey, String.valueOf(left))));
+    @PostMapping("/orders/{item}")
+    ResponseEntity<String> buy(@PathVariable String item) {
+        if (flags.getProperty("orders.paused", Boolean.class, false)) {
+            return ResponseEntity.status(503).body("orders are paused");
         }
-        return true;
+        String key = "stock/" + item;
+        String order = UUID.randomUUID().toString();
+        while (true) {
+            String stock = keys.get(key).orElse("0");
+            int left = Integer.parseInt(stock) - 1;
+            if (left < 0) {
+                return ResponseEntity.status(409).body("sold out");
+            }
+            // The sale and its job commit together, and only if nobody has changed the stock meanwhile.
+            Txn sale = Txn.when(Compare.value(key).equalTo(stock))
+                    .then(
+                            Op.put(key, String.valueOf(left)),
+                            keys.queue("orders").adding(order));
+            if (keys.commitOnce(sale).succeeded()) {
+                return ResponseEntity.ok(order);
+            }
+        }
+    }
+
+    @Scheduled(fixedDelay = 1000)
+    void report() {
+        if (reporter.isLeader()) {
+            String report = "orders shipped: " + keys.list("shipped/").count();
+            // The condition rejects the write if another instance has taken over since the check.
+            keys.commitOnce(Txn.when(reporter.leads()).then(Op.put("report", report)));
+        }
     }
 }
