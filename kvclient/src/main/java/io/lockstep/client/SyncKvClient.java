@@ -68,7 +68,7 @@ public final class SyncKvClient {
         return client.keys().get(key, codec);
     }
 
-    /** Reads all keys that begin so, linearizably and as of one revision; the empty text: all keys. */
+    /** See {@link Keyspace#list}. */
     public Found list(String prefix) {
         return client.keys().list(prefix);
     }
