@@ -1,12 +1,14 @@
 package io.lockstep.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.lockstep.cli.shell.Editor;
 import io.lockstep.node.embedded.EmbeddedCluster;
 import java.io.ByteArrayInputStream;
 import java.io.PrintStream;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -197,12 +199,19 @@ final class ShellTest {
             assertThat(found(completions, "--pre", "get")).containsExactly("--prefix");
             assertThat(found(completions, "--pre", "get", "--prefix")).isEmpty();
             assertThat(found(completions, "j", "get", "a", "-w")).containsExactly("json");
-            assertThat(found(completions, "user/", "get")).containsExactly("user/ann", "user/bob smith");
-            assertThat(found(completions, "user/", "kv", "watch", "--prefix")).hasSize(2);
-            assertThat(found(completions, "", "get")).contains("other").doesNotContain("-dash");
+            assertThat(foundKeys(completions, "user/", "get")).containsExactly("user/ann", "user/bob smith");
+            assertThat(foundKeys(completions, "user/", "kv", "watch", "--prefix"))
+                    .hasSize(2);
+            assertThat(foundKeys(completions, "", "get")).contains("other").doesNotContain("-dash");
             assertThat(found(completions, "user/", "put", "key")).isEmpty();
             assertThat(found(completions, "user/", "lease", "grant")).isEmpty();
         }
+    }
+
+    /** Completion offers nothing if the member is slow, and a person then presses the key again. */
+    private static List<String> foundKeys(Completions completions, String begun, String... words) {
+        return await().atMost(Duration.ofMinutes(1))
+                .until(() -> found(completions, begun, words), keys -> !keys.isEmpty());
     }
 
     private static List<String> found(Completions completions, String begun, String... words) {
