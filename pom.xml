@@ -380,7 +380,7 @@
                     <exclude>com.alipay.sofa:hessian</exclude>
                     <exclude>com.caucho:hessian</exclude>
                     <exclude>io.netty:netty-all</exclude>
-                    <!-- Four safety bugs are in what is older: docs/adr/0001-jraft.md -->
+                    <!-- Four safety bugs are in what is older: docs/internals/adr/0001-jraft.md -->
                     <exclude>com.alipay.sofa:jraft-core:(,1.4.1)</exclude>
                     <!-- These cannot parse messages of JRaft's gencode. -->
                     <exclude>com.google.protobuf:protobuf-java:[3.25.6,3.25.7]</exclude>
@@ -527,7 +527,7 @@
         <module>kvclient/spring-boot-starter/sample/boot-3.xml</module>
       </modules>
     </profile>
-    <!-- The same small service with four clients: docs/java-client.md. -->
+    <!-- The same small service with four clients: docs/use/java-client.md. -->
     <profile>
       <id>comparison</id>
       <modules>

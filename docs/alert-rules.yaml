@@ -1,4 +1,4 @@
-# Alerts for Prometheus: "rule_files: [alert-rules.yaml]" in its settings. docs/monitoring.md explains the thresholds.
+# Alerts for Prometheus: "rule_files: [alert-rules.yaml]" in its settings. docs/operate/monitoring.md explains the thresholds.
 #
 # severity critical: somebody must look now, at night too. warning: the cluster serves, and can wait for the morning.
 # The members are scraped as the job "lockstep"; read replicas and other clusters as jobs named "lockstep-...". Every rule names

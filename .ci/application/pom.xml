@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- An application as others write it, with the code and the dependencies that README.md and docs/embedding.md show. No module of
+<!-- An application as others write it, with the code and the dependencies that README.md and docs/use/embedding.md show. No module of
      Lockstep: .ci/use-as-library builds it elsewhere, with the installed artifacts. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0"
          xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"

@@ -2,19 +2,19 @@
 image: ""
 imagePullSecrets: []
 
-# How many members run. A running cluster is grown and shrunk member by member: see docs/install.md.
+# How many members run. A running cluster is grown and shrunk member by member: see docs/operate/install.md.
 replicas: 3
 # How many members bootstrapped the cluster; never changes. Default: the replicas of the first installation. Tools that only render
 # the chart (helm template, Argo CD) can't know that number: set it before you change the replicas.
 founders: null
 
-# Settings of a node by their names in docs/settings.md, such as auto-compaction-retention: 8
+# Settings of a node by their names in docs/operate/settings.md, such as auto-compaction-retention: 8
 settings: {}
 # Options of its JVM, such as -Xmx1g: raise the memory below as well.
 jvmOptions: ""
 
 storage:
-  # To change it later, see docs/install.md.
+  # To change it later, see docs/operate/install.md.
   size: 20Gi
   # Default: that of the Kubernetes cluster.
   className: null
@@ -23,7 +23,7 @@ storage:
 # that only render the chart. Or a number, for both user and group.
 user: auto
 
-# docs/sizing.md has what needs the memory. No limit for the CPU: a member that is throttled misses heartbeats.
+# docs/operate/sizing.md has what needs the memory. No limit for the CPU: a member that is throttled misses heartbeats.
 resources:
   requests: {cpu: 500m, memory: 1536Mi}
   limits: {memory: 1536Mi}

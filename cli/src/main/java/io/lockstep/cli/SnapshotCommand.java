@@ -104,7 +104,7 @@ final class SnapshotCommand extends ClientCommand {
 
     private String fromDirectory() {
         return "stop the member and run \"kv snapshot save " + Bytes.text(file)
-                + " --data-dir DIR\" on its machine (docs/recovery.md)";
+                + " --data-dir DIR\" on its machine (docs/operate/recovery.md)";
     }
 
     private static CommandFailed notSaved(IOException why) {

@@ -31,7 +31,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** Runs the commands of docs/security.md, "From http to https". Only ports, names and the ID are replaced. */
+/** Runs the commands of docs/operate/security.md, "From http to https". Only ports, names and the ID are replaced. */
 @Tag("cluster")
 final class HttpToHttpsTest {
     private static final List<Integer> MEMBERS = List.of(1, 2, 3);
@@ -95,7 +95,7 @@ final class HttpToHttpsTest {
 
     /** The commands of each code block of the section. */
     private static List<List<String>> blocks() throws IOException {
-        String page = Files.readString(Path.of("..", "docs", "security.md"));
+        String page = Files.readString(Path.of("..", "docs", "operate", "security.md"));
         String section = page.split("\n## From http to https\n", -1)[1].split("\n## ", -1)[0];
         return Pattern.compile("```sh\n(.*?)```", Pattern.DOTALL)
                 .matcher(section.replaceAll("\\\\\n +", ""))

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Causes the troubles of docs/recovery.md, and follows the page out of them. */
+/** Causes the troubles of docs/operate/recovery.md, and follows the page out of them. */
 @Tag("cluster")
 @Timeout(600)
 final class RecoveryPageTest {
@@ -33,7 +33,7 @@ final class RecoveryPageTest {
     @BeforeEach
     void open() throws IOException {
         machines = new Machines(temp);
-        page = new PageCommands(Path.of("../docs/recovery.md"), temp);
+        page = new PageCommands(Path.of("../docs/operate/recovery.md"), temp);
     }
 
     @AfterEach

@@ -26,7 +26,7 @@ final class JavaClientGuideTest {
     @ParameterizedTest
     @ValueSource(strings = {"java-client.md", "java-locks.md", "java-queues.md"})
     void everyBlock_ofThePage_compiles(String page) throws IOException {
-        Matcher block = BLOCK.matcher(Files.readString(Path.of("../docs", page)));
+        Matcher block = BLOCK.matcher(Files.readString(Path.of("../docs/use", page)));
         List<String> methods = new ArrayList<>();
         while (block.find()) {
             methods.add("void block" + methods.size() + "() throws Exception {\n" + block.group(1) + "}\n");

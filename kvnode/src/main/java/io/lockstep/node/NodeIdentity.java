@@ -144,7 +144,7 @@ record NodeIdentity(long clusterId, long memberId, PeerAddress address, List<Mem
         if (!advertised.isAnyAddress() && !advertised.authority().equals(address.hostPort())) {
             LOG.warn(
                     "--initial-advertise-peer-urls {} is ignored: the cluster knows this member at {}. If the others"
-                            + " can't reach it there, add a member under the new address (docs/members.md)",
+                            + " can't reach it there, add a member under the new address (docs/operate/members.md)",
                     advertised,
                     address.hostPort());
         }

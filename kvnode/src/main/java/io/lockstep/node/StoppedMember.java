@@ -56,7 +56,7 @@ public final class StoppedMember implements AutoCloseable {
     public static StoppedMember read(Path directory, Path parent) throws IOException {
         if (Files.isDirectory(directory) && EtcdStore.isAt(directory)) {
             throw new IOException(directory + " holds data of etcd, which \"kv snapshot restore " + directory
-                    + "\" takes as it is (docs/backups.md)");
+                    + "\" takes as it is (docs/operate/backups.md)");
         }
         Closeable lock = DataDirectory.lockToRead(directory);
         try (lock) {

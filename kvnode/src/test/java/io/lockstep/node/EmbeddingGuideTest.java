@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The code of docs/embedding.md stands here, or in an application that .ci/use-as-library builds, word for word: so it compiles and runs. */
+/** The code of docs/use/embedding.md stands here, or in an application that .ci/use-as-library builds, word for word: so it compiles and runs. */
 @Tag("cluster")
 class EmbeddingGuideTest {
     private static final Path ROOT = Path.of("..");
@@ -42,7 +42,11 @@ class EmbeddingGuideTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"docs/embedding.md, java", "docs/embedding.md, xml", "README.md, xml", "docs/java-dependencies.md, xml"
+    @CsvSource({
+        "docs/use/embedding.md, java",
+        "docs/use/embedding.md, xml",
+        "README.md, xml",
+        "docs/use/java-dependencies.md, xml"
     })
     void everyBlock_standsInATestOrInTheApplication(String page, String language) throws IOException {
         String code = sources("kvnode/src/test") + sources(".ci/application") + sources(".ci/client");

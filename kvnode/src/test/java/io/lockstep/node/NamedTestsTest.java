@@ -21,7 +21,7 @@ class NamedTestsTest {
     private static final Pattern CODE = Pattern.compile("`([^`]+)`");
 
     @ParameterizedTest
-    @ValueSource(strings = {"docs/etcd-bugs.md", "docs/divergence.md"})
+    @ValueSource(strings = {"docs/internals/etcd-bugs.md", "docs/use/divergence.md"})
     void everyRow_namesTestsThatExist(String page) throws IOException {
         Map<String, String> tests = testSources();
         List<String> wrong = new ArrayList<>();

@@ -53,7 +53,7 @@ final class ReadmeTest {
 
     @Test
     void firstBlockOfTheClientsPage_onACluster_printsWhatItReads() throws Exception {
-        String page = Files.readString(Path.of("../../docs/java-client.md"));
+        String page = Files.readString(Path.of("../../docs/use/java-client.md"));
         int begin = page.indexOf("```java\n") + "```java\n".length();
         String block = page.substring(begin, page.indexOf("```", begin));
 

@@ -14,12 +14,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The Java code of docs/spring.md stands in a test, word for word: so it compiles and runs. */
+/** The Java code of docs/use/spring.md stands in a test, word for word: so it compiles and runs. */
 final class SpringGuideTest {
     private static final Pattern BLOCK = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
     private static final Pattern SETTING = Pattern.compile("\"name\": \"(lockstep\\.[a-z.-]+)\",\\s+\"type\"");
 
-    private final String page = read(Path.of("../../docs/spring.md"));
+    private final String page = read(Path.of("../../docs/use/spring.md"));
 
     @Test
     void everyBlock_standsInATest() throws IOException {

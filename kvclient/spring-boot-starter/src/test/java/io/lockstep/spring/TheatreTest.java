@@ -42,7 +42,7 @@ import org.springframework.stereotype.Component;
 import org.springframework.stereotype.Service;
 import org.springframework.test.context.TestPropertySource;
 
-/** The examples of docs/spring.md as one application. Its own endpoints are invalid, so it starts only if the test's replace them. */
+/** The examples of docs/use/spring.md as one application. Its own endpoints are invalid, so it starts only if the test's replace them. */
 @TestPropertySource(
         properties = {
             "lockstep.endpoints=not:valid",

@@ -72,7 +72,8 @@ final class StateDatabases implements AutoCloseable {
         if (identity.clusterId() != clusterId) {
             throw new StateOpenException("the state in " + database.directory() + " belongs to cluster "
                     + Long.toHexString(identity.clusterId()) + ", but this member to cluster "
-                    + Long.toHexString(clusterId) + ": put this member's own state back, or see docs/recovery.md");
+                    + Long.toHexString(clusterId)
+                    + ": put this member's own state back, or see docs/operate/recovery.md");
         }
     }
 

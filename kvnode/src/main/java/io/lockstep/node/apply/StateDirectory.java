@@ -32,7 +32,7 @@ final class StateDirectory {
     private static final String CURRENT_FILE = "CURRENT";
     private static final String FORMAT_PREFIX = "lockstep-state ";
     private static final String REPAIR =
-            "if the directory has just one db-N, write that name into CURRENT; otherwise see docs/recovery.md";
+            "if the directory has just one db-N, write that name into CURRENT; otherwise see docs/operate/recovery.md";
     private static final Pattern DATABASE_NAME = Pattern.compile("db-(\\d{1,18})");
 
     private final Path directory;

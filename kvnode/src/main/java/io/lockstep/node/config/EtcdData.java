@@ -35,7 +35,7 @@ final class EtcdData {
                 + ", and start with that --data-dir";
         if (!restored.exists()) {
             return "stop etcd, " + restore
-                    + ". Or have a new cluster follow the running etcd with \"kv site follow\" (docs/from-etcd.md)";
+                    + ". Or have a new cluster follow the running etcd with \"kv site follow\" (docs/operate/from-etcd.md)";
         }
         return lastWrite(member.resolve("wal")) > restored.lastModified()
                 ? "etcd has run since it was restored in " + own

@@ -10,7 +10,7 @@ import java.util.Set;
 
 /**
  * Every setting of etcd 3.4 to 3.7 that is not in {@link Settings} under the same name, with its {@link Fate}. Flags,
- * variables and lines of the file all go through this table, and docs/settings.md is made of it.
+ * variables and lines of the file all go through this table, and docs/operate/settings.md is made of it.
  */
 final class EtcdSettings {
     /** Settings that share a fate. */

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Every setting of {@code kv node}, once: flags, environment, settings file, checks, {@code --help} and the table in
- * docs/settings.md all follow this table. Names are etcd's where the meaning is the same. {@link NodeFlags} makes the
+ * docs/operate/settings.md all follow this table. Names are etcd's where the meaning is the same. {@link NodeFlags} makes the
  * node's configuration of the values.
  */
 public final class Settings {

@@ -49,7 +49,7 @@ final class Bootstrap {
 
     /** The advice in error messages about a member that has lost its disk. */
     static final String REMEDY =
-            "bring its data directory back, or remove the member and add it again (docs/recovery.md)";
+            "bring its data directory back, or remove the member and add it again (docs/operate/recovery.md)";
 
     private static final Logger LOG = LoggerFactory.getLogger(Bootstrap.class);
     private static final String FILE = "founding";

@@ -169,7 +169,7 @@ public final class Identity {
         if (!has.equals(wanted)) {
             throw new RaftStartException("the data directory " + config.directory() + " belongs to " + key + " " + has
                     + ", but this member has " + key + " " + wanted
-                    + ": it mixes files of two members; put this member's own back, or see docs/recovery.md");
+                    + ": it mixes files of two members; put this member's own back, or see docs/operate/recovery.md");
         }
     }
 

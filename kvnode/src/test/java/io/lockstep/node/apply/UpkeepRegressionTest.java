@@ -23,7 +23,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What maintenance broke in etcd: docs/etcd-bugs.md. */
+/** What maintenance broke in etcd: docs/internals/etcd-bugs.md. */
 class UpkeepRegressionTest {
     @TempDir
     Path temp;

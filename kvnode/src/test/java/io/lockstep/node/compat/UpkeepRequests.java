@@ -19,7 +19,7 @@ import java.util.random.RandomGenerator;
 
 /**
  * Random calls of operators. One alarm at a time, and of members that are not there: with two of them etcd lets all pass
- * again when one is disarmed, and Lockstep answers no reads of a member that is named by CORRUPT (docs/divergence.md).
+ * again when one is disarmed, and Lockstep answers no reads of a member that is named by CORRUPT (docs/use/divergence.md).
  */
 final class UpkeepRequests {
     private static final List<Long> MEMBERS = List.of(0L, 5L, 6L, -1L);

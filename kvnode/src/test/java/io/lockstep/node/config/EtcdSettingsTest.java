@@ -94,8 +94,8 @@ class EtcdSettingsTest {
                 .map(EtcdSettingsTest::row)
                 .collect(Collectors.joining("", TABLE_HEAD, "\n"));
         Files.writeString(Path.of("target/etcd-settings.md"), right);
-        assertThat(Files.readString(Path.of("../docs/settings.md")))
-                .as("docs/settings.md; the right table is now in kvnode/target/etcd-settings.md")
+        assertThat(Files.readString(Path.of("../docs/operate/settings.md")))
+                .as("docs/operate/settings.md; the right table is now in kvnode/target/etcd-settings.md")
                 .contains(right);
     }
 

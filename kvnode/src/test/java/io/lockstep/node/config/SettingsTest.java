@@ -20,14 +20,14 @@ class SettingsTest {
 
     @Test
     void docs_haveTheTableOfSettings() throws IOException {
-        String page = Files.readString(Path.of("../docs/settings.md"));
+        String page = Files.readString(Path.of("../docs/operate/settings.md"));
         int start = page.indexOf(TABLE_HEAD);
         assertThat(start).as("a table that begins with " + TABLE_HEAD).isNotNegative();
         String table = page.substring(start, page.indexOf("\n\n", start) + 1);
         String right = Settings.all().stream().map(SettingsTest::row).collect(Collectors.joining("", TABLE_HEAD, ""));
         Files.writeString(Path.of("target/settings.md"), right);
         assertThat(table)
-                .as("the table in docs/settings.md; the right one is now in kvnode/target/settings.md")
+                .as("the table in docs/operate/settings.md; the right one is now in kvnode/target/settings.md")
                 .isEqualTo(right);
     }
 

@@ -16,7 +16,7 @@ public final class StartChecks {
     public static final String RESTORE =
             "This member must not start with this disk. While a majority of the others is healthy:"
                     + " move the data directory away, remove the member from the cluster and add it again."
-                    + " Otherwise keep the directory, and see docs/recovery.md";
+                    + " Otherwise keep the directory, and see docs/operate/recovery.md";
 
     private StartChecks() {}
 

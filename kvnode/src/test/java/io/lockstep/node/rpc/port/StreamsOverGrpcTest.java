@@ -243,7 +243,7 @@ class StreamsOverGrpcTest {
         assertThat(asking.status).isNull();
     }
 
-    /** Where etcd has no bound: docs/divergence.md. */
+    /** Where etcd has no bound: docs/use/divergence.md. */
     @Test
     void streams_beyondTheBoundOfTheirConnection_waitAtTheClientForOneThatEnds() throws IOException {
         TestPort started = start(RpcLimits.defaults().with(1 << 20, 128, 2));
