@@ -1,6 +1,15 @@
 package io.lockstep.cli;
 
+import io.lockstep.cli.command.ClientCommand;
+import io.lockstep.cli.command.Console;
+import io.lockstep.cli.command.ErrorLine;
+import io.lockstep.cli.usage.BooleanConverter;
+import io.lockstep.cli.usage.Bytes;
+import io.lockstep.cli.usage.CommandFailed;
+import io.lockstep.cli.usage.HelpSections;
+import io.lockstep.cli.usage.Suggestion;
 import java.io.PrintWriter;
+import java.lang.reflect.Constructor;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,37 +26,37 @@ import picocli.CommandLine.Model.OptionSpec;
  * <p>A row names the class as text. References to sixty constructors would have to be linked each time that one command
  * starts.
  */
-final class Commands {
+public final class Commands {
     static final List<Topic> TOPICS = List.of(
             topic(
                     "Keys",
-                    command("get", "GetCommand"),
-                    command("put", "PutCommand"),
-                    command("del", "DelCommand"),
-                    command("ls", "LsCommand"),
-                    command("history", "HistoryCommand"),
-                    command("txn", "TxnCommand"),
-                    command("watch", "WatchCommand"),
-                    command("export", "ExportCommand"),
-                    command("import", "ImportKeysCommand")),
+                    command("get", "keys.GetCommand"),
+                    command("put", "keys.PutCommand"),
+                    command("del", "keys.DelCommand"),
+                    command("ls", "keys.LsCommand"),
+                    command("history", "keys.HistoryCommand"),
+                    command("txn", "keys.TxnCommand"),
+                    command("watch", "keys.WatchCommand"),
+                    command("export", "keys.ExportCommand"),
+                    command("import", "keys.ImportKeysCommand")),
             topic(
                     "Leases, locks and elections",
                     group("lease", "Leases"),
-                    command("lease grant", "LeaseCommand$Grant"),
-                    command("lease revoke", "LeaseCommand$Revoke"),
-                    command("lease timetolive", "LeaseCommand$TimeToLive"),
-                    command("lease list", "LeaseCommand$All"),
-                    command("lease keep-alive", "LeaseCommand$KeepAlive"),
-                    command("lock", "LockCommand"),
-                    command("elect", "ElectCommand")),
+                    command("lease grant", "lease.LeaseCommand$Grant"),
+                    command("lease revoke", "lease.LeaseCommand$Revoke"),
+                    command("lease timetolive", "lease.LeaseCommand$TimeToLive"),
+                    command("lease list", "lease.LeaseCommand$All"),
+                    command("lease keep-alive", "lease.LeaseCommand$KeepAlive"),
+                    command("lock", "lease.LockCommand"),
+                    command("elect", "lease.ElectCommand")),
             topic(
                     "A cluster on this machine",
-                    command("up", "UpCommand"),
-                    command("down", "DownCommand"),
-                    command("status", "StatusCommand"),
-                    command("logs", "LogsCommand"),
-                    command("kill", "KillCommand"),
-                    command("start", "StartCommand")),
+                    command("up", "local.UpCommand"),
+                    command("down", "local.DownCommand"),
+                    command("status", "local.StatusCommand"),
+                    command("logs", "local.LogsCommand"),
+                    command("kill", "local.KillCommand"),
+                    command("start", "local.StartCommand")),
             topic(
                     "Running a cluster",
                     delegated(
@@ -55,61 +64,61 @@ final class Commands {
                             "io.lockstep.node.Main",
                             "Runs one node in the foreground: kv node --help lists its settings."),
                     group("member", "The cluster's members"),
-                    command("member add", "MemberCommand$Add"),
-                    command("member remove", "MemberCommand$Remove"),
-                    command("member update", "MemberCommand$Update"),
-                    command("member promote", "MemberCommand$Promote"),
-                    command("member list", "MemberListCommand"),
+                    command("member add", "admin.MemberCommand$Add"),
+                    command("member remove", "admin.MemberCommand$Remove"),
+                    command("member update", "admin.MemberCommand$Update"),
+                    command("member promote", "admin.MemberCommand$Promote"),
+                    command("member list", "admin.MemberListCommand"),
                     group("endpoint", "Each server by itself"),
-                    command("endpoint status", "EndpointCommand$Status"),
-                    command("endpoint health", "EndpointCommand$Health"),
-                    command("endpoint hashkv", "EndpointCommand$HashKv"),
-                    command("lag", "LagCommand"),
-                    command("move-leader", "MoveLeaderCommand"),
+                    command("endpoint status", "admin.EndpointCommand$Status"),
+                    command("endpoint health", "admin.EndpointCommand$Health"),
+                    command("endpoint hashkv", "admin.EndpointCommand$HashKv"),
+                    command("lag", "admin.LagCommand"),
+                    command("move-leader", "admin.MoveLeaderCommand"),
                     group("alarm", "Alarms of members"),
-                    command("alarm list", "AlarmCommand$Raised"),
-                    command("alarm disarm", "AlarmCommand$Disarm"),
-                    command("compact", "CompactCommand"),
-                    command("defrag", "EndpointCommand$Defrag"),
+                    command("alarm list", "admin.AlarmCommand$Raised"),
+                    command("alarm disarm", "admin.AlarmCommand$Disarm"),
+                    command("compact", "admin.CompactCommand"),
+                    command("defrag", "admin.EndpointCommand$Defrag"),
                     group("snapshot", "Backups"),
-                    command("snapshot save", "SnapshotCommand"),
+                    command("snapshot save", "snapshot.SnapshotSaveCommand"),
                     delegated("snapshot status", "io.lockstep.node.BackupCommand", ""),
                     delegated("snapshot restore", "io.lockstep.node.BackupCommand", ""),
-                    withServer("snapshot import", "ImportCommand"),
+                    withServer("snapshot import", "snapshot.SnapshotImportCommand"),
                     group("site", "Clusters that follow each other"),
-                    command("site status", "SiteStatusCommand"),
-                    command("site follow", "SiteFollowCommand"),
-                    command("site switch", "SiteSwitchCommand"),
-                    command("site promote", "SitePromoteCommand"),
-                    command("site detach", "SiteDetachCommand"),
-                    command("site verify", "SiteVerifyCommand"),
-                    command("site lost", "SiteLostCommand"),
-                    command("site replay", "SiteReplayCommand"),
-                    command("site forget", "SiteForgetCommand"),
+                    command("site status", "site.SiteStatusCommand"),
+                    command("site follow", "site.SiteFollowCommand"),
+                    command("site switch", "site.SiteSwitchCommand"),
+                    command("site promote", "site.SitePromoteCommand"),
+                    command("site detach", "site.SiteDetachCommand"),
+                    command("site verify", "site.SiteVerifyCommand"),
+                    command("site lost", "site.SiteLostCommand"),
+                    command("site replay", "site.SiteReplayCommand"),
+                    command("site forget", "site.SiteForgetCommand"),
                     group("upgrade", "The last step of an upgrade"),
-                    command("upgrade finish", "UpgradeFinishCommand")),
+                    command("upgrade finish", "admin.UpgradeFinishCommand")),
             topic(
                     "Users and certificates",
                     group("user", "Users"),
-                    command("user add", "UserCommand$Add"),
-                    command("user delete", "UserCommand$Delete"),
-                    command("user get", "UserCommand$Get"),
-                    command("user list", "UserCommand$All"),
-                    command("user passwd", "UserCommand$Passwd"),
-                    command("user grant-role", "UserCommand$GrantRole"),
-                    command("user revoke-role", "UserCommand$RevokeRole"),
+                    command("user add", "auth.UserCommand$Add"),
+                    command("user delete", "auth.UserCommand$Delete"),
+                    command("user get", "auth.UserCommand$Get"),
+                    command("user list", "auth.UserCommand$All"),
+                    command("user passwd", "auth.UserCommand$Passwd"),
+                    command("user grant-role", "auth.UserCommand$GrantRole"),
+                    command("user revoke-role", "auth.UserCommand$RevokeRole"),
                     group("role", "Roles"),
-                    command("role add", "RoleCommand$Add"),
-                    command("role delete", "RoleCommand$Delete"),
-                    command("role get", "RoleCommand$Get"),
-                    command("role list", "RoleCommand$All"),
-                    command("role grant-permission", "RoleCommand$GrantPermission"),
-                    command("role revoke-permission", "RoleCommand$RevokePermission"),
+                    command("role add", "auth.RoleCommand$Add"),
+                    command("role delete", "auth.RoleCommand$Delete"),
+                    command("role get", "auth.RoleCommand$Get"),
+                    command("role list", "auth.RoleCommand$All"),
+                    command("role grant-permission", "auth.RoleCommand$GrantPermission"),
+                    command("role revoke-permission", "auth.RoleCommand$RevokePermission"),
                     group("auth", "Whether calls need a user"),
-                    command("auth enable", "AuthCommand$Enable"),
-                    command("auth disable", "AuthCommand$Disable"),
-                    command("auth status", "AuthCommand$Status"),
-                    withServer("certs", "CertsCommand")),
+                    command("auth enable", "auth.AuthCommand$Enable"),
+                    command("auth disable", "auth.AuthCommand$Disable"),
+                    command("auth status", "auth.AuthCommand$Status"),
+                    withServer("certs", "certs.CertsCommand")),
             topic(
                     "Trying and measuring",
                     delegated(
@@ -121,12 +130,12 @@ final class Commands {
                             "io.lockstep.lab.LabCommand",
                             "Shows replication against synchronisation: a cluster under faults, drawn on one page."),
                     group("check", "Whether the cluster bears a load"),
-                    command("check perf", "CheckPerfCommand"),
+                    command("check perf", "admin.CheckPerfCommand"),
                     delegated("bench", "io.lockstep.bench.BenchCommand", "Load on any etcd v3 server, with latencies."),
                     delegated("jepsen", "io.lockstep.jepsen.JepsenCommand", "Tests under faults: test, probe, check.")),
             topic(
                     "This program",
-                    command("shell", "ShellCommand"),
+                    command("shell", "shell.ShellCommand"),
                     command("completion", "CompletionCommand"),
                     command("version", "VersionCommand"),
                     new Row("help", Kind.HELP, "", "All about one command: kv help get.")));
@@ -245,7 +254,7 @@ final class Commands {
     }
 
     /** The command that these words name, or the group if there is only its name. Further words do not count. */
-    static Row named(List<String> words) {
+    public static Row named(List<String> words) {
         String name = words.get(0).equals("compaction") ? "compact" : words.get(0); // etcdctl's name
         Row row = row(name);
         if (row == null) {
@@ -268,7 +277,7 @@ final class Commands {
     }
 
     /** The command, ready to run. */
-    static CommandLine line(Row row, Console console) {
+    public static CommandLine line(Row row, Console console) {
         if (row.isGroup()) {
             throw CommandFailed.usage(
                     "\"kv " + row.name() + "\" needs one of: " + String.join(", ", words(members(row))));
@@ -282,7 +291,7 @@ final class Commands {
                 ? NetworkClasses.initialiseDuring(() -> new CommandLine(command))
                 : new CommandLine(command);
         ErrorLine errors = new ErrorLine(console);
-        Switch.into(line)
+        BooleanConverter.into(line)
                 .setCommandName(shownName)
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 .setExpandAtFiles(false) // a key or a value may begin with @
@@ -308,9 +317,9 @@ final class Commands {
 
     private static Object create(Row row, Console console) {
         try {
-            return Class.forName(row.type())
-                    .getDeclaredConstructor(Console.class)
-                    .newInstance(console);
+            Constructor<?> constructor = Class.forName(row.type()).getDeclaredConstructor(Console.class);
+            constructor.setAccessible(true); // most commands are private to their packages
+            return constructor.newInstance(console);
         } catch (ReflectiveOperationException impossible) {
             throw new IllegalStateException(row.name(), impossible);
         }
@@ -332,7 +341,7 @@ final class Commands {
     }
 
     /** All commands, for completion. Those that are not in this module have a name only. */
-    static CommandLine tree(Console console) {
+    public static CommandLine tree(Console console) {
         return tree(console, row -> new CommandLine(CommandSpec.create()));
     }
 

@@ -1,5 +1,7 @@
 package io.lockstep.cli;
 
+import io.lockstep.cli.command.Console;
+import io.lockstep.cli.usage.CommandFailed;
 import java.util.concurrent.Callable;
 import picocli.AutoComplete;
 import picocli.CommandLine.Command;

@@ -1,7 +1,14 @@
 package io.lockstep.cli;
 
-import io.lockstep.cli.cluster.ClusterFile;
-import io.lockstep.cli.cluster.LocalSite;
+import io.lockstep.cli.command.ClusterFile;
+import io.lockstep.cli.command.Connection;
+import io.lockstep.cli.command.Console;
+import io.lockstep.cli.command.ErrorLine;
+import io.lockstep.cli.command.LocalSite;
+import io.lockstep.cli.snapshot.BackupProgress;
+import io.lockstep.cli.usage.BooleanConverter;
+import io.lockstep.cli.usage.Bytes;
+import io.lockstep.cli.usage.CommandFailed;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.util.ArrayList;
@@ -113,7 +120,7 @@ final class Delegate {
             Object delegate =
                     Class.forName(command.type()).getDeclaredConstructor().newInstance();
             ErrorLine errors = new ErrorLine(console, false);
-            return Switch.into(new CommandLine(delegate))
+            return BooleanConverter.into(new CommandLine(delegate))
                     .setCommandName("kv " + command.name())
                     .setParameterExceptionHandler(errors)
                     .setExecutionExceptionHandler(errors);

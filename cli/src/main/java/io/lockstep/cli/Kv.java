@@ -1,6 +1,16 @@
 package io.lockstep.cli;
 
+import io.lockstep.cli.command.ClientCommand;
+import io.lockstep.cli.command.Connection;
+import io.lockstep.cli.command.Console;
+import io.lockstep.cli.command.ErrorLine;
+import io.lockstep.cli.command.StandardStreams;
+import io.lockstep.cli.command.Variables;
+import io.lockstep.cli.keys.PlainCommand;
+import io.lockstep.cli.keys.WatchCommand;
 import io.lockstep.cli.output.Text;
+import io.lockstep.cli.usage.Bytes;
+import io.lockstep.cli.usage.CommandFailed;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
@@ -62,8 +72,8 @@ public final class Kv {
             return help(arguments.withoutConnection().rest(), console);
         }
         Commands.Row command = Commands.named(named);
-        if (command.needsServer() && console.shared().isPresent() && Outside.isPossible()) {
-            return Outside.run(words, console, console.shared().get().options());
+        if (command.needsServer() && console.shared().isPresent() && Subprocess.isPossible()) {
+            return Subprocess.run(words, console, console.shared().get().options());
         }
         if (command.name().equals("version")
                 || (command.isDelegated() && named.get(0).equals("snapshot"))) {
@@ -88,10 +98,10 @@ public final class Kv {
 
     /** @param first whether the command is the first word, by which the launcher chooses the class path */
     private static int delegate(Commands.Row command, List<String> arguments, boolean first, Console console) {
-        if (!first && !Delegate.isHere(command) && Outside.isPossible()) {
+        if (!first && !Delegate.isHere(command) && Subprocess.isPossible()) {
             String[] words = Stream.concat(Stream.of(command.name().split(" ")), arguments.stream())
                     .toArray(String[]::new);
-            return Outside.run(words, console, new Connection());
+            return Subprocess.run(words, console, new Connection());
         }
         return Delegate.run(command, arguments, console);
     }

@@ -1,5 +1,7 @@
 package io.lockstep.cli;
 
+import io.lockstep.cli.command.Console;
+import io.lockstep.cli.usage.Misuse;
 import io.lockstep.node.BackupCommand;
 import io.lockstep.node.NodeCommand;
 import java.io.IOException;

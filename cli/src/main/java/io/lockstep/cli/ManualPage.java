@@ -1,5 +1,6 @@
 package io.lockstep.cli;
 
+import io.lockstep.cli.usage.HelpSections;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -4,6 +4,8 @@ import com.google.protobuf.ByteString;
 import io.lockstep.api.DeleteRangeRequest;
 import io.lockstep.api.WatchCreateRequest;
 import io.lockstep.api.WatchResponse;
+import io.lockstep.cli.command.Waiting;
+import io.lockstep.cli.usage.Bytes;
 import io.lockstep.client.Compare;
 import io.lockstep.client.Consistency;
 import io.lockstep.client.GetOptions;

@@ -1,5 +1,7 @@
 package io.lockstep.cli;
 
+import io.lockstep.cli.command.Console;
+import io.lockstep.cli.usage.CommandFailed;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

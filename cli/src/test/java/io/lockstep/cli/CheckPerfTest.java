@@ -2,6 +2,7 @@ package io.lockstep.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lockstep.cli.usage.Bytes;
 import io.lockstep.client.GetOptions;
 import io.lockstep.client.KvClient;
 import io.lockstep.node.embedded.EmbeddedCluster;

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.lockstep.api.PutRequest;
 import io.lockstep.api.mvcc.KeyValue;
+import io.lockstep.cli.usage.Bytes;
 import io.lockstep.client.GetOptions;
 import io.lockstep.client.KeyRange;
 import io.lockstep.client.KvClient;

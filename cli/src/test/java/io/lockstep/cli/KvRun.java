@@ -1,5 +1,6 @@
 package io.lockstep.cli;
 
+import io.lockstep.cli.command.Console;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -8,14 +9,14 @@ import java.nio.file.Path;
 import java.util.Map;
 
 /** Runs {@code kv} in this JVM. */
-record KvRun(Map<String, String> environment, Path folder) {
-    record Result(int exitCode, String out, String err) {}
+public record KvRun(Map<String, String> environment, Path folder) {
+    public record Result(int exitCode, String out, String err) {}
 
-    Result run(String... words) {
+    public Result run(String... words) {
         return runWithInput("", words);
     }
 
-    Result runWithInput(String input, String... words) {
+    public Result runWithInput(String input, String... words) {
         return run(input, new ByteArrayOutputStream(), words);
     }
 

@@ -2,8 +2,14 @@ package io.lockstep.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lockstep.cli.cluster.ClusterFile;
-import io.lockstep.cli.cluster.LocalSite;
+import io.lockstep.cli.command.ClusterFile;
+import io.lockstep.cli.command.Connection;
+import io.lockstep.cli.command.Console;
+import io.lockstep.cli.command.Hints;
+import io.lockstep.cli.command.LocalSite;
+import io.lockstep.cli.usage.Bytes;
+import io.lockstep.cli.usage.DurationConverter;
+import io.lockstep.cli.usage.SecondsConverter;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -76,9 +82,9 @@ final class NewcomerTest {
     @Test
     void seconds_withOrWithoutUnit_areTheSame() {
         assertThat(List.of("90", "90s", "1m30s", "1.5m"))
-                .map(new Seconds()::convert)
+                .map(new SecondsConverter()::convert)
                 .containsOnly(90L);
-        assertThat(new Durations().convert(Bytes.ofText("5µs"))).isEqualTo(Duration.ofNanos(5000));
+        assertThat(new DurationConverter().convert(Bytes.ofText("5µs"))).isEqualTo(Duration.ofNanos(5000));
     }
 
     @Test

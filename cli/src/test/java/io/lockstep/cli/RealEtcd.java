@@ -17,13 +17,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /** A real etcd with its etcdctl, from {@code ETCD_BIN} or the PATH. */
-final class RealEtcd implements AutoCloseable {
+public final class RealEtcd implements AutoCloseable {
     private final Path programs;
     private final Process process;
     private final int port;
 
     /** What a program printed, and its exit code. */
-    record Result(int exitCode, String out, String err) {}
+    public record Result(int exitCode, String out, String err) {}
 
     private RealEtcd(Path programs, Process process, int port) {
         this.programs = programs;
@@ -31,7 +31,7 @@ final class RealEtcd implements AutoCloseable {
         this.port = port;
     }
 
-    static RealEtcd start(Path directory) throws IOException {
+    public static RealEtcd start(Path directory) throws IOException {
         Optional<Path> etcd = find();
         if (etcd.isEmpty()) {
             String what = "no etcd: set ETCD_BIN to the path of an etcd 3.5, or have it on the PATH";
@@ -67,17 +67,17 @@ final class RealEtcd implements AutoCloseable {
         return candidates.filter(Files::isExecutable).findFirst();
     }
 
-    static int freePort() throws IOException {
+    public static int freePort() throws IOException {
         try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             return socket.getLocalPort();
         }
     }
 
-    String endpoint() {
+    public String endpoint() {
         return "127.0.0.1:" + port;
     }
 
-    Result etcdctl(String input, String... arguments) throws IOException, InterruptedException {
+    public Result etcdctl(String input, String... arguments) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(programs.toString(), "--endpoints", endpoint()));
         command.addAll(List.of(arguments));
         Process ctl = new ProcessBuilder(command).start();

@@ -3,6 +3,11 @@ package io.lockstep.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lockstep.cli.command.Connection;
+import io.lockstep.cli.command.Console;
+import io.lockstep.cli.command.ShellSession;
+import io.lockstep.cli.usage.Bytes;
+import io.lockstep.cli.usage.CommandFailed;
 import io.lockstep.node.embedded.EmbeddedCluster;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -137,7 +142,7 @@ final class ScriptsTest {
         };
         Console console = new Console(typed, terminal, terminal, kv().environment(), folder, false);
 
-        try (Shared shell = new Shared(new Connection(), Optional.of(prompt -> ""))) {
+        try (ShellSession shell = new ShellSession(new Connection(), Optional.of(prompt -> ""))) {
             Kv.run(new String[] {"put", "t"}, console.within(shell, typed));
         }
 

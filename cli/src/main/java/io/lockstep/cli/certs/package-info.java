@@ -1,6 +1,6 @@
 /**
- * Certificates for development: an authority, and what it signs. Loaded by {@code kv certs} alone, on its one thread, since
- * nothing else needs the library behind it.
+ * The command {@code kv certs}, which creates certificates for development. It runs on one thread, and no other command
+ * loads this package or Bouncy Castle.
  */
 @NullMarked
 package io.lockstep.cli.certs;

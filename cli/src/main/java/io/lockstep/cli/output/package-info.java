@@ -1,6 +1,6 @@
 /**
- * Answers as text: byte for byte what etcdctl 3.5 prints for the same answer in the same format, so that scripts can
- * change over. Pure: answers in, bytes out; any thread.
+ * Formats responses. For the commands that etcdctl 3.5 has, the output is the same byte for byte, so that existing
+ * scripts keep working. The classes make no calls to a server, and every command may use them on any thread.
  */
 @NullMarked
 package io.lockstep.cli.output;

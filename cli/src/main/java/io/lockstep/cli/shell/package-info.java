@@ -1,6 +1,6 @@
 /**
- * Lines that a person types, or that a script holds: read, split into words, remembered. The only importer of JLine; knows
- * nothing of commands. Called from the one thread that reads lines; Ctrl-C comes on a thread of JLine's.
+ * The command {@code kv shell}, a prompt that runs other commands through {@code Kv}. The main thread reads lines. At a
+ * terminal each command runs on its own thread, so that Ctrl-C can interrupt it.
  */
 @NullMarked
 package io.lockstep.cli.shell;

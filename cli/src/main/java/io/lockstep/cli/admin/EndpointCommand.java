@@ -1,0 +1,215 @@
+package io.lockstep.cli.admin;
+
+import io.lockstep.api.RangeRequest;
+import io.lockstep.cli.command.ClientCommand;
+import io.lockstep.cli.command.Console;
+import io.lockstep.cli.command.Members;
+import io.lockstep.cli.command.Progress;
+import io.lockstep.cli.output.Format;
+import io.lockstep.cli.output.Printer;
+import io.lockstep.cli.output.Text;
+import io.lockstep.cli.usage.Bytes;
+import io.lockstep.cli.usage.CommandFailed;
+import io.lockstep.client.ClientException;
+import io.lockstep.client.Endpoint;
+import io.lockstep.client.KvClient;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code kv endpoint ...}: asks each server by itself, all at once. */
+public abstract sealed class EndpointCommand extends ClientCommand {
+    @Option(names = "--cluster", description = "All members of the cluster, as one of the endpoints lists them.")
+    boolean wholeCluster;
+
+    private EndpointCommand(Console console) {
+        super(console);
+    }
+
+    @Override
+    public boolean prints(Format format) {
+        return true;
+    }
+
+    /** One server's answer, or why there is none. */
+    record Answer<A>(String endpoint, @Nullable A message, String error, long tookNanos) {}
+
+    private <A> List<Answer<A>> askEach(KvClient client, Function<Endpoint, CompletableFuture<A>> question) {
+        List<CompletableFuture<Answer<A>>> answers = new ArrayList<>();
+        targets(client).forEach((name, endpoint) -> {
+            long start = System.nanoTime();
+            answers.add(question.apply(endpoint)
+                    .handle((message, error) -> new Answer<>(
+                            name, message, error == null ? "" : reason(error), System.nanoTime() - start)));
+        });
+        return answers.stream().map(CompletableFuture::join).toList();
+    }
+
+    private static String reason(Throwable error) {
+        Throwable cause = error instanceof CompletionException && error.getCause() != null ? error.getCause() : error;
+        // The line names the endpoint already.
+        String message = cause instanceof ClientException failed ? failed.reason() : cause.getMessage();
+        return message == null ? cause.getClass().getSimpleName() : message;
+    }
+
+    private Map<String, Endpoint> targets(KvClient client) {
+        return wholeCluster ? Members.of(client) : connection.endpoints(console());
+    }
+
+    private <A, R> List<R> known(List<Answer<A>> answers, BiFunction<String, A, R> row) {
+        List<R> known = new ArrayList<>();
+        for (Answer<A> answer : answers) {
+            if (answer.message() != null) {
+                known.add(row.apply(answer.endpoint(), answer.message()));
+            }
+        }
+        return known;
+    }
+
+    /** Tells of the servers that did not answer. */
+    private <A> int report(List<Answer<A>> answers, String what) {
+        int exitCode = CommandFailed.DONE;
+        for (Answer<A> answer : answers) {
+            if (answer.message() == null) {
+                console().error("cannot get the " + what + " of " + answer.endpoint() + ": " + answer.error());
+                exitCode = CommandFailed.FAILED;
+            }
+        }
+        return exitCode;
+    }
+
+    @Command(
+            name = "status",
+            description = "What each server says of itself: version, size, leader, term, index.",
+            footer = {"", "Examples:", "  kv endpoint status -w table", "  kv endpoint status --cluster"})
+    public static final class Status extends EndpointCommand {
+        private boolean tellsUpgrade;
+
+        Status(Console console) {
+            super(console);
+        }
+
+        /** All members, for a person: what {@code kv status} shows. */
+        public static Status ofCluster(Console console) {
+            Status status = new Status(console);
+            status.wholeCluster = true;
+            status.output.given = Format.table;
+            status.tellsUpgrade = true;
+            return status;
+        }
+
+        @Override
+        public int run(KvClient client, Text out) {
+            var answers = super.askEach(client, client.maintenance()::status);
+            List<Printer.EndpointStatus> known = super.known(answers, Printer.EndpointStatus::new);
+            output.printer().status(out, known);
+            if (tellsUpgrade) {
+                String upgrade = UpgradeNote.of(
+                        known.stream().map(each -> Optional.of(each.status())).toList());
+                if (!upgrade.isEmpty()) {
+                    console().note(upgrade);
+                }
+            }
+            return super.report(answers, "status");
+        }
+    }
+
+    @Command(
+            name = "defrag",
+            description = "Has each server rewrite its files so that they hold only what is live, beside its work.",
+            footer = {"", "Examples:", "  kv defrag --cluster --command-timeout 10m"})
+    static final class Defrag extends EndpointCommand {
+        Defrag(Console console) {
+            super(console);
+        }
+
+        @Override
+        public Progress progress() {
+            return Progress.of(console(), "defragmenting");
+        }
+
+        @Override
+        public int run(KvClient client, Text out) {
+            var answers = super.askEach(client, client.maintenance()::defragment);
+            int exitCode = CommandFailed.DONE;
+            for (var answer : answers) {
+                if (answer.message() != null) {
+                    out.line("Finished defragmenting etcd member[" + answer.endpoint() + "]");
+                } else {
+                    console()
+                            .error("Failed to defragment etcd member[" + answer.endpoint() + "] (" + answer.error()
+                                    + ")");
+                    exitCode = CommandFailed.FAILED;
+                }
+            }
+            return exitCode;
+        }
+    }
+
+    @Command(
+            name = "hashkv",
+            description = "A hash of the keys on each server: equal on all that are equally far.",
+            footer = {"", "Examples:", "  kv endpoint hashkv --cluster", "  kv endpoint hashkv --rev 1000"})
+    static final class HashKv extends EndpointCommand {
+        @Option(names = "--rev", paramLabel = "N", description = "Up to this revision. Default: the newest.")
+        long revision;
+
+        HashKv(Console console) {
+            super(console);
+        }
+
+        @Override
+        public int run(KvClient client, Text out) {
+            var answers = super.askEach(client, endpoint -> client.maintenance().hashKv(endpoint, revision));
+            List<Printer.EndpointHash> known = super.known(answers, Printer.EndpointHash::new);
+            output.printer().hashes(out, known);
+            return super.report(answers, "hash");
+        }
+    }
+
+    @Command(
+            name = "health",
+            description = "Whether each server can read with a quorum.",
+            footer = {"", "Examples:", "  kv endpoint health", "  kv endpoint health --cluster -w table"})
+    static final class Health extends EndpointCommand {
+        private static final RangeRequest ANY_KEY = RangeRequest.newBuilder()
+                .setKey(Bytes.of("health"))
+                .setCountOnly(true)
+                .build();
+
+        Health(Console console) {
+            super(console);
+        }
+
+        @Override
+        public int run(KvClient client, Text out) {
+            var answers = super.askEach(client, endpoint -> client.raw().range(endpoint, ANY_KEY));
+            List<Printer.EndpointHealth> results = answers.stream()
+                    .map(answer -> isHealthy(answer)
+                            ? new Printer.EndpointHealth(answer.endpoint(), true, answer.tookNanos(), "")
+                            : new Printer.EndpointHealth(answer.endpoint(), false, answer.tookNanos(), answer.error()))
+                    .toList();
+            output.printer().health(out, results);
+            long unhealthy =
+                    results.stream().filter(result -> !result.healthy()).count();
+            if (unhealthy == 0) {
+                return CommandFailed.DONE;
+            }
+            console().error(unhealthy + " of " + results.size() + " servers cannot read with a quorum");
+            return CommandFailed.FAILED;
+        }
+
+        /** Who may not read the key hears so from a server that could. */
+        private static boolean isHealthy(Answer<?> answer) {
+            return answer.message() != null || answer.error().equals("etcdserver: permission denied");
+        }
+    }
+}

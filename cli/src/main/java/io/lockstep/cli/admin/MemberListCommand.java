@@ -1,0 +1,43 @@
+package io.lockstep.cli.admin;
+
+import io.lockstep.cli.command.ClientCommand;
+import io.lockstep.cli.command.Console;
+import io.lockstep.cli.command.Waiting;
+import io.lockstep.cli.output.Format;
+import io.lockstep.cli.output.Text;
+import io.lockstep.cli.usage.CommandFailed;
+import io.lockstep.cli.usage.ConsistencyConverter;
+import io.lockstep.client.Consistency;
+import io.lockstep.client.KvClient;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+@Command(
+        name = "list",
+        description = "Who belongs to the cluster.",
+        footer = {"", "Examples:", "  kv member list", "  kv member list -w table"})
+final class MemberListCommand extends ClientCommand {
+    @Option(
+            names = "--consistency",
+            paramLabel = "KIND",
+            defaultValue = "linearizable",
+            converter = ConsistencyConverter.class,
+            completionCandidates = ConsistencyConverter.Candidates.class,
+            description = "linearizable (l), or stale (s): what the asked node knows. Default: linearizable.")
+    Consistency consistency = Consistency.linearizable();
+
+    MemberListCommand(Console console) {
+        super(console);
+    }
+
+    @Override
+    public boolean prints(Format format) {
+        return true;
+    }
+
+    @Override
+    public int run(KvClient client, Text out) {
+        output.printer().members(out, Waiting.on(client.cluster().members(consistency)));
+        return CommandFailed.DONE;
+    }
+}

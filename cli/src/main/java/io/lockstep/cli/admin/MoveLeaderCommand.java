@@ -1,0 +1,78 @@
+package io.lockstep.cli.admin;
+
+import io.lockstep.api.MoveLeaderResponse;
+import io.lockstep.api.StatusResponse;
+import io.lockstep.cli.command.ClientCommand;
+import io.lockstep.cli.command.Console;
+import io.lockstep.cli.command.Explain;
+import io.lockstep.cli.command.Waiting;
+import io.lockstep.cli.output.Format;
+import io.lockstep.cli.output.Text;
+import io.lockstep.cli.usage.CommandFailed;
+import io.lockstep.client.ClientException;
+import io.lockstep.client.Endpoint;
+import io.lockstep.client.KvClient;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "move-leader",
+        description = "Hands leadership to another member.",
+        footer = {
+            "",
+            "One of --endpoints must be the leader.",
+            "",
+            "Examples:",
+            "  kv move-leader 8e9e05c52164694d        the id that \"kv member list\" shows"
+        })
+final class MoveLeaderCommand extends ClientCommand {
+    @Parameters(index = "0", paramLabel = "MEMBER", description = "Its id, hexadecimal.")
+    String member = "";
+
+    MoveLeaderCommand(Console console) {
+        super(console);
+    }
+
+    @Override
+    public boolean prints(Format format) {
+        return format == Format.simple || format == Format.json;
+    }
+
+    @Override
+    public void check() {
+        MemberCommand.id(member);
+        output.printer().moved(console().text(), 0, 0, MoveLeaderResponse.getDefaultInstance());
+    }
+
+    @Override
+    public int run(KvClient client, Text out) {
+        List<ClientException> failures = new ArrayList<>();
+        Collection<Endpoint> endpoints = connection.endpoints(console()).values();
+        for (Endpoint endpoint : endpoints) {
+            StatusResponse status;
+            try {
+                status = Waiting.on(client.maintenance().status(endpoint));
+            } catch (ClientException failed) {
+                failures.add(failed);
+                continue;
+            }
+            long self = status.getHeader().getMemberId();
+            if (status.getLeader() == self) {
+                MoveLeaderResponse moved =
+                        Waiting.on(client.maintenance().moveLeader(endpoint, MemberCommand.id(member)));
+                output.printer().moved(out, self, MemberCommand.id(member), moved);
+                return CommandFailed.DONE;
+            }
+        }
+        if (failures.size() == endpoints.size()) {
+            throw failures.stream().filter(Explain::isRefusedCaller).findFirst().orElse(failures.get(0));
+        }
+        throw new CommandFailed(
+                "no leader endpoint given at " + connection.endpoints(console()).keySet()
+                        + (failures.isEmpty() ? "" : " (" + failures.get(0).getMessage() + ")")
+                        + ": \"kv endpoint status --cluster -w table\" shows the leader");
+    }
+}

@@ -1,0 +1,42 @@
+package io.lockstep.cli.admin;
+
+import io.grpc.Status;
+import io.lockstep.cli.command.ClientCommand;
+import io.lockstep.cli.command.Console;
+import io.lockstep.cli.command.Waiting;
+import io.lockstep.cli.output.Text;
+import io.lockstep.cli.usage.CommandFailed;
+import io.lockstep.client.ClientException;
+import io.lockstep.client.KvClient;
+import picocli.CommandLine.Command;
+
+@Command(
+        name = "finish",
+        description = "Makes an upgraded cluster use everything that its release has, such as timelines for sites.",
+        footer = {
+            "",
+            "Afterwards no member can go back to an older release. Refused until all members are upgraded.",
+            "",
+            "Examples:",
+            "  kv upgrade finish --endpoints 10.0.0.1:2379"
+        })
+final class UpgradeFinishCommand extends ClientCommand {
+    UpgradeFinishCommand(Console console) {
+        super(console);
+    }
+
+    @Override
+    public int run(KvClient client, Text out) {
+        try {
+            Waiting.on(client.sites().finishUpgrade());
+        } catch (ClientException failed) {
+            if (failed.code() == Status.Code.UNIMPLEMENTED) {
+                throw new CommandFailed(failed.endpoint() + " runs an older release, or is an etcd: upgrade all members"
+                        + " first; \"kv endpoint status --cluster\" shows their versions");
+            }
+            throw failed;
+        }
+        out.line("the upgrade is finished: members can't go back to an older release");
+        return CommandFailed.DONE;
+    }
+}

@@ -1,0 +1,80 @@
+package io.lockstep.cli.command;
+
+import io.lockstep.cli.output.NoTable;
+import io.lockstep.cli.output.Text;
+import io.lockstep.cli.usage.Bytes;
+import io.lockstep.cli.usage.CommandFailed;
+import io.lockstep.cli.usage.Misuse;
+import io.lockstep.proto.failure.Reason;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.concurrent.CancellationException;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.IExecutionExceptionHandler;
+import picocli.CommandLine.IParameterExceptionHandler;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
+
+/**
+ * Whatever goes wrong in a command as one line and an exit code. A class and not two lambdas: a lambda's interface is
+ * linked when the archive of classes is made, and picocli's are too old to be archived once linked.
+ */
+public final class ErrorLine implements IParameterExceptionHandler, IExecutionExceptionHandler {
+    private final Console console;
+
+    /** Whether the command got its words with one char per byte, as those of this module do. */
+    private final boolean ofBytes;
+
+    public ErrorLine(Console console) {
+        this(console, true);
+    }
+
+    public ErrorLine(Console console, boolean ofBytes) {
+        this.console = console;
+        this.ofBytes = ofBytes;
+    }
+
+    @Override
+    public int handleParseException(ParameterException error, String[] words) {
+        String message = ofBytes ? Bytes.text(Misuse.of(error)) : Misuse.of(error);
+        String command = error.getCommandLine().getCommandSpec().qualifiedName();
+        boolean isSentence = message.endsWith(".") || message.endsWith("?");
+        console.error(message + (isSentence ? " See" : "; see") + " \"" + command + " --help\"");
+        return CommandFailed.USAGE;
+    }
+
+    @Override
+    public int handleExecutionException(Exception error, CommandLine line, @Nullable ParseResult result) {
+        return report(error);
+    }
+
+    /** @return the exit code */
+    public int report(Exception error) {
+        if (Reason.of(error).equals(Text.LOST) && StandardStreams.isPiped(console)) {
+            return CommandFailed.UNREAD;
+        }
+        if (error instanceof CommandFailed known) {
+            console.error(String.valueOf(known.getMessage()));
+            return known.exitCode();
+        }
+        if (error instanceof CancellationException || error instanceof InterruptedException) {
+            // Who ended it knows.
+            return CommandFailed.INTERRUPTED;
+        }
+        if (error instanceof NoTable wrongFormat) {
+            console.error(String.valueOf(wrongFormat.getMessage()));
+            return CommandFailed.USAGE;
+        }
+        if (error instanceof UncheckedIOException unreadable) {
+            console.error(Reason.of(unreadable));
+            return CommandFailed.FAILED;
+        }
+        if (error instanceof IOException unreadable) {
+            console.error(Reason.of(unreadable));
+            return CommandFailed.FAILED;
+        }
+        console.error("this should not happen, please report it: " + error);
+        return CommandFailed.FAILED;
+    }
+}

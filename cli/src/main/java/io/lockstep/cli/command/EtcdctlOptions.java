@@ -1,0 +1,108 @@
+package io.lockstep.cli.command;
+
+import io.lockstep.cli.usage.BooleanConverter;
+import io.lockstep.cli.usage.Bytes;
+import io.lockstep.cli.usage.CommandFailed;
+import io.lockstep.cli.usage.DurationConverter;
+import java.time.Duration;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The remaining options that scripts give to every call of etcdctl. They are left out of the help. */
+public final class EtcdctlOptions {
+    @Option(names = "--dial-timeout", hidden = true, converter = DurationConverter.OrZero.class)
+    @Nullable
+    Duration dialTimeout;
+
+    @Option(names = "--keepalive-time", hidden = true, converter = DurationConverter.OrZero.class)
+    @Nullable
+    Duration keepAlive;
+
+    @Option(names = "--insecure-transport", hidden = true, fallbackValue = "true")
+    @Nullable
+    Boolean plainText;
+
+    @Option(names = "--insecure-skip-tls-verify", hidden = true)
+    boolean skipsVerification;
+
+    @Option(
+            names = {"-d", "--discovery-srv"},
+            hidden = true)
+    @Nullable
+    String domain;
+
+    // The rest has no effect.
+
+    @Option(names = "--keepalive-timeout", hidden = true, converter = DurationConverter.OrZero.class)
+    @Nullable
+    Duration keepAliveTimeout;
+
+    @Option(names = "--discovery-srv-name", hidden = true)
+    @Nullable
+    String service;
+
+    @Option(names = "--insecure-discovery", hidden = true)
+    boolean insecureDiscovery;
+
+    @Option(names = "--debug", hidden = true)
+    boolean debug;
+
+    @Option(names = "--max-request-bytes", hidden = true)
+    long maxRequestBytes;
+
+    @Option(names = "--max-recv-bytes", hidden = true)
+    long maxAnswerBytes;
+
+    /** What is not given here is as in the shell. */
+    public void inherit(EtcdctlOptions shell) {
+        dialTimeout = dialTimeout == null ? shell.dialTimeout : dialTimeout;
+        keepAlive = keepAlive == null ? shell.keepAlive : keepAlive;
+        plainText = plainText == null ? shell.plainText : plainText;
+        domain = domain == null ? shell.domain : domain;
+    }
+
+    /** etcdctl grants this time in addition to that of the command. Here one timeout covers both. */
+    Duration dialTimeout(Console console) {
+        Duration given = dialTimeout;
+        if (given != null) {
+            return given;
+        }
+        return Variables.has(console, "DIAL_TIMEOUT")
+                ? Variables.read(console, "DIAL_TIMEOUT", new DurationConverter.OrZero())
+                : Duration.ZERO;
+    }
+
+    /** @param least servers close a connection that is tested more often */
+    Duration keepAlive(Duration least) {
+        Duration given = keepAlive;
+        return given == null || given.compareTo(least) < 0 ? least : given;
+    }
+
+    /** Whether an endpoint without a scheme uses TLS, even if no certificate is named. */
+    boolean wantsTls(Console console) {
+        Boolean given = plainText;
+        if (given != null) {
+            return !given;
+        }
+        return Variables.has(console, "INSECURE_TRANSPORT")
+                && !Variables.read(console, "INSECURE_TRANSPORT", new BooleanConverter());
+    }
+
+    /** Passing over a domain would send the command to another cluster. */
+    void requireNoDomain(Console console) {
+        Optional<String> named =
+                domain != null ? Optional.of(Bytes.text(domain)) : console.environment("ETCDCTL_DISCOVERY_SRV");
+        if (named.isPresent() && !named.get().isEmpty()) {
+            throw CommandFailed.usage("kv does not look up the members of \"" + named.get()
+                    + "\" in DNS (--discovery-srv): name them with --endpoints");
+        }
+    }
+
+    void warn(Console console) {
+        if (skipsVerification) {
+            console.note("kv: --insecure-skip-tls-verify has no effect: the server's certificate is always checked, so"
+                    + " name it or its CA with --cacert");
+        }
+    }
+}

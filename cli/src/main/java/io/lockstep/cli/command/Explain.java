@@ -1,0 +1,125 @@
+package io.lockstep.cli.command;
+
+import io.grpc.Status;
+import io.lockstep.client.ClientException;
+import io.lockstep.client.UnknownOutcome;
+import java.util.List;
+
+/** A failed call in one line: what was wrong, whether something happened, what to do. */
+public final class Explain {
+    private static final String NO_SPACE = "etcdserver: mvcc: database space exceeded";
+
+    /** The alerts of TLS with which a server refuses the client's certificate, or the lack of one. */
+    private static final String CERTIFICATE_ALERT =
+            "(?i).*alert:?[ _](bad_certificate|certificate_\\w+|unknown_ca|unsupported_certificate).*";
+
+    private Explain() {}
+
+    /** @param loggedIn whether the call was a user's, who got a token first */
+    public static String failure(ClientException failed, boolean loggedIn) {
+        if (isNoSpace(failed)) {
+            // The client counts this outcome as unknown, because etcd applies the very write that crosses its quota.
+            return NO_SPACE + "; the alarm NOSPACE blocks writes (\"kv alarm list\" names the member): free some space"
+                    + " with \"kv compact REVISION --physical\" and \"kv defrag --cluster\", then run \"kv alarm disarm\"";
+        }
+        if (failed instanceof UnknownOutcome) {
+            return line(failed.reason()) + " (" + failed.endpoint()
+                    + "); the write may or may not have happened, or may yet: read the key before you repeat it";
+        }
+        if (failed.code() == Status.Code.UNIMPLEMENTED && failed.reason().contains("lockstep.site.")) {
+            return failed.endpoint()
+                    + " is an etcd or Lockstep 0.1.0, which knows nothing of sites: send the command to"
+                    + " its standby with --endpoints; to list its changes, use \"kv site lost --since REVISION\"";
+        }
+        String advice = advice(failed, loggedIn);
+        String what = text(failed) + away(failed.made());
+        return advice.isEmpty() ? what : what + "; " + advice;
+    }
+
+    /** For a command that has had answers before, so its endpoints and certificates are right. */
+    public static String midway(ClientException failed, boolean loggedIn) {
+        return failed.code() == Status.Code.UNAVAILABLE && !isOfServer(text(failed))
+                ? text(failed) + "; see \"kv endpoint status\", then run the command again"
+                : failure(failed, loggedIn);
+    }
+
+    public static boolean isNoSpace(ClientException failed) {
+        return failed.reason().equals(NO_SPACE);
+    }
+
+    /** A wrong password, a missing one or a missing permission: every member would answer the same. */
+    public static boolean isRefusedCaller(ClientException failed) {
+        return switch (failed.code()) {
+            case INVALID_ARGUMENT, PERMISSION_DENIED, UNAUTHENTICATED -> true;
+            default -> false;
+        };
+    }
+
+    /** Who else was tried, where the error is the word of one that answered. */
+    private static String away(ClientException.Attempts made) {
+        List<String> away = made.unreachable();
+        if (away.isEmpty() || away.contains(made.endpoint())) {
+            return "";
+        }
+        return ": " + away.size() + " of " + made.endpoints() + " endpoints cannot be reached ("
+                + String.join(", ", away) + ")";
+    }
+
+    private static boolean isOfServer(String text) {
+        return text.startsWith("etcdserver: ") || text.startsWith("lockstep: ");
+    }
+
+    private static boolean isWithoutQuorum(String text) {
+        return text.equals("etcdserver: no leader") || text.startsWith("etcdserver: request timed out");
+    }
+
+    private static String text(ClientException failed) {
+        String message = failed.getMessage();
+        return message == null ? failed.code().toString() : line(message);
+    }
+
+    private static String line(String text) {
+        return text.replace('\n', ' ');
+    }
+
+    private static String advice(ClientException failed, boolean loggedIn) {
+        String text = text(failed);
+        if (text.contains("Connection refused")) {
+            return failed.made().unreachable().size() < failed.made().endpoints()
+                    ? "nothing was sent: see \"kv endpoint status\" for the others"
+                    : "nothing was sent: start a cluster with \"kv up\", or say where it is with --endpoints";
+        }
+        if (text.matches(CERTIFICATE_ALERT)) {
+            return "the server wants a client certificate from an authority that it trusts: check --cert and --key, and"
+                    + " the server's log";
+        }
+        if (text.contains("alert: handshake_failure")) { // all that TLS 1.2 says
+            return "the server may want a client certificate from an authority that it trusts: check --cert and --key,"
+                    + " and the server's log";
+        }
+        if (failed.code() == Status.Code.UNAVAILABLE && !isOfServer(text)) {
+            return "check --endpoints, and TLS (https:// and --cacert) if it has it";
+        }
+        if (isWithoutQuorum(text)) {
+            return "nothing was changed: a majority of the members must run (see \"kv endpoint status\");"
+                    + (loggedIn
+                            ? " \"kv get --consistency stale\" needs none, but a log-in does unless members have"
+                                    + " --auth-token jwt"
+                            : " \"kv get --consistency stale\" reads without one");
+        }
+        if (failed.code() == Status.Code.DEADLINE_EXCEEDED) {
+            return "see \"kv endpoint health\", or give more time with --command-timeout";
+        }
+        if (text.equals("etcdserver: corrupt cluster")) {
+            return "the alarm CORRUPT blocks this: replace the member that \"kv alarm list\" names, then run \"kv alarm"
+                    + " disarm\"";
+        }
+        if (text.endsWith("required revision has been compacted")) {
+            return "that revision is forgotten: ask for a newer one with --rev";
+        }
+        if (text.endsWith("required revision is a future revision")) {
+            return "the store is not that far yet: ask for an older one with --rev";
+        }
+        return "";
+    }
+}

@@ -1,0 +1,103 @@
+package io.lockstep.cli.command;
+
+import io.lockstep.cli.input.Words;
+import io.lockstep.cli.usage.CommandFailed;
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/**
+ * One of the clusters on this machine, by its short name. The first one, {@code a}, lives in the folder itself, each other one
+ * in a folder of its own below.
+ *
+ * @param root the folder of the first one
+ * @param folder how a person names that folder with {@code --dir}; empty if it is the default
+ */
+public record LocalSite(Path root, String name, String folder) {
+    public static final String FIRST = "a";
+    /** Of the other sites, in the first one's. */
+    public static final String FOLDER = "sites";
+
+    private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9-]{0,19}");
+
+    public LocalSite(Path root, String name) {
+        this(root, name, "");
+    }
+
+    /** Another site in the same folder. */
+    public LocalSite withName(String other) {
+        return new LocalSite(root, other, folder);
+    }
+
+    /** @throws CommandFailed if a site can't have this name */
+    public static LocalSite named(Path root, String name) {
+        if (!NAME.matcher(name).matches()) {
+            throw CommandFailed.usage("--site is \"" + name
+                    + "\"; a site's name has 1 to 20 letters, digits and dashes, and begins with no dash");
+        }
+        return new LocalSite(root, name);
+    }
+
+    /** Those that have a cluster, the first one first, the others by name. */
+    public static List<LocalSite> all(Path root) throws IOException {
+        List<LocalSite> sites = new ArrayList<>();
+        Path others = root.resolve(FOLDER);
+        if (Files.isDirectory(others)) {
+            try (DirectoryStream<Path> folders = Files.newDirectoryStream(others)) {
+                folders.forEach(folder ->
+                        sites.add(new LocalSite(root, folder.getFileName().toString())));
+            }
+        }
+        sites.sort((one, other) -> one.name.compareTo(other.name));
+        sites.add(0, new LocalSite(root, FIRST));
+        sites.removeIf(site -> !Files.exists(site.directory().resolve(ClusterFile.FILE)));
+        return sites;
+    }
+
+    public boolean isFirst() {
+        return name.equals(FIRST);
+    }
+
+    public Path directory() {
+        return isFirst() ? root : root.resolve(FOLDER).resolve(name);
+    }
+
+    /** What its cluster is made of. */
+    public ClusterFile cluster() throws IOException {
+        return ClusterFile.read(directory())
+                .orElseThrow(() -> new CommandFailed("there is no local cluster in " + directory() + ": make one with "
+                        + command("up") + ", or say where with --dir"));
+    }
+
+    /** How a person types a command of the local cluster for this site. */
+    public String typed(String words) {
+        return "kv " + words + (folder.isEmpty() ? "" : " --dir " + Words.escape(folder))
+                + (isFirst() ? "" : " --site " + name);
+    }
+
+    /** How a person types a client's command for this site. Those know no folder, and a variable may name another cluster. */
+    public String typedCall(String words, Console console) throws IOException {
+        if (!folder.isEmpty()) {
+            return "kv " + words + " --endpoints " + String.join(",", cluster().endpoints());
+        }
+        boolean isDefault = isFirst()
+                && console.shared().isEmpty()
+                && console.environment("LOCKSTEP_ENDPOINTS", "ETCDCTL_ENDPOINTS")
+                        .isEmpty();
+        return "kv " + words + (isDefault ? "" : " --site " + name);
+    }
+
+    /** The command that removes only this site, in quotes. Without a name it would remove all. */
+    public String removal() throws IOException {
+        return command(isFirst() && all(root).size() > 1 ? "down --wipe --site " + name : "down --wipe");
+    }
+
+    /** As {@link #typed}, in quotes. */
+    public String command(String words) {
+        return '"' + typed(words) + '"';
+    }
+}

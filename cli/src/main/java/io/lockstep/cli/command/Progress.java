@@ -1,0 +1,150 @@
+package io.lockstep.cli.command;
+
+import io.lockstep.cli.output.Go;
+import java.io.FilterOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.Locale;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Shows on a terminal what a command is doing, and how far it is: {@code saving the backup: 12 MB of 63 MB (19%), 3 s}. The
+ * line appears after a second, and closing erases it. Without a {@link StatusLine}, as in a pipe, nothing is written.
+ *
+ * <p>Reports cost one allocation, and may come from any thread. Of nested ones, the innermost is shown.
+ */
+public final class Progress implements AutoCloseable, Runnable {
+    private static final long FIRST_MILLIS = 1000;
+    private static final long EVERY_MILLIS = 200;
+
+    /** @param unit "keys"; empty for bytes */
+    private record Amount(long done, long total, String unit) {
+        String text() {
+            String share = total <= 0 ? "" : " (" + (int) (100.0 * Math.min(done, total) / total) + "%)";
+            String numbers = total <= 0 ? number(done) : number(done) + " of " + number(total);
+            return numbers + (unit.isEmpty() ? "" : " " + unit) + share;
+        }
+
+        private String number(long value) {
+            return unit.isEmpty() ? Go.size(value) : String.format(Locale.ROOT, "%,d", value);
+        }
+    }
+
+    private final @Nullable StatusLine line;
+    private final long beginNanos = System.nanoTime();
+    private @Nullable Thread drawer;
+    // Written by the threads that work, read by the drawer.
+    private volatile String step;
+    private volatile @Nullable Amount amount;
+
+    private Progress(@Nullable StatusLine line, String step) {
+        this.line = line;
+        this.step = step;
+    }
+
+    /** @param step what happens now: "saving the backup" */
+    public static Progress of(Console console, String step) {
+        if (!(console.err() instanceof StatusLine line)) {
+            return new Progress(null, step);
+        }
+        Progress progress = new Progress(line, step);
+        line.begin(progress);
+        Thread drawer = new Thread(progress, "kv-progress");
+        drawer.setDaemon(true);
+        drawer.start();
+        progress.drawer = drawer;
+        return progress;
+    }
+
+    /** Shows nothing until it is closed: a person types, or the command runs for as long as the user likes. */
+    public static Progress paused(Console console) {
+        Progress pause = new Progress(console.err() instanceof StatusLine line ? line : null, "");
+        if (pause.line != null) {
+            pause.line.begin(pause);
+        }
+        return pause;
+    }
+
+    /** The next step begins, and has no numbers yet. */
+    public void step(String next) {
+        amount = null;
+        step = next;
+    }
+
+    /** @param total 0 if it is not known */
+    public void bytes(long done, long total) {
+        amount = new Amount(done, total, "");
+    }
+
+    /**
+     * @param total 0 if it is not known
+     * @param unit in the plural: "keys"
+     */
+    public void count(long done, long total, String unit) {
+        amount = new Amount(done, total, unit);
+    }
+
+    /** The same stream, which reports the bytes that are written to it. */
+    public Counted counting(OutputStream out) {
+        return new Counted(out);
+    }
+
+    /** Used by one thread. */
+    public final class Counted extends FilterOutputStream {
+        private long written;
+        private long total;
+
+        private Counted(OutputStream out) {
+            super(out);
+        }
+
+        /** So many bytes are still to come. */
+        public void remaining(long left) {
+            total = written + left;
+            bytes(written, total);
+        }
+
+        @Override
+        public void write(int one) throws IOException {
+            out.write(one);
+            written++;
+        }
+
+        @Override
+        public void write(byte[] bytes, int from, int length) throws IOException {
+            out.write(bytes, from, length);
+            written += length;
+            bytes(written, total);
+        }
+    }
+
+    String text(long seconds) {
+        Amount now = amount;
+        return step + (now == null ? "" : ": " + now.text()) + ", " + seconds + " s";
+    }
+
+    /** The drawer's loop. Not a lambda, which would cost each command's start. */
+    @Override
+    public void run() {
+        try {
+            Thread.sleep(FIRST_MILLIS);
+            while (line != null) {
+                line.draw(this, text(TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - beginNanos)));
+                Thread.sleep(EVERY_MILLIS);
+            }
+        } catch (InterruptedException closed) {
+            // The line is erased already.
+        }
+    }
+
+    @Override
+    public void close() {
+        if (line != null) {
+            line.end(this);
+        }
+        if (drawer != null) {
+            drawer.interrupt();
+        }
+    }
+}

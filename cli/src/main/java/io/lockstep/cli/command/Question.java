@@ -1,0 +1,25 @@
+package io.lockstep.cli.command;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Locale;
+
+/** Asks a person before something that can't be undone. */
+public final class Question {
+    private Question() {}
+
+    /** Whether the answer was yes. Where no terminal is, nobody is asked: a script means what it says. */
+    public static boolean isAgreed(String question, Console console) {
+        if (!console.isTyped()) {
+            return true;
+        }
+        console.err().print(question + " [y/N] ");
+        console.err().flush();
+        try (Progress unused = Progress.paused(console)) {
+            String answer = console.lines().next("").orElse("").strip().toLowerCase(Locale.ROOT);
+            return answer.equals("y") || answer.equals("yes");
+        } catch (IOException unreadable) {
+            throw new UncheckedIOException("cannot read the answer", unreadable);
+        }
+    }
+}

@@ -1,0 +1,95 @@
+package io.lockstep.cli.command;
+
+import io.lockstep.cli.output.Shown;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+import java.util.Deque;
+
+/**
+ * Standard error on a terminal, whose last line may show a {@link Progress}. Any other output erases that line first, so a
+ * command prints as it always does. The command's thread prints and the thread of a progress draws, hence synchronized.
+ */
+public final class StatusLine extends PrintStream {
+    private static final String ERASE = "\r\u001b[K";
+    // A line that wrapped could not be erased.
+    private static final String NO_WRAP = "\u001b[?7l";
+    private static final String WRAP = "\u001b[?7h";
+
+    private final PrintStream terminal;
+    /** The newest first. Only that one is drawn. */
+    private final Deque<Progress> running = new ArrayDeque<>();
+
+    private boolean isDrawn;
+    /** Other output has begun a line, which drawing would overwrite. */
+    private boolean isInLine;
+
+    public StatusLine(PrintStream terminal) {
+        super(terminal, true, StandardCharsets.UTF_8);
+        this.terminal = terminal;
+    }
+
+    /** Another stream to the same terminal, which erases the line too. */
+    public PrintStream sharedWith(PrintStream other) {
+        return new PrintStream(other, true, StandardCharsets.UTF_8) {
+            @Override
+            public void write(int one) {
+                write(new byte[] {(byte) one}, 0, 1);
+            }
+
+            @Override
+            public void write(byte[] bytes, int from, int length) {
+                pass(other, bytes, from, length);
+            }
+        };
+    }
+
+    @Override
+    public void write(int one) {
+        write(new byte[] {(byte) one}, 0, 1);
+    }
+
+    @Override
+    public void write(byte[] bytes, int from, int length) {
+        pass(terminal, bytes, from, length);
+    }
+
+    private synchronized void pass(PrintStream to, byte[] bytes, int from, int length) {
+        if (length > 0) {
+            erase();
+            to.write(bytes, from, length);
+            to.flush();
+            isInLine = bytes[from + length - 1] != '\n';
+        }
+    }
+
+    synchronized void begin(Progress progress) {
+        erase();
+        running.push(progress);
+    }
+
+    synchronized void draw(Progress progress, String text) {
+        if (running.peek() == progress && !isInLine) {
+            send(ERASE + NO_WRAP + Shown.line(text) + WRAP);
+            isDrawn = true;
+        }
+    }
+
+    synchronized void end(Progress progress) {
+        running.remove(progress);
+        isInLine = false; // the answer to a prompt ends its line, and does not pass through here
+        erase();
+    }
+
+    private void erase() {
+        if (isDrawn) {
+            send(ERASE);
+            isDrawn = false;
+        }
+    }
+
+    private void send(String text) {
+        terminal.writeBytes(text.getBytes(StandardCharsets.UTF_8));
+        terminal.flush();
+    }
+}

@@ -1,0 +1,73 @@
+package io.lockstep.cli.command;
+
+import io.lockstep.cli.usage.Bytes;
+import io.lockstep.cli.usage.CommandFailed;
+import io.lockstep.cli.usage.Suggestion;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeSet;
+import picocli.CommandLine.ITypeConverter;
+
+/** The variables that stand in for options. */
+public final class Variables {
+    private static final List<String> PREFIXES = List.of("LOCKSTEP_", "ETCDCTL_");
+    private static final List<String> KNOWN = List.of(
+            "ENDPOINTS",
+            "USER",
+            "PASSWORD",
+            "CACERT",
+            "CERT",
+            "KEY",
+            "WRITE_OUT",
+            "COMMAND_TIMEOUT",
+            "DIAL_TIMEOUT",
+            "INSECURE_TRANSPORT");
+
+    /** Shorter names are too like others that platforms and etcdctl have: PORT, HEX. */
+    private static final int SHORTEST = 5;
+
+    private Variables() {}
+
+    /**
+     * Whether {@code LOCKSTEP_NAME} or {@code ETCDCTL_NAME} is set. It is asked before {@link #read}, so that a plain command
+     * loads no converter, and with it no class of picocli.
+     */
+    static boolean has(Console console, String name) {
+        return console.environment("LOCKSTEP_".concat(name), "ETCDCTL_".concat(name))
+                .isPresent();
+    }
+
+    static <T> T read(Console console, String name, ITypeConverter<T> converter) {
+        String variable = (console.environment("LOCKSTEP_" + name).isPresent() ? "LOCKSTEP_" : "ETCDCTL_") + name;
+        String value = console.environment(variable).orElseThrow();
+        try {
+            return converter.convert(Bytes.ofText(value));
+        } catch (Exception wrong) {
+            throw CommandFailed.usage(variable + " \"" + value + "\" " + wrong.getMessage());
+        }
+    }
+
+    /** Says which variable has no effect, if it looks like one that has. Loops, as lambdas cost each command's start. */
+    public static void check(Console console) {
+        for (String name : new TreeSet<>(console.environment().keySet())) {
+            for (String prefix : PREFIXES) {
+                if (name.startsWith(prefix)
+                        && name.length() >= prefix.length() + SHORTEST
+                        && !KNOWN.contains(name.substring(prefix.length()))) {
+                    check(prefix, name, console);
+                }
+            }
+        }
+    }
+
+    private static void check(String prefix, String name, Console console) {
+        List<String> known = new ArrayList<>();
+        for (String each : KNOWN) {
+            known.add(prefix.concat(each));
+        }
+        String meant = Suggestion.of(name, known);
+        if (!meant.isEmpty()) {
+            console.note("kv: " + name + " has no effect" + meant);
+        }
+    }
+}

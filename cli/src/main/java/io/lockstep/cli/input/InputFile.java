@@ -1,0 +1,55 @@
+package io.lockstep.cli.input;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+
+/** Input that is read twice. What is no file, such as a pipe, is first copied into a private temporary file without a name. */
+public final class InputFile implements AutoCloseable {
+    private final FileChannel channel;
+
+    private InputFile(FileChannel channel) {
+        this.channel = channel;
+    }
+
+    public static InputFile of(Path path) throws IOException {
+        if (Files.isRegularFile(path)) {
+            return new InputFile(FileChannel.open(path));
+        }
+        if (Files.isDirectory(path)) {
+            throw new IOException(path + " is a folder");
+        }
+        try (InputStream in = Files.newInputStream(path)) {
+            return copyOf(in);
+        }
+    }
+
+    public static InputFile copyOf(InputStream in) throws IOException {
+        FileChannel copy = FileChannel.open(
+                Files.createTempFile("kv-input", ""),
+                StandardOpenOption.READ,
+                StandardOpenOption.WRITE,
+                StandardOpenOption.DELETE_ON_CLOSE);
+        try {
+            in.transferTo(Channels.newOutputStream(copy));
+            return new InputFile(copy);
+        } catch (IOException | RuntimeException failed) {
+            copy.close();
+            throw failed;
+        }
+    }
+
+    /** Not to be closed. */
+    public InputStream fromStart() throws IOException {
+        return Channels.newInputStream(channel.position(0));
+    }
+
+    @Override
+    public void close() throws IOException {
+        channel.close();
+    }
+}

@@ -1,0 +1,57 @@
+package io.lockstep.cli.keys;
+
+import com.google.protobuf.ByteString;
+import io.lockstep.cli.command.Progress;
+import io.lockstep.cli.input.JsonFields;
+import io.lockstep.cli.output.ExportedKey;
+import io.lockstep.cli.output.Go;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * What a first pass over a whole file has found. That pass keeps the keys in memory, to find one that is there twice, but not
+ * the values.
+ *
+ * @param largest the key that needs the largest request; empty if the file has no keys
+ */
+record CheckedExport(long keys, long leased, Optional<ExportedKey> largest, int largestLine) {
+    private static final long MAX_KEY_MEMORY = Runtime.getRuntime().maxMemory() / 2;
+    private static final int MEMORY_PER_KEY = 120;
+
+    /** @throws IllegalArgumentException with the line and what is wrong with it */
+    static CheckedExport of(ExportReader reader, Progress progress) {
+        try {
+            return read(reader, progress);
+        } catch (IllegalArgumentException wrong) {
+            throw new IllegalArgumentException("line " + reader.line() + ": " + wrong.getMessage(), wrong);
+        }
+    }
+
+    private static CheckedExport read(ExportReader reader, Progress progress) {
+        Map<ByteString, Integer> lines = new HashMap<>();
+        long memory = 0;
+        long leased = 0;
+        Optional<ExportedKey> largest = Optional.empty();
+        int largestLine = 0;
+        for (Optional<ExportedKey> next = reader.next(); next.isPresent(); next = reader.next()) {
+            ExportedKey key = next.get();
+            // A copy, since a renamed key holds on to its parts.
+            Integer earlier = lines.put(ByteString.copyFrom(key.key().toByteArray()), reader.line());
+            if (earlier != null) {
+                throw new IllegalArgumentException(
+                        "the key " + Go.quote(key.key()) + " is in line " + earlier + " too");
+            }
+            memory += key.key().size() + MEMORY_PER_KEY;
+            JsonFields.require(
+                    memory <= MAX_KEY_MEMORY, "more keys don't fit into memory: divide the file, as split -l does");
+            leased += key.lease() == 0 ? 0 : 1;
+            if (largest.isEmpty() || key.size() > largest.get().size()) {
+                largest = next;
+                largestLine = reader.line();
+            }
+            progress.count(lines.size(), 0, "keys");
+        }
+        return new CheckedExport(lines.size(), leased, largest, largestLine);
+    }
+}

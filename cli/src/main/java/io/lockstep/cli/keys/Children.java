@@ -1,0 +1,82 @@
+package io.lockstep.cli.keys;
+
+import com.google.protobuf.ByteString;
+import io.lockstep.api.RangeResponse;
+import io.lockstep.api.mvcc.KeyValue;
+import io.lockstep.cli.scan.KeyPages;
+import io.lockstep.client.KeyRange;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Finds the children of a prefix, without reading the keys below them.
+ *
+ * <p>A page that ends in {@code a/b/1} continues at {@code a/b0}, the first key after all that begin with {@code a/b/}. A page
+ * is twice as long as the number of children in the one before. So a flat list is read in long pages, a large subtree costs
+ * one short page, and about two keys are read for each child, however many there are.
+ *
+ * <p>Pure: makes no calls.
+ */
+final class Children {
+    private static final int FIRST_PAGE = 16;
+    private static final int LARGEST_PAGE = 4096;
+
+    /** @param isPrefix whether it ends with the separator, and stands for all keys that begin with it */
+    record Child(ByteString name, boolean isPrefix) {}
+
+    private final int prefixBytes;
+    private final String separator;
+    private final ByteString end;
+    private ByteString from;
+    private int limit = FIRST_PAGE;
+    private boolean isComplete;
+
+    /** @param separator one char per byte; not empty */
+    Children(ByteString prefix, String separator) {
+        KeyRange all = KeyRange.prefix(prefix);
+        this.prefixBytes = prefix.size();
+        this.separator = separator;
+        this.from = all.key();
+        this.end = all.end();
+    }
+
+    boolean isComplete() {
+        return isComplete;
+    }
+
+    /** What to read next. */
+    KeyRange range() {
+        return KeyRange.between(from, end);
+    }
+
+    int limit() {
+        return limit;
+    }
+
+    /** The children in the answer to that read. */
+    List<Child> onPage(RangeResponse page) {
+        List<Child> found = new ArrayList<>();
+        for (KeyValue key : page.getKvsList()) {
+            Child child = childOf(key.getKey());
+            if (found.isEmpty() || !found.get(found.size() - 1).equals(child)) {
+                found.add(child);
+            }
+        }
+        isComplete = !page.getMore() || found.isEmpty();
+        if (!isComplete) {
+            Child last = found.get(found.size() - 1);
+            from = last.isPrefix()
+                    ? KeyRange.prefix(last.name()).end()
+                    : last.name().concat(KeyPages.ZERO);
+            isComplete = from.equals(end);
+            limit = Math.min(2 * found.size(), LARGEST_PAGE);
+        }
+        return found;
+    }
+
+    private Child childOf(ByteString key) {
+        int at = key.toString(StandardCharsets.ISO_8859_1).indexOf(separator, prefixBytes);
+        return at < 0 ? new Child(key, false) : new Child(key.substring(0, at + separator.length()), true);
+    }
+}

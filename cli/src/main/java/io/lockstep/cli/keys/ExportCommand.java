@@ -1,0 +1,138 @@
+package io.lockstep.cli.keys;
+
+import io.lockstep.api.LeaseTimeToLiveResponse;
+import io.lockstep.api.RangeResponse;
+import io.lockstep.api.mvcc.KeyValue;
+import io.lockstep.cli.command.ClientCommand;
+import io.lockstep.cli.command.Console;
+import io.lockstep.cli.command.OutputFile;
+import io.lockstep.cli.command.Progress;
+import io.lockstep.cli.command.Waiting;
+import io.lockstep.cli.output.ExportedKey;
+import io.lockstep.cli.output.SitePrinter;
+import io.lockstep.cli.output.Text;
+import io.lockstep.cli.scan.KeyPages;
+import io.lockstep.cli.scan.LeaseLookup;
+import io.lockstep.cli.usage.Bytes;
+import io.lockstep.cli.usage.CommandFailed;
+import io.lockstep.client.ClientException;
+import io.lockstep.client.KeyRange;
+import io.lockstep.client.KvClient;
+import io.lockstep.proto.failure.Reason;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "export",
+        description = "Writes the keys with a prefix as JSON lines, all as of one revision.",
+        footer = {
+            "",
+            "A line is {\"key\":\"a\",\"value\":\"1\"}. Bytes that are not text are in \"key_base64\" or \"value_base64\". A key with a",
+            "lease also has \"lease\" and \"ttl\". History, users and roles are only in a backup: see \"kv snapshot save\".",
+            "",
+            "Examples:",
+            "  kv export app/ app.jsonl               the file is replaced once the export is complete",
+            "  kv export \"\" > all.jsonl               all keys",
+            "  kv export app/ --rev 1200 | kv import  writes back what the keys held at revision 1200"
+        })
+final class ExportCommand extends ClientCommand {
+    @Parameters(index = "0", paramLabel = "PREFIX", description = "Of the keys; \"\" for all.")
+    String prefix = "";
+
+    @Parameters(index = "1", arity = "0..1", paramLabel = "FILE", description = "Default: standard output.")
+    String file = "-";
+
+    @Mixin
+    ReadOptions read = new ReadOptions();
+
+    /** Users of get type it out of habit. */
+    @Option(names = "--prefix", hidden = true)
+    boolean isPrefix;
+
+    ExportCommand(Console console) {
+        super(console);
+    }
+
+    @Override
+    public void check() {
+        read.check();
+    }
+
+    @Override
+    public int run(KvClient client, Text out) {
+        KeyRange range = KeyRange.prefix(Bytes.of(prefix));
+        RangeResponse counted = Waiting.on(
+                client.raw().range(read.first(range).setCountOnly(true).build()));
+        long revision = read.revisionOf(counted);
+        OutputFile target = OutputFile.ofText(Bytes.text(file), console());
+        if (counted.getCount() == 0 && target.hasContent()) {
+            throw new CommandFailed("no key has the prefix " + Bytes.quoted(prefix) + ", so " + Bytes.text(file)
+                    + " stays as it is: check the prefix, or delete the file");
+        }
+        try {
+            target.write(stream -> write(client, new KeyPages(client, revision, range), counted.getCount(), stream));
+        } catch (ClientException failed) {
+            throw ReadOptions.incomplete(
+                    "export", failed, connection.who(console()).isPresent());
+        } catch (IOException failed) {
+            throw target.isStandardOutput()
+                    ? new UncheckedIOException(failed)
+                    : new CommandFailed("nothing was exported: " + Reason.of(failed));
+        }
+        if (!target.isStandardOutput()) {
+            out.line("exported " + SitePrinter.number(counted.getCount()) + " keys at revision " + revision + " to "
+                    + Bytes.text(file));
+        }
+        if (counted.getCount() == 0) {
+            console().note("no key has the prefix " + Bytes.quoted(prefix));
+        }
+        return CommandFailed.DONE;
+    }
+
+    private void write(KvClient client, KeyPages pages, long total, OutputStream stream) throws IOException {
+        try (Progress progress = Progress.of(console(), "exporting")) {
+            long done = 0;
+            for (List<KeyValue> page = pages.next(); !page.isEmpty(); page = pages.next()) {
+                lines(client, page).writeTo(stream);
+                done += page.size();
+                progress.count(done, total, "keys");
+            }
+        } catch (ClientException failed) {
+            // An import behind a pipe sees no exit code.
+            stream.write(("{\"" + ExportReader.INCOMPLETE + "\":\"the export has failed\"}\n")
+                    .getBytes(StandardCharsets.UTF_8));
+            stream.flush();
+            throw failed;
+        }
+    }
+
+    private Text lines(KvClient client, List<KeyValue> page) {
+        Map<Long, LeaseTimeToLiveResponse> leases = LeaseLookup.of(
+                client,
+                page.stream()
+                        .map(KeyValue::getLease)
+                        .filter(id -> id != 0)
+                        .distinct()
+                        .toList());
+        Text lines = console().text();
+        for (KeyValue key : page) {
+            // A lease that has ended since the revision has no TTL any more, and gets the shortest.
+            long ttl = key.getLease() == 0
+                    ? 0
+                    : Math.max(
+                            1,
+                            Objects.requireNonNull(leases.get(key.getLease())).getGrantedTTL());
+            new ExportedKey(key.getKey(), key.getValue(), key.getLease(), ttl).print(lines);
+        }
+        return lines;
+    }
+}

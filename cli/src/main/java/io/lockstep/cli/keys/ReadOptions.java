@@ -1,0 +1,55 @@
+package io.lockstep.cli.keys;
+
+import io.grpc.Status;
+import io.lockstep.api.RangeRequest;
+import io.lockstep.api.RangeResponse;
+import io.lockstep.cli.command.Explain;
+import io.lockstep.cli.usage.CommandFailed;
+import io.lockstep.cli.usage.ConsistencyConverter;
+import io.lockstep.client.ClientException;
+import io.lockstep.client.Consistency;
+import io.lockstep.client.KeyRange;
+import picocli.CommandLine.Option;
+
+/** How a command begins that reads one revision in several calls. */
+final class ReadOptions {
+    @Option(names = "--rev", paramLabel = "N", description = "As of this revision. Default: the newest.")
+    long revision;
+
+    @Option(
+            names = "--consistency",
+            paramLabel = "KIND",
+            converter = ConsistencyConverter.class,
+            completionCandidates = ConsistencyConverter.Candidates.class,
+            description = "linearizable, bounded:500ms, revision:42 or stale, as for get. Default: linearizable.")
+    Consistency consistency = Consistency.linearizable();
+
+    void check() {
+        if (revision < 0) {
+            throw CommandFailed.usage("--rev is " + revision + "; it must be a revision");
+        }
+    }
+
+    /** The first read. */
+    RangeRequest.Builder first(KeyRange range) {
+        RangeRequest.Builder request = RangeRequest.newBuilder()
+                .setKey(range.key())
+                .setRangeEnd(range.end())
+                .setRevision(revision);
+        consistency.applyTo(request);
+        return request;
+    }
+
+    /** The revision that the first read has seen. A header has the newest one, also if an older one was read. */
+    long revisionOf(RangeResponse first) {
+        return revision > 0 ? revision : first.getHeader().getRevision();
+    }
+
+    /** A later read at that revision failed. */
+    static CommandFailed incomplete(String what, ClientException failed, boolean loggedIn) {
+        return new CommandFailed("the " + what + " is incomplete: "
+                + (failed.code() == Status.Code.OUT_OF_RANGE
+                        ? "the cluster compacted its history while it was read; run the command again"
+                        : Explain.midway(failed, loggedIn)));
+    }
+}

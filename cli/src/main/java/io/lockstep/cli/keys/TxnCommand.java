@@ -1,0 +1,62 @@
+package io.lockstep.cli.keys;
+
+import io.lockstep.api.TxnRequest;
+import io.lockstep.cli.command.ClientCommand;
+import io.lockstep.cli.command.Console;
+import io.lockstep.cli.command.Progress;
+import io.lockstep.cli.command.Waiting;
+import io.lockstep.cli.output.Text;
+import io.lockstep.cli.usage.CommandFailed;
+import io.lockstep.client.KvClient;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+@Command(
+        name = "txn",
+        description = "Runs a transaction that is read from standard input.",
+        footer = {
+            "",
+            "Three sections, each ended by a blank line: conditions; requests if all hold; requests if not.",
+            "Conditions: value, version, create, mod or lease, of a key, then = != < >. Requests: get, put, del with",
+            "their options. Input that is empty, is cut off or has a fourth section is refused, and nothing is run.",
+            "",
+            "Examples:",
+            "  kv txn <<END",
+            "  mod(\"greeting\") > \"0\"",
+            "",
+            "  put greeting \"hello again\"",
+            "",
+            "  put greeting hello",
+            "",
+            "  END",
+            "  kv txn -i                              asks for the sections one by one"
+        })
+final class TxnCommand extends ClientCommand {
+    @Option(
+            names = {"-i", "--interactive"},
+            description = "Say what is expected next.")
+    boolean interactive;
+
+    TxnCommand(Console console) {
+        super(console);
+    }
+
+    @Override
+    public boolean readsInput() {
+        return true;
+    }
+
+    @Override
+    public int run(KvClient client, Text out) {
+        TxnRequest request;
+        try (Progress unused = Progress.paused(console())) {
+            request = new TxnInput(console(), interactive).read();
+        } catch (IOException unreadable) {
+            throw new UncheckedIOException("cannot read the transaction from standard input", unreadable);
+        }
+        output.printer().txn(out, Waiting.on(client.raw().txn(request)));
+        return CommandFailed.DONE;
+    }
+}

@@ -1,0 +1,198 @@
+package io.lockstep.cli.keys;
+
+import io.lockstep.api.WatchCreateRequest;
+import io.lockstep.api.WatchResponse;
+import io.lockstep.api.mvcc.Event;
+import io.lockstep.cli.command.ClientCommand;
+import io.lockstep.cli.command.Console;
+import io.lockstep.cli.command.Waiting;
+import io.lockstep.cli.output.Format;
+import io.lockstep.cli.output.Go;
+import io.lockstep.cli.output.Text;
+import io.lockstep.cli.usage.BooleanConverter;
+import io.lockstep.cli.usage.Bytes;
+import io.lockstep.cli.usage.CommandFailed;
+import io.lockstep.cli.usage.RangeOptions;
+import io.lockstep.client.KeyRange;
+import io.lockstep.client.KvClient;
+import io.lockstep.client.Watch;
+import io.lockstep.client.WatchListener;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "watch",
+        description = "Shows the changes of a key, or of a range of keys, until you end it.",
+        footer = {
+            "",
+            "Examples:",
+            "  kv watch greeting                      each change from now on",
+            "  kv watch user/ --prefix --prev-kv      with what was there before",
+            "  kv watch user/ --prefix --rev 1        all that happened, and what follows",
+            "  kv watch greeting -- ./notify.sh now   runs the command for each change",
+            "",
+            "The command sees ETCD_WATCH_REVISION, ETCD_WATCH_EVENT_TYPE, ETCD_WATCH_KEY and ETCD_WATCH_VALUE."
+        })
+public final class WatchCommand extends ClientCommand {
+    @Parameters(index = "0", paramLabel = "KEY", description = "The key, or where the range begins.")
+    String key = "";
+
+    @Parameters(
+            index = "1",
+            arity = "0..1",
+            paramLabel = "END",
+            description = "Where the range ends; not in it itself.")
+    @Nullable
+    String end;
+
+    @Mixin
+    RangeOptions keys = new RangeOptions();
+
+    @Option(names = "--rev", paramLabel = "N", description = "From this revision on. Default: from now on.")
+    long revision;
+
+    @Option(names = "--prev-kv", description = "Also what was there before each change.")
+    boolean prevKv;
+
+    @Option(names = "--progress-notify", description = "Say how far the watch is when nothing happens for long.")
+    boolean progressNotify;
+
+    /** What to run for each change; empty: nothing. */
+    private List<String> command = List.of();
+
+    WatchCommand(Console console) {
+        super(console);
+    }
+
+    /**
+     * Takes what is behind {@code --}, if a key is before it: else that is the key, which begins with a dash.
+     *
+     * @return the other words
+     */
+    public List<String> takeCommand(List<String> words) {
+        int dashes = words.indexOf("--");
+        if (dashes < 0 || dashes == words.size() - 1) {
+            return words;
+        }
+        List<String> before = words.subList(0, dashes);
+        try {
+            BooleanConverter.into(new CommandLine(new WatchCommand(console())))
+                    .setCaseInsensitiveEnumValuesAllowed(true)
+                    .setExpandAtFiles(false)
+                    .parseArgs(before.toArray(String[]::new));
+        } catch (CommandLine.MissingParameterException noKey) {
+            return words;
+        } catch (CommandLine.ParameterException mistake) {
+            return before; // which the command itself explains
+        }
+        command = words.subList(dashes + 1, words.size()).stream()
+                .map(Bytes::text)
+                .toList();
+        return before;
+    }
+
+    @Override
+    public boolean lasts() {
+        return true;
+    }
+
+    @Override
+    public void check() {
+        keys.check(end);
+        if (revision < 0) {
+            throw CommandFailed.usage("--rev is " + revision + "; it must be 0 (from now on) or more");
+        }
+    }
+
+    @Override
+    public int run(KvClient client, Text out) {
+        if (output.format == Format.table) {
+            output.printer().watch(console().text(), WatchResponse.getDefaultInstance());
+        }
+        KeyRange range = keys.of(key, end);
+        WatchCreateRequest request = WatchCreateRequest.newBuilder()
+                .setKey(range.key())
+                .setRangeEnd(range.end())
+                .setStartRevision(revision)
+                .setPrevKv(prevKv)
+                .setProgressNotify(progressNotify)
+                .build();
+        CompletableFuture<String> ended = new CompletableFuture<>();
+        try (Watch watch = client.raw().watch(request, new Shown(ended))) {
+            throw new CommandFailed("watch was canceled (" + Waiting.on(ended) + ")");
+        }
+    }
+
+    private final class Shown implements WatchListener {
+        private final CompletableFuture<String> ended;
+
+        Shown(CompletableFuture<String> ended) {
+            this.ended = ended;
+        }
+
+        @Override
+        public void onAnswer(WatchResponse answer) {
+            try {
+                print(answer);
+            } catch (RuntimeException e) {
+                ended.completeExceptionally(e);
+            }
+        }
+
+        @Override
+        public void onCompacted(WatchResponse answer) {
+            if (output.format == Format.json) {
+                print(answer);
+            }
+            ended.complete("etcdserver: mvcc: required revision has been compacted; the oldest that is left is "
+                    + answer.getCompactRevision());
+        }
+
+        @Override
+        public void onRefused(String reason) {
+            ended.complete(reason);
+        }
+    }
+
+    private void print(WatchResponse answer) {
+        Text text = console().text();
+        if (answer.getEventsCount() == 0 && !answer.getCanceled()) {
+            text.line("progress notify: " + answer.getHeader().getRevision());
+        }
+        output.printer().watch(text, answer);
+        print(text);
+        try {
+            for (Event event : answer.getEventsList()) {
+                execute(event, answer.getHeader().getRevision());
+            }
+        } catch (IOException failed) {
+            throw new UncheckedIOException("watch", failed);
+        }
+    }
+
+    /** One after the other, as the changes are. */
+    private void execute(Event event, long revision) throws IOException {
+        if (command.isEmpty()) {
+            return;
+        }
+        ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
+        Map<String, String> environment = builder.environment();
+        environment.put("ETCD_WATCH_REVISION", Long.toString(revision));
+        environment.put("ETCD_WATCH_EVENT_TYPE", '"' + event.getType().name() + '"');
+        environment.put("ETCD_WATCH_KEY", Go.quote(event.getKv().getKey()));
+        environment.put("ETCD_WATCH_VALUE", Go.quote(event.getKv().getValue()));
+        int exitCode = builder.start().onExit().join().exitValue();
+        if (exitCode != 0) {
+            console().note("\"" + command.get(0) + "\" ended with " + exitCode);
+        }
+    }
+}

@@ -1,0 +1,131 @@
+package io.lockstep.cli.lease;
+
+import io.lockstep.api.RangeResponse;
+import io.lockstep.api.election.LeaderResponse;
+import io.lockstep.cli.command.ClientCommand;
+import io.lockstep.cli.command.Console;
+import io.lockstep.cli.command.Progress;
+import io.lockstep.cli.command.Waiting;
+import io.lockstep.cli.output.Text;
+import io.lockstep.cli.usage.Bytes;
+import io.lockstep.cli.usage.CommandFailed;
+import io.lockstep.cli.usage.SecondsConverter;
+import io.lockstep.client.GetOptions;
+import io.lockstep.client.KvClient;
+import io.lockstep.client.Leadership;
+import io.lockstep.client.Lease;
+import io.lockstep.client.Observer;
+import java.time.Duration;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "elect",
+        description = "Campaigns in an election and leads until you end it; or observes one.",
+        footer = {
+            "",
+            "Examples:",
+            "  kv elect primary host-1                leads as host-1 once nobody else does",
+            "  kv elect --listen primary              shows each leader"
+        })
+final class ElectCommand extends ClientCommand {
+    @Parameters(index = "0", paramLabel = "NAME")
+    String name = "";
+
+    @Parameters(index = "1", arity = "0..1", paramLabel = "VALUE", description = "What the others see of you.")
+    @Nullable
+    String value;
+
+    @Option(
+            names = {"-l", "--listen"},
+            description = "Only show who leads, until you end it.")
+    boolean listen;
+
+    @Option(
+            names = "--ttl",
+            paramLabel = "SECONDS",
+            defaultValue = "10",
+            converter = SecondsConverter.class,
+            description = "After this time another may lead if this process is gone. Default: 10.")
+    long ttlSeconds;
+
+    ElectCommand(Console console) {
+        super(console);
+    }
+
+    @Override
+    public boolean lasts() {
+        return true;
+    }
+
+    @Override
+    public void check() {
+        if (listen && value != null) {
+            throw CommandFailed.usage("--listen only shows who leads: leave VALUE out");
+        }
+        if (!listen && value == null) {
+            throw CommandFailed.usage("give a VALUE to campaign with, or --listen to see who leads");
+        }
+        output.printer().get(console().text(), RangeResponse.getDefaultInstance());
+    }
+
+    @Override
+    public int run(KvClient client, Text out) {
+        String proposal = value;
+        return proposal == null ? observe(client) : campaign(client, proposal);
+    }
+
+    private int campaign(KvClient client, String proposal) {
+        try (Lease lease = client.keys().openLease(Duration.ofSeconds(ttlSeconds))) {
+            Thread farewell = new Thread(lease::close);
+            Runtime.getRuntime().addShutdownHook(farewell);
+            try (Leadership leadership = win(client, proposal, lease)) {
+                print(Waiting.on(client.raw()
+                        .range(GetOptions.DEFAULT.toRequest(leadership.key().getKey()))));
+                return LockCommand.awaitLoss("leadership", leadership.lost());
+            } finally {
+                Waiting.removeShutdownHook(farewell);
+            }
+        }
+    }
+
+    private Leadership win(KvClient client, String proposal, Lease lease) {
+        try (Progress unused = Progress.of(console(), "waiting to be elected")) {
+            return client.keys().campaign(Bytes.text(name), Bytes.text(proposal), lease, LockCommand.PATIENCE);
+        }
+    }
+
+    private int observe(KvClient client) {
+        BlockingQueue<Runnable> told = new LinkedBlockingQueue<>();
+        try (Observer observer = client.elections()
+                .observe(
+                        Bytes.of(name),
+                        leader -> told.add(() -> print(leader)),
+                        reason -> told.add(() -> {
+                            throw new CommandFailed("the election can't be observed: " + reason);
+                        }))) {
+            while (true) {
+                told.take().run();
+            }
+        } catch (InterruptedException ended) {
+            throw Waiting.interrupted();
+        }
+    }
+
+    private void print(LeaderResponse leader) {
+        print(RangeResponse.newBuilder()
+                .setHeader(leader.getHeader())
+                .addKvs(leader.getKv())
+                .build());
+    }
+
+    private void print(RangeResponse answer) {
+        Text line = console().text();
+        output.printer().get(line, answer);
+        print(line);
+    }
+}

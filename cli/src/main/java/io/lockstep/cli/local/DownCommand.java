@@ -1,0 +1,96 @@
+package io.lockstep.cli.local;
+
+import io.lockstep.cli.command.Console;
+import io.lockstep.cli.command.LocalSite;
+import io.lockstep.cli.command.Progress;
+import io.lockstep.cli.usage.CommandFailed;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+@Command(
+        name = "down",
+        description = "Stops what \"kv up\" started here; the data stays.",
+        footer = {
+            "",
+            "Without --site all sites stop.",
+            "",
+            "Examples:",
+            "  kv down",
+            "  kv down --site b                       only this one",
+            "  kv down --wipe                         and remove the data"
+        })
+final class DownCommand implements Callable<Integer> {
+    @Mixin
+    ClusterOptions cluster = new ClusterOptions();
+
+    @Option(names = "--wipe", description = "Remove the data too.")
+    boolean wipe;
+
+    private final Console console;
+
+    DownCommand(Console console) {
+        this.console = console;
+    }
+
+    @Override
+    public Integer call() throws IOException {
+        List<LocalSite> sites =
+                new ArrayList<>(cluster.named(console).map(List::of).orElse(cluster.all(console)));
+        if (sites.isEmpty()) {
+            sites.add(cluster.site(console)); // says that there is none
+        }
+        Collections.reverse(sites); // who follows another one stops before it
+        if (sites.size() == 1) {
+            stopOne(sites.get(0));
+        } else {
+            stopAll(sites);
+        }
+        return CommandFailed.DONE;
+    }
+
+    private void stopOne(LocalSite site) throws IOException {
+        int stopped = stop(site);
+        if (wipe) {
+            console.say("stopped " + stopped + " nodes; their data is removed");
+        } else if (stopped == 0) {
+            console.say("no node runs; the data is in " + site.directory() + " (" + site.removal() + " removes it)");
+        } else {
+            console.say("stopped " + stopped + " nodes; the data stays in " + site.directory() + " ("
+                    + site.command("up") + " starts again, " + site.removal() + " removes it)");
+        }
+    }
+
+    private void stopAll(List<LocalSite> sites) throws IOException {
+        for (LocalSite site : sites) {
+            console.say("site " + site.name() + ": stopped " + stop(site) + " nodes");
+        }
+        console.say(
+                wipe
+                        ? "their data is removed"
+                        : "the data stays in " + cluster.directory(console) + " ("
+                                + String.join(
+                                        " and ",
+                                        sites.stream()
+                                                .map(site -> site.command("up"))
+                                                .sorted()
+                                                .toList())
+                                + " start again, " + cluster.first(console).command("down --wipe") + " removes all)");
+    }
+
+    private int stop(LocalSite site) throws IOException {
+        try (LocalCluster local = LocalCluster.open(site, console);
+                Progress unused = Progress.of(console, "waiting for the nodes to stop")) {
+            int stopped = local.stop();
+            if (wipe) {
+                local.wipe();
+            }
+            return stopped;
+        }
+    }
+}

@@ -1,0 +1,54 @@
+package io.lockstep.cli.local;
+
+import io.lockstep.cli.command.LocalSite;
+import io.lockstep.cli.usage.CommandFailed;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/** Client ports for a site that is not the first one: above 12379, where nobody listens and no other site here will. */
+public final class FreePorts {
+    private static final int LOWEST = 12_379;
+    /** Of the first site. */
+    private static final int BEYOND = 22_379;
+
+    private static final int STEP = 100;
+
+    private FreePorts() {}
+
+    /** @param root the folder of the first site */
+    public static List<Integer> of(Path root, int count) throws IOException {
+        Set<Integer> promised = new HashSet<>();
+        for (LocalSite site : LocalSite.all(root)) {
+            promised.addAll(site.cluster().clientPorts());
+        }
+        List<Integer> found = new ArrayList<>();
+        for (int port = LOWEST; port < BEYOND && found.size() < count; port += STEP) {
+            if (!promised.contains(port) && isFree(port) && isFree(port + 1)) {
+                found.add(port);
+            }
+        }
+        if (found.size() < count) {
+            throw new CommandFailed("no " + count + " ports are free between " + LOWEST + " and " + BEYOND
+                    + ": choose some with --client-ports");
+        }
+        return List.copyOf(found);
+    }
+
+    static boolean isFree(int port) {
+        try (ServerSocket probe = new ServerSocket()) {
+            // As servers bind: ports that only linger after a stop are free.
+            probe.setReuseAddress(true);
+            probe.bind(new InetSocketAddress(InetAddress.getByAddress(new byte[] {127, 0, 0, 1}), port));
+            return true;
+        } catch (IOException taken) {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,293 @@
+package io.lockstep.cli.local;
+
+import io.lockstep.cli.command.ClusterFile;
+import io.lockstep.cli.command.Console;
+import io.lockstep.cli.command.LocalSite;
+import io.lockstep.cli.usage.Bytes;
+import io.lockstep.cli.usage.CommandFailed;
+import io.lockstep.proto.failure.Reason;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The nodes on this machine that live in one folder. Changing calls hold the folder's lock, so that two commands at the same
+ * time do not start a node twice.
+ */
+public final class LocalCluster implements AutoCloseable {
+    private static final Duration STOP_PATIENCE = Duration.ofSeconds(20);
+    private static final String LOCK_FILE = "lock";
+
+    private final LocalSite site;
+    private final Path directory;
+    private final Console console;
+    private final @Nullable FileChannel lock;
+    private final ClusterFile file;
+
+    private LocalCluster(LocalSite site, Console console, @Nullable FileChannel lock, ClusterFile file) {
+        this.site = site;
+        this.directory = site.directory();
+        this.console = console;
+        this.lock = lock;
+        this.file = file;
+    }
+
+    /** This site's cluster, to change it. */
+    public static LocalCluster open(LocalSite site, Console console) throws IOException {
+        ClusterFile file = site.cluster();
+        return new LocalCluster(site, console, lock(site.directory()), file);
+    }
+
+    /** This site's cluster, to look at it, also while another command changes it. */
+    public static LocalCluster look(LocalSite site, Console console) throws IOException {
+        return new LocalCluster(site, console, null, site.cluster());
+    }
+
+    /**
+     * This site's cluster, or a new one.
+     *
+     * @param clientPorts empty: whatever is there, or the given default
+     */
+    public static LocalCluster openOrCreate(
+            LocalSite site, Optional<List<Integer>> clientPorts, List<Integer> defaultPorts, Console console)
+            throws IOException {
+        Path directory = site.directory();
+        Files.createDirectories(directory);
+        requireOwn(directory);
+        FileChannel lock = lock(directory);
+        Optional<ClusterFile> found = ClusterFile.read(directory);
+        boolean others = found.isPresent()
+                && clientPorts.isPresent()
+                && !clientPorts.get().equals(found.get().clientPorts());
+        if (others && neverStarted(directory)) {
+            found = Optional.empty(); // its ports were taken
+        } else if (others) {
+            throw new CommandFailed("the cluster in " + directory + " has "
+                    + found.get().size() + " nodes on client ports "
+                    + found.get().clientPorts() + ": remove it with " + site.removal()
+                    + " to make another");
+        }
+        if (found.isEmpty()) {
+            ClusterFile made = new ClusterFile(newToken(), clientPorts.orElse(defaultPorts));
+            made.write(directory);
+            // So that nothing of it is ever committed to somebody's repository.
+            Files.writeString(directory.resolve(".gitignore"), "*\n");
+            found = Optional.of(made);
+        }
+        return new LocalCluster(site, console, lock, found.get());
+    }
+
+    /** What is in the folder is deleted with the cluster, so that nothing may be there that is not its own. */
+    private static void requireOwn(Path directory) throws IOException {
+        if (ClusterFile.read(directory).isPresent()) {
+            return;
+        }
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
+            for (Path file : files) {
+                String name = file.getFileName().toString();
+                // A new disk has lost+found.
+                boolean harmless =
+                        List.of(LOCK_FILE, LocalSite.FOLDER, "lost+found").contains(name);
+                if (!harmless && !name.startsWith(ClusterFile.FILE)) {
+                    throw new CommandFailed(directory + " is not empty, and no cluster of \"kv up\": it has "
+                            + file.getFileName() + "; give a folder of its own with --dir");
+                }
+            }
+        }
+    }
+
+    private static boolean neverStarted(Path directory) throws IOException {
+        try (DirectoryStream<Path> nodes = Files.newDirectoryStream(directory, "node[0-9]*")) {
+            return !nodes.iterator().hasNext();
+        }
+    }
+
+    private static String newToken() {
+        byte[] random = new byte[8];
+        new SecureRandom().nextBytes(random);
+        return "local-" + HexFormat.of().formatHex(random);
+    }
+
+    private static FileChannel lock(Path directory) throws IOException {
+        FileChannel channel =
+                FileChannel.open(directory.resolve(LOCK_FILE), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        FileLock taken;
+        try {
+            taken = channel.tryLock();
+        } catch (OverlappingFileLockException sameProcess) {
+            taken = null;
+        }
+        if (taken == null) {
+            channel.close();
+            throw new CommandFailed("another kv is at work on " + directory + ": wait until it is done");
+        }
+        return channel;
+    }
+
+    public LocalSite site() {
+        return site;
+    }
+
+    public ClusterFile file() {
+        return file;
+    }
+
+    public List<LocalNode> nodes() {
+        List<LocalNode> nodes = new ArrayList<>();
+        for (int number = 1; number <= file.size(); number++) {
+            nodes.add(new LocalNode(number, directory, file));
+        }
+        return nodes;
+    }
+
+    /** @param text {@code 2} or {@code node2} */
+    public LocalNode node(String text) {
+        String digits = text.startsWith("node") ? text.substring(4) : text;
+        for (LocalNode node : nodes()) {
+            if (digits.equals(Integer.toString(node.number()))) {
+                return node;
+            }
+        }
+        throw CommandFailed.usage(
+                "there is no node " + Bytes.quoted(text) + ": the cluster has nodes 1 to " + file.size());
+    }
+
+    /** Starts those of the nodes that do not run. @return those that were started */
+    public List<LocalNode> start(List<LocalNode> nodes) throws IOException {
+        List<LocalNode> stopped =
+                nodes.stream().filter(node -> node.pid().isEmpty()).toList();
+        for (LocalNode node : stopped) {
+            Optional<String> taken = node.portTaken();
+            if (taken.isPresent()) {
+                throw new CommandFailed(taken.get() + ": stop it"
+                        + (neverStarted(directory)
+                                ? ", or choose other ports with " + site.command("up --client-ports PORT,...")
+                                : ""));
+            }
+        }
+        for (LocalNode node : stopped) {
+            if (node.isStale()) {
+                console.say(node.name() + " ended without \"kv down\" or \"kv kill\": starting it again");
+            }
+            long pid = node.start();
+            console.say(node.name() + " starts: pid " + pid + ", client port " + node.clientPort());
+        }
+        return stopped;
+    }
+
+    /** Stops all nodes at once, each in order. */
+    public int stop() throws IOException {
+        List<LocalNode> running =
+                nodes().stream().filter(node -> node.pid().isPresent()).toList();
+        List<Thread> stopping = new ArrayList<>();
+        List<String> killed = Collections.synchronizedList(new ArrayList<>());
+        for (LocalNode node : running) {
+            Thread thread = new Thread(() -> stopOne(node, killed), "stop-" + node.name());
+            thread.start();
+            stopping.add(thread);
+        }
+        for (Thread thread : stopping) {
+            try {
+                thread.join();
+            } catch (InterruptedException interrupted) {
+                Thread.currentThread().interrupt();
+                throw new CommandFailed("interrupted; some nodes may still run: see " + site.command("status"));
+            }
+        }
+        for (LocalNode node : nodes()) {
+            node.stop(Duration.ZERO);
+        }
+        killed.forEach(name -> console.error(
+                name + " did not stop within " + STOP_PATIENCE.toSeconds() + " s and was killed; its data is safe"));
+        return running.size();
+    }
+
+    private void stopOne(LocalNode node, List<String> killed) {
+        try {
+            if (!node.stop(STOP_PATIENCE)) {
+                killed.add(node.name());
+            }
+        } catch (IOException unwritable) {
+            console.error("cannot remove the pid file of " + node.name() + ": " + Reason.of(unwritable));
+        }
+    }
+
+    /** Removes what belongs to the cluster, and the folder if nothing else is in it. The nodes must not run. */
+    public void wipe() throws IOException {
+        for (LocalNode node : nodes()) {
+            if (node.pid().isPresent()) {
+                throw new CommandFailed(node.name() + " still runs: nothing was removed");
+            }
+        }
+        for (LocalNode node : nodes()) {
+            deleteTree(node.directory());
+        }
+        for (String own : List.of("cluster.properties", ".gitignore", LOCK_FILE)) {
+            Files.deleteIfExists(directory.resolve(own));
+        }
+        boolean isLast = deleteIfEmpty(directory)
+                && !site.isFirst()
+                && deleteIfEmpty(site.root().resolve(LocalSite.FOLDER));
+        if (isLast) {
+            deleteIfEmpty(site.root());
+        }
+    }
+
+    private static boolean deleteIfEmpty(Path folder) throws IOException {
+        try (DirectoryStream<Path> rest = Files.newDirectoryStream(folder)) {
+            if (rest.iterator().hasNext()) {
+                return false;
+            }
+        }
+        Files.delete(folder);
+        return true;
+    }
+
+    private static void deleteTree(Path root) throws IOException {
+        if (Files.isDirectory(root, LinkOption.NOFOLLOW_LINKS)) {
+            try (DirectoryStream<Path> files = Files.newDirectoryStream(root)) {
+                for (Path file : files) {
+                    deleteTree(file);
+                }
+            }
+        }
+        Files.deleteIfExists(root);
+    }
+
+    @Override
+    public void close() throws IOException {
+        if (lock != null) {
+            giveToCallerOfSudo();
+            lock.close();
+        }
+    }
+
+    /** Who called sudo may do without it next time. */
+    private void giveToCallerOfSudo() throws IOException {
+        String user = console.environment().getOrDefault("SUDO_UID", "");
+        boolean root = Files.getAttribute(Path.of("/proc/self"), "unix:uid").equals(0);
+        if (root && user.matches("[1-9]\\d*") && Files.exists(directory)) {
+            String owner = user + ":" + console.environment().getOrDefault("SUDO_GID", "");
+            new ProcessBuilder("chown", "-hR", owner, directory.toString())
+                    .redirectErrorStream(true)
+                    .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                    .start()
+                    .onExit()
+                    .join();
+        }
+    }
+}

@@ -1,0 +1,122 @@
+package io.lockstep.cli.local;
+
+import io.lockstep.cli.command.Connection;
+import io.lockstep.cli.command.Console;
+import io.lockstep.cli.command.Explain;
+import io.lockstep.cli.command.LocalSite;
+import io.lockstep.cli.command.Waiting;
+import io.lockstep.cli.output.SitePrinter;
+import io.lockstep.cli.output.SiteView;
+import io.lockstep.cli.site.SiteLook;
+import io.lockstep.cli.usage.CommandFailed;
+import io.lockstep.client.ClientException;
+import io.lockstep.client.Endpoint;
+import io.lockstep.client.KvClient;
+import io.lockstep.client.Site;
+import io.lockstep.client.SiteStatus;
+import io.lockstep.client.SiteStatus.Role;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
+
+/** Has a new cluster on this machine follow the one that leads here, and waits until it has everything and that one knows it. */
+final class LocalStandby {
+    private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    private final LocalSite site;
+    private final Console console;
+
+    LocalStandby(LocalSite site, Console console) {
+        this.site = site;
+        this.console = console;
+    }
+
+    private static LocalSite first(LocalSite site) {
+        return site.withName(LocalSite.FIRST);
+    }
+
+    /** A standby is not started unless there is something to follow. */
+    static void requireSource(LocalSite site, Console console) throws IOException {
+        LocalSite first = first(site);
+        try (LocalCluster source = LocalCluster.look(first, console)) {
+            if (source.nodes().stream().allMatch(node -> node.pid().isEmpty())) {
+                throw new CommandFailed("site " + site.name() + " is to follow site " + first.name()
+                        + ", which does not run: start that with " + first.command("up"));
+            }
+        }
+    }
+
+    void follow(Duration patience) throws IOException {
+        SiteLook look = new SiteLook(console);
+        try (KvClient standby = client(site)) {
+            SiteStatus status = look.of(standby).status();
+            if (status.role() == Role.LEADS && status.epoch() == 0 && !status.detached()) {
+                Waiting.on(standby.sites().follow(source(look), false));
+            }
+            SiteView now = awaitCaughtUp(standby, look, patience);
+            console.say(SitePrinter.line(now));
+            if (now.status().role() == Role.FOLLOWS) {
+                console.say("Next: " + first(site).typedCall("put greeting hello", console) + "; "
+                        + site.typedCall("get greeting", console) + " --consistency stale --show-staleness; "
+                        + site.typedCall("lag", console) + "; " + site.typedCall("site switch", console));
+            }
+        } catch (ClientException failed) {
+            throw new CommandFailed("site " + site.name() + " runs, but follows nobody: "
+                    + Explain.failure(failed, new Connection().who(console).isPresent()));
+        }
+    }
+
+    private KvClient client(LocalSite of) throws IOException {
+        return client(of.cluster().endpoints().stream().map(Endpoint::parse).toList());
+    }
+
+    private KvClient client(List<Endpoint> endpoints) {
+        Connection connection = new Connection();
+        connection.endpoints = endpoints.stream().map(Endpoint::toString).collect(Collectors.joining(","));
+        return connection.open(console, false);
+    }
+
+    /** The first site may itself follow another one by now. */
+    private List<Endpoint> source(SiteLook look) throws IOException {
+        try (KvClient first = client(first(site))) {
+            return look.of(first).status().source().map(Site::endpoints).orElse(first.endpoints());
+        }
+    }
+
+    private SiteView awaitCaughtUp(KvClient standby, SiteLook look, Duration patience) throws IOException {
+        long deadline = System.nanoTime() + patience.toNanos();
+        while (true) {
+            SiteView now = look.of(standby);
+            boolean hasAll = now.status()
+                    .link()
+                    .filter(link -> link.newestRevision() > 0 && link.connected())
+                    .filter(link ->
+                            now.status().copiedRevision() == 0 && now.status().behind() == 0)
+                    .isPresent();
+            if (now.status().role() != Role.FOLLOWS || (hasAll && isRegistered(now.status(), look))) {
+                return now;
+            }
+            if (System.nanoTime() - deadline > 0) {
+                throw new CommandFailed("site " + site.name() + " has not caught up within " + patience.toSeconds()
+                        + " s: " + SitePrinter.line(now)
+                        + (now.problem().isEmpty() ? "" : " (" + now.problem() + ")") + "; see "
+                        + '"' + site.typedCall("site status", console) + '"');
+            }
+            LockSupport.parkNanos(PAUSE_NANOS);
+        }
+    }
+
+    /** The standby registers at its source in the background. A refusal is final, and its status reports it. */
+    private boolean isRegistered(SiteStatus standby, SiteLook look) {
+        if (standby.link().flatMap(SiteStatus.Link::unregistered).isPresent()) {
+            return true;
+        }
+        try (KvClient source = client(standby.source().orElseThrow().endpoints())) {
+            return look.of(source).status().standbys().stream()
+                    .anyMatch(known -> known.clusterId() == standby.clusterId());
+        }
+    }
+}

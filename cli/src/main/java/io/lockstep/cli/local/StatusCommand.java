@@ -1,0 +1,104 @@
+package io.lockstep.cli.local;
+
+import io.lockstep.api.StatusResponse;
+import io.lockstep.cli.admin.EndpointCommand;
+import io.lockstep.cli.admin.UpgradeNote;
+import io.lockstep.cli.command.ClusterFile;
+import io.lockstep.cli.command.Console;
+import io.lockstep.cli.command.LocalSite;
+import io.lockstep.cli.command.Progress;
+import io.lockstep.cli.output.Shown;
+import io.lockstep.cli.usage.CommandFailed;
+import io.lockstep.text.TextTable;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+@Command(
+        name = "status",
+        description = "How the nodes of the local cluster are; where there is none, those of LOCKSTEP_ENDPOINTS.",
+        footer = {"", "Exit code 1 if a node does not answer.", "", "Examples:", "  kv status"})
+final class StatusCommand implements Callable<Integer> {
+    @Mixin
+    ClusterOptions cluster = new ClusterOptions();
+
+    private final Console console;
+
+    StatusCommand(Console console) {
+        this.console = console;
+    }
+
+    @Override
+    public Integer call() throws IOException {
+        if (isElsewhere()) {
+            return EndpointCommand.Status.ofCluster(console).call();
+        }
+        boolean allAnswer = true;
+        LocalSite site = cluster.site(console);
+        try (LocalCluster local = LocalCluster.look(site, console)) {
+            List<Optional<StatusResponse>> statuses;
+            try (Readiness readiness = ClusterOptions.readiness(local, console);
+                    Progress unused = Progress.of(console, "waiting for the nodes")) {
+                statuses = readiness.statuses();
+            }
+            TextTable table =
+                    TextTable.ofWords("NODE", "PID", "ENDPOINT", "ROLE", "TERM", "REVISION", "APPLIED", "STATE");
+            for (LocalNode node : local.nodes()) {
+                Optional<StatusResponse> status = statuses.get(node.number() - 1);
+                allAnswer &= status.isPresent();
+                table.row(row(site, node, status));
+            }
+            console.out().print(table);
+            console.out().flush();
+            String upgrade = UpgradeNote.of(statuses);
+            if (!upgrade.isEmpty()) {
+                console.note(upgrade);
+            }
+        }
+        return allAnswer ? CommandFailed.DONE : CommandFailed.FAILED;
+    }
+
+    /** On a server, or in its container, nobody has started a local cluster, and the environment says which one is meant. */
+    private boolean isElsewhere() throws IOException {
+        return cluster.directory == null
+                && cluster.named(console).isEmpty()
+                && console.environment("LOCKSTEP_ENDPOINTS", "ETCDCTL_ENDPOINTS")
+                        .isPresent()
+                && ClusterFile.read(cluster.directory(console)).isEmpty();
+    }
+
+    private Object[] row(LocalSite site, LocalNode node, Optional<StatusResponse> answer) {
+        String pid = node.pid().map(String::valueOf).orElse("-");
+        if (answer.isEmpty()) {
+            String state = node.pid().isPresent()
+                    ? "does not answer: " + site.typed("logs " + node.number())
+                    : node.isStale()
+                            ? "crashed: " + site.typed("logs " + node.number())
+                            : "stopped: " + site.typed("start " + node.number());
+            return new Object[] {node.name(), pid, node.endpoint(), "-", "-", "-", "-", console.bad(state)};
+        }
+        StatusResponse status = answer.get();
+        boolean leads = status.getLeader() == status.getHeader().getMemberId();
+        String role = leads ? "leader" : status.getIsLearner() ? "learner" : "follower";
+        boolean healthy = status.getLeader() != 0 && status.getErrorsList().isEmpty();
+        String state = healthy
+                ? console.good("serves")
+                : console.bad(
+                        status.getErrorsList().isEmpty()
+                                ? "knows no leader"
+                                : Shown.line(String.join("; ", status.getErrorsList())));
+        return new Object[] {
+            node.name(),
+            pid,
+            node.endpoint(),
+            role,
+            Long.toUnsignedString(status.getRaftTerm()),
+            Long.toString(status.getHeader().getRevision()),
+            Long.toUnsignedString(status.getRaftAppliedIndex()),
+            state
+        };
+    }
+}

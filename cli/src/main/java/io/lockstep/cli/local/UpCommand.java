@@ -1,0 +1,165 @@
+package io.lockstep.cli.local;
+
+import io.lockstep.api.StatusResponse;
+import io.lockstep.cli.admin.UpgradeNote;
+import io.lockstep.cli.command.ClusterFile;
+import io.lockstep.cli.command.Console;
+import io.lockstep.cli.command.LocalSite;
+import io.lockstep.cli.command.Progress;
+import io.lockstep.cli.usage.CommandFailed;
+import io.lockstep.cli.usage.DurationConverter;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+@Command(
+        name = "up",
+        description = "Starts a cluster on this machine: three processes that keep everything under .lockstep.",
+        footer = {
+            "",
+            "Client ports are 2379, 22379, 32379 (and 42379, 52379); peer ports one above each. A second call starts",
+            "what does not run.",
+            "",
+            "With --site it starts another cluster on free ports above 12379, which follows the first one: a standby.",
+            "",
+            "Examples:",
+            "  kv up",
+            "  kv up --nodes 5",
+            "  kv up --site b                         and try: kv get greeting --site b --consistency stale",
+            "  kv up --client-ports 5000,5010,5020 --dir /tmp/other"
+        })
+final class UpCommand implements Callable<Integer> {
+    private static final List<Integer> PORTS = List.of(2379, 22379, 32379, 42379, 52379);
+    private static final int DEFAULT_NODES = 3;
+    private static final long LEVEL_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+    @Mixin
+    ClusterOptions cluster = new ClusterOptions();
+
+    @Option(names = "--nodes", paramLabel = "N", description = "1, 3 or 5. Default: 3.")
+    @Nullable
+    Integer nodes;
+
+    @Option(
+            names = "--client-ports",
+            paramLabel = "PORT[,...]",
+            split = ",",
+            description = "One for each node; its peer port is one above.")
+    @Nullable
+    List<Integer> clientPorts;
+
+    @Option(
+            names = "--wait",
+            paramLabel = "TIME",
+            defaultValue = "60s",
+            converter = DurationConverter.class,
+            description = "How long to wait until every node serves. Default: 60s.")
+    Duration patience = Duration.ofSeconds(60);
+
+    private final Console console;
+
+    UpCommand(Console console) {
+        this.console = console;
+    }
+
+    @Override
+    public Integer call() throws IOException {
+        LocalSite site = cluster.site(console);
+        Optional<List<Integer>> wanted = wantedPorts(site);
+        boolean isNew = ClusterFile.read(site.directory()).isEmpty();
+        if (isNew && !site.isFirst()) {
+            LocalStandby.requireSource(site, console);
+        }
+        List<Integer> usual = wanted.isEmpty() && isNew ? ports(site, DEFAULT_NODES) : List.of();
+        try (LocalCluster local = LocalCluster.openOrCreate(site, wanted, usual, console)) {
+            List<LocalNode> started = local.start(local.nodes());
+            if (started.isEmpty()) {
+                console.say("the cluster in " + site.directory() + " already runs");
+            }
+            try (Readiness readiness = ClusterOptions.readiness(local, console);
+                    Progress unused = Progress.of(console, "waiting for the nodes")) {
+                readiness.await(started.isEmpty() ? local.nodes() : started, patience, console);
+                if (isNew) {
+                    awaitFeatureLevel(readiness, patience);
+                }
+            }
+            console.say("");
+            console.say(local.file().size() + " nodes serve on "
+                    + String.join(", ", local.file().endpoints()) + ".");
+            if (site.isFirst()) {
+                console.say("Next: " + site.typedCall("put greeting hello", console) + "; "
+                        + site.typedCall("get greeting", console) + "; " + site.typed("status") + "; "
+                        + site.typed("down"));
+            } else {
+                try (Progress unused = Progress.of(console, "copying the keys")) {
+                    new LocalStandby(site, console).follow(patience);
+                }
+            }
+        }
+        return CommandFailed.DONE;
+    }
+
+    /** A new cluster takes its feature level just after it serves. Until then its status would speak of an upgrade. */
+    private static void awaitFeatureLevel(Readiness readiness, Duration patience) {
+        long deadline = System.nanoTime() + patience.toNanos();
+        while (System.nanoTime() - deadline < 0 && !hasLevel(readiness.statuses())) {
+            LockSupport.parkNanos(LEVEL_PAUSE_NANOS);
+        }
+    }
+
+    private static boolean hasLevel(List<Optional<StatusResponse>> statuses) {
+        return statuses.stream()
+                .allMatch(status ->
+                        status.isPresent() && UpgradeNote.of(List.of(status)).isEmpty());
+    }
+
+    private static List<Integer> ports(LocalSite site, int count) throws IOException {
+        return site.isFirst() ? PORTS.subList(0, count) : FreePorts.of(site.root(), count);
+    }
+
+    private Optional<List<Integer>> wantedPorts(LocalSite site) throws IOException {
+        if (clientPorts != null) {
+            checkPorts(clientPorts);
+            return Optional.of(List.copyOf(clientPorts));
+        }
+        if (nodes == null) {
+            return Optional.empty();
+        }
+        if (nodes != 1 && nodes != 3 && nodes != 5) {
+            throw CommandFailed.usage("--nodes is " + nodes + "; it must be 1, 3 or 5: an even number survives no more"
+                    + " failures than the odd one below");
+        }
+        Optional<ClusterFile> present = ClusterFile.read(site.directory());
+        return present.isPresent() && present.get().size() == nodes
+                ? Optional.empty()
+                : Optional.of(ports(site, nodes));
+    }
+
+    private void checkPorts(List<Integer> ports) {
+        int count = ports.size();
+        if ((count != 1 && count != 3 && count != 5) || (nodes != null && nodes != count)) {
+            throw CommandFailed.usage("--client-ports has " + count + " ports; give one for each of "
+                    + (nodes == null ? "1, 3 or 5" : nodes) + " nodes");
+        }
+        Set<Integer> used = new HashSet<>();
+        for (int port : ports) {
+            if (port < 1 || port > 65534) {
+                throw CommandFailed.usage("--client-ports: " + port + " is not between 1 and 65534");
+            }
+            if (!used.add(port) || !used.add(port + 1)) {
+                throw CommandFailed.usage(
+                        "--client-ports: " + port + " is used twice; each node takes its port and the" + " one above");
+            }
+        }
+    }
+}

@@ -1,0 +1,100 @@
+package io.lockstep.cli.scan;
+
+import io.lockstep.api.WatchCreateRequest;
+import io.lockstep.api.WatchResponse;
+import io.lockstep.cli.command.Waiting;
+import io.lockstep.cli.usage.CommandFailed;
+import io.lockstep.client.KvClient;
+import io.lockstep.client.Watch;
+import io.lockstep.client.WatchListener;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * A watch whose answers the command fetches one by one. The timeout runs only while the command waits for an
+ * answer, so a slow reader of its output can't cause it.
+ */
+public final class HistoryWatch implements WatchListener, AutoCloseable {
+    /** Filled by the client's listener thread, emptied by the command. */
+    private final BlockingQueue<WatchResponse> answers = new ArrayBlockingQueue<>(1);
+
+    private final Watch watch;
+
+    /** On all keys, with their previous values. */
+    public HistoryWatch(KvClient site, long firstRevision) {
+        this(
+                site,
+                WatchCreateRequest.newBuilder()
+                        .setKey(KeyPages.ZERO)
+                        .setRangeEnd(KeyPages.ZERO)
+                        .setStartRevision(firstRevision)
+                        .setPrevKv(true)
+                        .build());
+    }
+
+    public HistoryWatch(KvClient site, WatchCreateRequest request) {
+        watch = site.raw().watch(request, this);
+    }
+
+    /** A watch that has caught up then gets an answer without events. */
+    public void askProgress() {
+        watch.askProgress();
+    }
+
+    /**
+     * Returns whole revisions, or the compact revision if the next one has been compacted.
+     *
+     * @throws CommandFailed if the site refuses the watch, or sends nothing in time
+     */
+    public WatchResponse next(Duration timeout) {
+        return poll(timeout)
+                .orElseThrow(() -> new CommandFailed("the list is incomplete: the site has sent no change for "
+                        + timeout.toSeconds() + " s; see \"kv endpoint health\", then run the command again"));
+    }
+
+    /** As {@link #next}, but empty if nothing comes in time. */
+    public Optional<WatchResponse> poll(Duration timeout) {
+        WatchResponse answer;
+        try {
+            answer = answers.poll(timeout.toNanos(), TimeUnit.NANOSECONDS);
+        } catch (InterruptedException ended) {
+            throw Waiting.interrupted();
+        }
+        if (answer != null && answer.getCanceled() && answer.getCompactRevision() == 0) {
+            throw new CommandFailed(
+                    "the list is incomplete: the site's changes can't be watched: " + answer.getCancelReason());
+        }
+        return Optional.ofNullable(answer);
+    }
+
+    @Override
+    public void onAnswer(WatchResponse answer) {
+        try {
+            answers.put(answer);
+        } catch (InterruptedException closed) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    @Override
+    public void onCompacted(WatchResponse answer) {
+        onAnswer(answer);
+    }
+
+    @Override
+    public void onRefused(String reason) {
+        onAnswer(WatchResponse.newBuilder()
+                .setCanceled(true)
+                .setCancelReason(reason)
+                .build());
+    }
+
+    @Override
+    public void close() {
+        watch.close();
+        answers.clear(); // releases a listener that waits for space
+    }
+}

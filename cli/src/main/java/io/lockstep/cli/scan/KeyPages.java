@@ -1,0 +1,101 @@
+package io.lockstep.cli.scan;
+
+import com.google.protobuf.ByteString;
+import io.grpc.Status;
+import io.lockstep.api.RangeRequest;
+import io.lockstep.api.RangeResponse;
+import io.lockstep.api.mvcc.KeyValue;
+import io.lockstep.cli.command.Waiting;
+import io.lockstep.client.ClientException;
+import io.lockstep.client.KeyRange;
+import io.lockstep.client.KvClient;
+import io.lockstep.proto.range.RangeEnds;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** The keys of a range at one revision, in their order, page by page: the next page travels while this one is in use. */
+public final class KeyPages {
+    /** In etcd's API: as the beginning of a range the first key, as its end no end. */
+    public static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
+
+    /** A page should have about so many bytes, whatever the size of the values. */
+    private static final long PAGE_BYTES = 4L << 20;
+
+    private static final int FIRST_PAGE = 100;
+    private static final int LARGEST_PAGE = 10_000;
+
+    private final KvClient client;
+    private final long revision;
+    private final RangeEnds ranges;
+    private final ByteString end;
+    private long limit = FIRST_PAGE;
+    private boolean isComplete;
+    private CompletableFuture<RangeResponse> next;
+
+    /** Of all keys. */
+    public KeyPages(KvClient client, long revision) {
+        this(client, revision, KeyRange.from(ZERO));
+    }
+
+    public KeyPages(KvClient client, long revision, KeyRange range) {
+        this.client = client;
+        this.revision = revision;
+        this.ranges = new RangeEnds(range.key());
+        this.end = range.end();
+        this.next = ask();
+    }
+
+    /** A read at a revision that is known to be committed. */
+    public static RangeRequest.Builder at(long revision, KeyRange range) {
+        return RangeRequest.newBuilder()
+                .setKey(range.key())
+                .setRangeEnd(range.end())
+                .setRevision(revision)
+                .setMinRevision(revision); // any member that has it may answer; an etcd does not know the field
+    }
+
+    private CompletableFuture<RangeResponse> ask() {
+        KeyRange part = KeyRange.between(ranges.from(), isLastPart() ? end : ranges.end());
+        return client.raw().range(at(revision, part).setLimit(limit).build());
+    }
+
+    private boolean isLastPart() {
+        return ranges.end().equals(ZERO)
+                || (!end.equals(ZERO)
+                        && ByteString.unsignedLexicographicalComparator().compare(ranges.end(), end) >= 0);
+    }
+
+    /** Values may be far larger than those of the page before, and the page more than a member can send. */
+    private RangeResponse await() {
+        while (true) {
+            try {
+                return Waiting.on(next);
+            } catch (ClientException failed) {
+                if (failed.code() != Status.Code.RESOURCE_EXHAUSTED || limit == 1) {
+                    throw failed;
+                }
+                limit = Math.max(1, limit / 16);
+                next = ask();
+            }
+        }
+    }
+
+    /** Empty: there are no more. */
+    public List<KeyValue> next() {
+        List<KeyValue> pairs = List.of();
+        while (pairs.isEmpty() && !isComplete) {
+            RangeResponse page = await();
+            pairs = page.getKvsList();
+            isComplete = !page.getMore() && isLastPart();
+            ranges.onPage(page, limit);
+            if (!pairs.isEmpty()) {
+                long bytesEach = Math.max(1, page.getSerializedSize() / pairs.size());
+                limit = Math.max(1, Math.min(Math.min(limit * 4, LARGEST_PAGE), PAGE_BYTES / bytesEach));
+            }
+            if (!isComplete) {
+                next = ask();
+            }
+        }
+        return pairs;
+    }
+}

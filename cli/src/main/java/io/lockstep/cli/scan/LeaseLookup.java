@@ -1,0 +1,29 @@
+package io.lockstep.cli.scan;
+
+import io.lockstep.api.LeaseTimeToLiveResponse;
+import io.lockstep.cli.command.Waiting;
+import io.lockstep.client.KvClient;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+/** Asks for many leases, some at a time. */
+public final class LeaseLookup {
+    private static final int AT_ONCE = 100;
+
+    private LeaseLookup() {}
+
+    /** By their ids. A lease that does not exist has a negative TTL. */
+    public static Map<Long, LeaseTimeToLiveResponse> of(KvClient client, List<Long> ids) {
+        Map<Long, LeaseTimeToLiveResponse> leases = new LinkedHashMap<>();
+        for (int from = 0; from < ids.size(); from += AT_ONCE) {
+            Map<Long, CompletableFuture<LeaseTimeToLiveResponse>> asked = new LinkedHashMap<>();
+            for (long id : ids.subList(from, Math.min(from + AT_ONCE, ids.size()))) {
+                asked.put(id, client.leases().timeToLive(id, false));
+            }
+            asked.forEach((id, answer) -> leases.put(id, Waiting.on(answer)));
+        }
+        return leases;
+    }
+}

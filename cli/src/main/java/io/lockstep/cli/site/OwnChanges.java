@@ -1,0 +1,120 @@
+package io.lockstep.cli.site;
+
+import io.lockstep.cli.command.Console;
+import io.lockstep.cli.command.OutputFile;
+import io.lockstep.cli.command.Waiting;
+import io.lockstep.cli.output.SitePrinter;
+import io.lockstep.cli.usage.CommandFailed;
+import io.lockstep.client.ClientException;
+import io.lockstep.client.KvClient;
+import io.lockstep.client.SiteStatus;
+import io.lockstep.client.Sites.Comparison;
+import io.lockstep.proto.failure.Reason;
+import io.lockstep.proto.timeline.Timelines;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The changes that a site would lose by becoming a copy of another one. In doubt, that is everything that it has. */
+final class OwnChanges implements AutoCloseable {
+    private static final DateTimeFormatter TIME =
+            DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss.SSS'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
+    private static final Comparison NOT_KNOWN = new Comparison(Comparison.Kind.UNKNOWN, 0, false);
+
+    private final KvClient site;
+    private final Optional<KvClient> source;
+    private final Console console;
+
+    /** @param opens connects to the other site; the members of this one may reach it even if this command can't */
+    OwnChanges(KvClient site, Supplier<KvClient> opens, Console console) {
+        this.site = site;
+        this.source = ifItAnswers(opens);
+        this.console = console;
+    }
+
+    private static <T> Optional<T> ifItAnswers(Supplier<T> call) {
+        try {
+            return Optional.of(call.get());
+        } catch (ClientException silent) {
+            return Optional.empty();
+        }
+    }
+
+    private Comparison compare() {
+        return source.flatMap(other -> ifItAnswers(() -> Waiting.on(site.sites().compare(other))))
+                .filter(Comparison::proven)
+                .orElse(NOT_KNOWN);
+    }
+
+    boolean mayExist() {
+        SiteStatus status = new SiteLook(console).of(site).status();
+        // A site that leads may accept a write at any moment, so what it has now proves nothing.
+        return status.revision() > Timelines.EMPTY
+                && (status.role() == SiteStatus.Role.LEADS || compare().kind() != Comparison.Kind.BEHIND);
+    }
+
+    String describe() {
+        long shared = compare().sharedRevision();
+        return shared == 0
+                ? "The other site may have none of this site's keys"
+                : "The other site lacks this site's changes after revision " + SitePrinter.number(shared);
+    }
+
+    /**
+     * Writes the changes to a file, and returns a line that says where; nothing if there were none.
+     *
+     * @param name null for a new file in the working folder or, if that is read-only, in the folder for temporary files
+     */
+    Optional<String> save(@Nullable String name) {
+        Comparison comparison = compare();
+        if (comparison.kind() == Comparison.Kind.BEHIND) {
+            return Optional.empty();
+        }
+        Path file = name == null ? newFile() : console.folder().resolve(name);
+        if (Files.exists(file)) {
+            throw notSaved(file + " exists already, and may hold an earlier list");
+        }
+        long[] count = new long[1];
+        try {
+            OutputFile.named(file.toString(), console)
+                    .write(out -> count[0] = LostChanges.write(site, comparison.sharedRevision(), source, out)
+                            .changes());
+            if (count[0] == 0) {
+                Files.delete(file);
+                return Optional.empty();
+            }
+        } catch (IOException | UncheckedIOException | ClientException | CommandFailed failed) {
+            throw notSaved(file + " can't be written: " + Reason.of(failed));
+        }
+        String changes = SitePrinter.number(count[0]) + " changes";
+        return Optional.of(
+                comparison.sharedRevision() == 0
+                        ? "all " + changes + " of this site are saved in " + file
+                        : changes + " that only this site has are saved in " + file + ": "
+                                + SiteCommand.advice(source.orElseThrow(), "replay " + file) + " writes them back");
+    }
+
+    private Path newFile() {
+        Path folder =
+                Files.isWritable(console.folder()) ? console.folder() : Path.of(System.getProperty("java.io.tmpdir"));
+        return folder.resolve("lost-" + TIME.format(Instant.now()) + ".jsonl");
+    }
+
+    private static CommandFailed notSaved(String why) {
+        return new CommandFailed(why + "; nothing was deleted, and this site accepts no writes: repeat the command with"
+                + " another --save FILE, or with --discard");
+    }
+
+    @Override
+    public void close() {
+        source.ifPresent(KvClient::close);
+    }
+}

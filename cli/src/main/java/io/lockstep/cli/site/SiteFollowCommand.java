@@ -1,0 +1,173 @@
+package io.lockstep.cli.site;
+
+import io.lockstep.cli.command.ClusterFile;
+import io.lockstep.cli.command.Console;
+import io.lockstep.cli.command.LocalSite;
+import io.lockstep.cli.command.Question;
+import io.lockstep.cli.command.Waiting;
+import io.lockstep.cli.output.Text;
+import io.lockstep.cli.usage.Bytes;
+import io.lockstep.cli.usage.CommandFailed;
+import io.lockstep.client.DefiniteFailure;
+import io.lockstep.client.Endpoint;
+import io.lockstep.client.KvClient;
+import io.lockstep.client.Sites.FollowOption;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "follow",
+        description = "Makes this site a standby of another one: it becomes a copy, and accepts no writes of its own.",
+        footer = {
+            "",
+            "The other site may also be an etcd 3.4 or newer. The members of this site connect to it with the",
+            "--site-... settings of \"kv node\".",
+            "",
+            "With --force, this site stops accepting writes, and the changes that only it has are saved in a file before",
+            "they are deleted. \"kv site replay\" writes such a file back.",
+            "",
+            "Examples:",
+            "  kv site follow 10.0.0.1:2379,10.0.0.2:2379 --endpoints 10.1.0.1:2379 --with-users",
+            "  kv site follow b --site a --force      sites of \"kv up\""
+        })
+final class SiteFollowCommand extends SiteCommand {
+    @Parameters(
+            index = "0",
+            paramLabel = "HOST:PORT[,...]",
+            description =
+                    "Client ports of the other site, as the members of this one reach them; or the name of a site of"
+                            + " \"kv up\".")
+    String source = "";
+
+    @Option(names = "--force", description = "Follow although this site has changes that the other one lacks.")
+    boolean force;
+
+    @Option(
+            names = "--save",
+            paramLabel = "FILE",
+            description = "Where --force saves those changes. Default: lost-TIME.jsonl in this folder.")
+    @Nullable
+    String save;
+
+    @Option(names = "--discard", description = "With --force: delete those changes without saving them.")
+    boolean discard;
+
+    @Option(names = "--yes", description = "Don't ask at a terminal before changes are deleted.")
+    boolean yes;
+
+    @Option(
+            names = "--with-users",
+            description = "Take users and roles from the other site from now on. They replace this site's own.")
+    boolean withUsers;
+
+    @Option(names = "--own-users", description = "Stop taking users and roles from the other site.")
+    boolean ownUsers;
+
+    @Mixin
+    OtherSite other = new OtherSite();
+
+    SiteFollowCommand(Console console) {
+        super(console);
+    }
+
+    @Override
+    public void check() {
+        if ((save != null || discard) && !force) {
+            throw CommandFailed.usage(
+                    (discard ? "--discard" : "--save") + " needs --force; without it nothing is deleted");
+        }
+        if (save != null && discard) {
+            throw CommandFailed.usage("--save and --discard contradict each other: give one of them");
+        }
+        if ("-".equals(save)) {
+            throw CommandFailed.usage("--save needs a file; \"kv site lost\" writes the list to standard output");
+        }
+        if (withUsers && ownUsers) {
+            throw CommandFailed.usage("--with-users and --own-users contradict each other: give one of them");
+        }
+        endpoints();
+    }
+
+    private List<Endpoint> endpoints() {
+        List<Endpoint> parsed = new ArrayList<>();
+        try {
+            for (String text : localOr(Bytes.text(source).split(","))) {
+                parsed.add(Endpoint.parse(text));
+            }
+            return parsed;
+        } catch (IllegalArgumentException bad) {
+            throw CommandFailed.usage(String.valueOf(bad.getMessage()));
+        }
+    }
+
+    private List<String> localOr(String... texts) {
+        try {
+            for (LocalSite site : LocalSite.all(console().resolve(ClusterFile.FOLDER))) {
+                if (texts.length == 1 && site.name().equals(texts[0])) {
+                    return site.cluster().endpoints();
+                }
+            }
+        } catch (IOException unreadable) {
+            throw new CommandFailed(String.valueOf(unreadable.getMessage()));
+        }
+        return List.of(texts);
+    }
+
+    @Override
+    void change(KvClient client, Text out) {
+        Set<FollowOption> options = EnumSet.noneOf(FollowOption.class);
+        if (withUsers || ownUsers) {
+            options.add(withUsers ? FollowOption.WITH_USERS : FollowOption.OWN_USERS);
+        }
+        if (force) {
+            keepOwnChanges(client, options);
+            options.add(FollowOption.FORCE);
+        }
+        Waiting.on(client.sites().follow(endpoints(), options));
+        SiteLook look = new SiteLook(console());
+        out.line(look.name(client.endpoints()) + " follows " + look.name(endpoints()) + " from now on: "
+                + advice(client, "status") + " says how far it is");
+        if (withUsers) {
+            out.line("Its users and roles replace those of this site.");
+        }
+    }
+
+    private void keepOwnChanges(KvClient client, Set<FollowOption> options) {
+        String where = other.endpoints == null ? urls(endpoints()) : other.endpoints;
+        try (OwnChanges own = new OwnChanges(client, () -> other.open(where, connection, console()), console())) {
+            if (!own.mayExist()) {
+                return;
+            }
+            String question =
+                    own.describe() + ". Delete them here" + (discard ? "?" : ", after saving them in a file?");
+            if (!yes && !Question.isAgreed(question, console())) {
+                throw new CommandFailed("nothing was changed");
+            }
+            if (!discard) {
+                stopWrites(client, options);
+                own.save(save).ifPresent(saved -> print(console().text().line(saved)));
+            }
+        }
+    }
+
+    private void stopWrites(KvClient client, Set<FollowOption> options) {
+        Set<FollowOption> keep = EnumSet.of(FollowOption.KEEP_CHANGES);
+        keep.addAll(options);
+        try {
+            Waiting.on(client.sites().follow(endpoints(), keep));
+        } catch (DefiniteFailure refused) {
+            // That is the answer of release 0.2.0, which can't stop its writes without following.
+            if (!refused.reason().contains("has keys of its own")) {
+                throw refused;
+            }
+        }
+    }
+}

@@ -1,0 +1,55 @@
+package io.lockstep.cli.site;
+
+import io.lockstep.cli.command.Console;
+import io.lockstep.cli.command.Waiting;
+import io.lockstep.cli.output.Text;
+import io.lockstep.cli.usage.Bytes;
+import io.lockstep.cli.usage.CommandFailed;
+import io.lockstep.client.Endpoint;
+import io.lockstep.client.KvClient;
+import io.lockstep.client.Site;
+import io.lockstep.client.SiteStatus;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "forget",
+        description = "Makes the leading site forget a standby, or a lost site, that is gone for good.",
+        footer = {
+            "",
+            "One that still follows comes back by itself.",
+            "",
+            "Examples:",
+            "  kv site forget b",
+            "  kv site forget 10.1.0.1:2379           as \"kv site status\" names it"
+        })
+final class SiteForgetCommand extends SiteCommand {
+    @Parameters(index = "0", paramLabel = "SITE", description = "Its name, or the client port of one of its members.")
+    String standby = "";
+
+    SiteForgetCommand(Console console) {
+        super(console);
+    }
+
+    @Override
+    void change(KvClient client, Text out) {
+        SiteLook look = new SiteLook(console());
+        String wanted = Bytes.text(standby);
+        SiteStatus status = look.of(client).status();
+        for (Site known : Stream.concat(status.standbys().stream(), status.others().stream())
+                .toList()) {
+            boolean isMeant = look.name(known.endpoints()).equals(wanted)
+                    || known.endpoints().stream()
+                            .map(Endpoint::toString)
+                            .anyMatch(wanted.replaceFirst("^https?://", "").split(",", -1)[0]::equals);
+            if (isMeant) {
+                Waiting.on(client.sites().forget(known.clusterId()));
+                out.line(wanted + " is forgotten");
+                return;
+            }
+        }
+        throw new CommandFailed(
+                look.name(client.endpoints()) + " knows no standby \"" + wanted + "\": \"kv site status\" shows them");
+    }
+}

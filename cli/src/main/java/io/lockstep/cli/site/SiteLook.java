@@ -1,0 +1,137 @@
+package io.lockstep.cli.site;
+
+import io.lockstep.api.StatusResponse;
+import io.lockstep.cli.command.ClusterFile;
+import io.lockstep.cli.command.Connection;
+import io.lockstep.cli.command.Console;
+import io.lockstep.cli.command.Explain;
+import io.lockstep.cli.command.LocalSite;
+import io.lockstep.cli.command.Members;
+import io.lockstep.cli.command.Waiting;
+import io.lockstep.cli.output.SiteView;
+import io.lockstep.cli.usage.CommandFailed;
+import io.lockstep.client.ClientException;
+import io.lockstep.client.Endpoint;
+import io.lockstep.client.KvClient;
+import io.lockstep.client.Site;
+import io.lockstep.client.SiteStatus;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/** Finds out how a site stands to others: by the member that knows most, which is the one that copies the changes. */
+public final class SiteLook {
+    private static final Duration PATIENCE = Duration.ofSeconds(2);
+
+    private static final Comparator<SiteStatus> KNOWS_MORE = Comparator.comparingLong(SiteStatus::epoch)
+            .thenComparing(site -> site.link().filter(SiteStatus.Link::copies).isPresent())
+            .thenComparing(site -> site.problem().isPresent())
+            .thenComparingLong(SiteStatus::revision);
+
+    private final Console console;
+
+    public SiteLook(Console console) {
+        this.console = console;
+    }
+
+    /** Empty: none of these members answers, or knows of sites. */
+    public static CompletableFuture<Optional<SiteStatus>> ask(KvClient client, Collection<Endpoint> members) {
+        CompletableFuture<Optional<SiteStatus>> best = CompletableFuture.completedFuture(Optional.empty());
+        for (Endpoint member : members) {
+            CompletableFuture<Optional<SiteStatus>> one =
+                    client.sites().status(member).handle((site, failure) -> Optional.ofNullable(site));
+            best = best.thenCombine(one, SiteLook::better);
+        }
+        return best;
+    }
+
+    private static Optional<SiteStatus> better(Optional<SiteStatus> one, Optional<SiteStatus> other) {
+        return one.isPresent() && (other.isEmpty() || KNOWS_MORE.compare(one.get(), other.get()) >= 0) ? one : other;
+    }
+
+    /** @throws ClientException if no member answers */
+    public SiteView of(KvClient client) {
+        KvClient quick = client.withTimeout(PATIENCE);
+        Set<Endpoint> members = new LinkedHashSet<>(client.endpoints());
+        try {
+            members.addAll(Members.of(quick).values());
+        } catch (ClientException | IllegalArgumentException unknown) {
+            // The endpoints do.
+        }
+        SiteStatus site = Waiting.on(ask(quick, members))
+                .orElseGet(() -> Waiting.on(client.sites().status()));
+        return new SiteView(
+                name(client.endpoints()),
+                site.source().map(Site::endpoints).map(this::name).orElse(""),
+                site,
+                staleness(quick, members, site.member()),
+                List.of(),
+                List.of(),
+                List.of());
+    }
+
+    private static OptionalLong staleness(KvClient client, Collection<Endpoint> members, long member) {
+        List<CompletableFuture<Optional<StatusResponse>>> asked = members.stream()
+                .map(endpoint ->
+                        client.maintenance().status(endpoint).handle((status, failure) -> Optional.ofNullable(status)))
+                .toList();
+        return asked.stream()
+                .map(Waiting::on)
+                .flatMap(Optional::stream)
+                .map(StatusResponse::getHeader)
+                .filter(header -> header.getMemberId() == member && header.hasStalenessMillis())
+                .mapToLong(header -> header.getStalenessMillis())
+                .findFirst();
+    }
+
+    /** Of a site that leads, with those that follow it. */
+    SiteView withStandbys(SiteView site, OtherSite access, Connection connection) {
+        List<SiteView> standbys = new ArrayList<>();
+        List<String> silent = new ArrayList<>();
+        List<String> refusals = new ArrayList<>();
+        for (Site standby : site.status().standbys()) {
+            try (KvClient client = access.open(standby, connection, console)) {
+                standbys.add(of(client.withTimeout(PATIENCE)));
+            } catch (ClientException failed) {
+                String name = name(standby.endpoints());
+                if (Explain.isRefusedCaller(failed)) {
+                    refusals.add(name + " refuses the caller (" + failed.reason()
+                            + "): name a user of that site with --other-user");
+                } else {
+                    silent.add(name);
+                }
+            }
+        }
+        return new SiteView(
+                site.name(),
+                site.other(),
+                site.status(),
+                site.stalenessMillis(),
+                List.copyOf(standbys),
+                List.copyOf(silent),
+                List.copyOf(refusals));
+    }
+
+    /** What people call a site: by its name if "kv up" made it here, else by its first member. */
+    public String name(List<Endpoint> endpoints) {
+        try {
+            for (LocalSite site : LocalSite.all(console.resolve(ClusterFile.FOLDER))) {
+                List<String> own = site.cluster().endpoints();
+                if (endpoints.stream().map(Endpoint::toString).anyMatch(own::contains)) {
+                    return site.name();
+                }
+            }
+        } catch (IOException | CommandFailed unreadable) {
+            // Then it has no name here.
+        }
+        return endpoints.isEmpty() ? "a site" : endpoints.get(0).toString();
+    }
+}

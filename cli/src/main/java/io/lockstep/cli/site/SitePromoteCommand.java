@@ -1,0 +1,91 @@
+package io.lockstep.cli.site;
+
+import io.lockstep.cli.command.Console;
+import io.lockstep.cli.command.Question;
+import io.lockstep.cli.command.Waiting;
+import io.lockstep.cli.output.SitePrinter;
+import io.lockstep.cli.output.SiteView;
+import io.lockstep.cli.output.Text;
+import io.lockstep.cli.usage.CommandFailed;
+import io.lockstep.client.KvClient;
+import io.lockstep.client.SiteStatus.Role;
+import io.lockstep.client.Sites.Promoted;
+import java.time.Duration;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+@Command(
+        name = "promote",
+        description = "Makes this site lead with the data that it has, because the one that it follows is lost.",
+        footer = {
+            "",
+            "First says what is missing here. Refused while the other site still answers: then use \"kv site switch\","
+                    + " which",
+            "loses nothing.",
+            "",
+            "Examples:",
+            "  kv site promote --site b",
+            "  kv site lost --site a                  later, when a runs again: what b never received"
+        })
+final class SitePromoteCommand extends SiteCommand {
+    @Option(
+            names = "--force",
+            description =
+                    "Even if the other site answers, if nothing has arrived from it, or while it is being copied; an unfinished copy is undone.")
+    boolean force;
+
+    @Option(names = "--yes", description = "Don't ask at a terminal whether to continue.")
+    boolean yes;
+
+    SitePromoteCommand(Console console) {
+        super(console);
+    }
+
+    @Override
+    void change(KvClient client, Text out) {
+        SiteView site = new SiteLook(console()).of(client);
+        if (site.status().role() == Role.LEADS) {
+            requireRelated(site);
+            out.line(SitePrinter.line(site));
+            return;
+        }
+        long revision = site.status().revision();
+        long newest = site.status().link().map(link -> link.newestRevision()).orElse(0L);
+        Optional<Duration> heard = site.status().link().flatMap(link -> link.heardAgo());
+        // A source that answers and yet is not followed may have another history, so its revision says nothing.
+        boolean isRefused = site.status()
+                .link()
+                .filter(link -> link.connected() && link.problem().isPresent())
+                .isPresent();
+        print(console()
+                .text()
+                .line(
+                        isRefused
+                                ? site.other()
+                                        + " answers, but its changes don't arrive: what is missing after revision "
+                                        + SitePrinter.number(revision) + " is not known"
+                                : missing(site.other(), newest, revision, heard)));
+        if (!yes && !Question.isAgreed("Have " + site.name() + " lead without that?", console())) {
+            throw new CommandFailed("nothing was changed");
+        }
+        Promoted done = Waiting.on(client.sites().promote(force));
+        out.line(site.name() + " leads, in epoch " + done.epoch() + ". Its next revision is "
+                + SitePrinter.number(done.revision() + 1) + "; up to " + SitePrinter.number(done.sharedRevision())
+                + " it has the changes of " + site.other());
+    }
+
+    /** Like "a was at revision 89,315 when last heard, 2.1 s ago; 1,203 revisions are missing here". */
+    private static String missing(String source, long newest, long here, Optional<Duration> heard) {
+        if (newest == 0 || heard.isEmpty()) {
+            return source + " has not been heard since the members here started: what is missing after revision "
+                    + SitePrinter.number(here) + " is not known";
+        }
+        long missing = Math.max(0, newest - here);
+        return source + " was at revision " + SitePrinter.number(newest) + " when last heard, "
+                + SitePrinter.ago(heard.get()) + "; "
+                + (missing == 0
+                        ? "all of that is here, and what came later is not"
+                        : SitePrinter.number(missing) + " revisions are missing here, and what came later");
+    }
+}

@@ -1,0 +1,176 @@
+package io.lockstep.cli.site;
+
+import io.lockstep.api.mvcc.KeyValue;
+import io.lockstep.cli.command.ClientCommand;
+import io.lockstep.cli.command.Console;
+import io.lockstep.cli.command.Explain;
+import io.lockstep.cli.command.Progress;
+import io.lockstep.cli.output.LostChange;
+import io.lockstep.cli.output.Shown;
+import io.lockstep.cli.output.SitePrinter;
+import io.lockstep.cli.output.Text;
+import io.lockstep.cli.site.ReplayPlan.Verdict;
+import io.lockstep.cli.usage.Bytes;
+import io.lockstep.cli.usage.CommandFailed;
+import io.lockstep.client.ClientException;
+import io.lockstep.client.KvClient;
+import io.lockstep.client.UnknownOutcome;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.util.EnumMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "replay",
+        description =
+                "Writes the output of \"kv site lost\" to the site that leads, where the keys are unchanged since.",
+        footer = {
+            "",
+            "The whole file is checked first. A transaction is written whole or not at all. Changes of keys that have",
+            "changed here are listed as conflicts, and the exit code is 1. Keys with a lease and the ends of leases are",
+            "listed and skipped. The command can be run again, for example after an interruption.",
+            "",
+            "Examples:",
+            "  kv site replay lost.jsonl --site b --dry-run",
+            "  kv site replay lost.jsonl --endpoints 10.1.0.1:2379"
+        })
+final class SiteReplayCommand extends ClientCommand {
+    /** The file is held in memory several times over: as bytes, as text and as changes, next to the site's values. */
+    private static final int MAX_BYTES =
+            (int) Math.min(1 << 30, Runtime.getRuntime().maxMemory() / 10);
+
+    @Parameters(index = "0", paramLabel = "FILE", description = "The list; \"-\" is standard input.")
+    String file = "";
+
+    @Option(names = "--dry-run", description = "Only show what would happen.")
+    boolean dryRun;
+
+    private List<LostChange> changes = List.of();
+
+    SiteReplayCommand(Console console) {
+        super(console);
+    }
+
+    @Override
+    public boolean readsInput() {
+        return file.equals("-");
+    }
+
+    @Override
+    public void check() {
+        String name = readsInput() ? "standard input" : Bytes.text(file);
+        if (readsInput()) {
+            console().prompt("Paste the list, and end it with Ctrl-D:");
+        }
+        try {
+            changes = LostList.read(readsInput() ? read(console().in()) : readFile(name));
+        } catch (NoSuchFileException missing) {
+            throw new CommandFailed("nothing was written: there is no file " + name);
+        } catch (AccessDeniedException denied) {
+            throw new CommandFailed("nothing was written: " + name + ": permission denied");
+        } catch (IOException | IllegalArgumentException wrong) {
+            throw new CommandFailed("nothing was written: " + name + ": " + wrong.getMessage());
+        }
+    }
+
+    private byte[] readFile(String name) throws IOException {
+        try (InputStream in = Files.newInputStream(console().resolve(name))) {
+            return read(in);
+        }
+    }
+
+    private static byte[] read(InputStream in) throws IOException {
+        byte[] all = in.readNBytes(MAX_BYTES + 1);
+        if (all.length > MAX_BYTES) {
+            throw new IOException("more than " + (MAX_BYTES >> 20) + " MiB don't fit into memory: use a machine with"
+                    + " more, or divide the list by keys");
+        }
+        return all;
+    }
+
+    @Override
+    public int run(KvClient client, Text out) {
+        Replay replay = new Replay(client, changes);
+        ReplayPlan plan = new ReplayPlan(changes, replay.found());
+        if (!dryRun) {
+            try (Progress progress = Progress.of(console(), "writing")) {
+                write(replay, plan, progress);
+            }
+        }
+        Map<Verdict, Long> counts = new EnumMap<>(Verdict.class);
+        for (LostChange change : plan.changes()) {
+            counts.merge(plan.verdict(change), 1L, Long::sum);
+            describe(change, plan.verdict(change), replay.found().get(change.key()), out);
+        }
+        long conflicts = counts.getOrDefault(Verdict.CHANGED, 0L) + counts.getOrDefault(Verdict.DEPENDS, 0L);
+        out.line(SitePrinter.number(changes.size()) + " changes: "
+                + SitePrinter.number(counts.getOrDefault(Verdict.WRITE, 0L))
+                + (dryRun ? " would be written, " : " written, ")
+                + SitePrinter.number(counts.getOrDefault(Verdict.PRESENT, 0L)) + " already there, "
+                + SitePrinter.number(counts.getOrDefault(Verdict.LEASED, 0L)) + " skipped, "
+                + SitePrinter.number(conflicts) + " in conflict");
+        return conflicts == 0 ? CommandFailed.DONE : CommandFailed.FAILED;
+    }
+
+    private void write(Replay replay, ReplayPlan plan, Progress progress) {
+        long written = 0;
+        for (List<LostChange> batch : ReplayBatches.of(plan.groups())) {
+            progress.count(written, changes.size(), "changes");
+            try {
+                if (!replay.write(batch)) {
+                    throw stopped(written, "a client has just changed one of the keys; run the command again");
+                }
+            } catch (UnknownOutcome unknown) {
+                throw stopped(written, unknown.reason() + "; run the command again, which finds out what was written");
+            } catch (ClientException failed) {
+                throw stopped(
+                        written,
+                        Explain.failure(failed, connection.who(console()).isPresent()));
+            }
+            written += batch.size();
+        }
+    }
+
+    private static CommandFailed stopped(long written, String why) {
+        return new CommandFailed("the replay stopped after " + SitePrinter.number(written) + " changes: " + why);
+    }
+
+    private void describe(LostChange change, Verdict verdict, @Nullable KeyValue now, Text out) {
+        String line = switch (verdict) {
+            case WRITE -> dryRun ? "would write: " + name(change) : "";
+            case PRESENT -> "";
+            case LEASED ->
+                "skipped: " + name(change) + ": "
+                        + (change.revision().expired() ? "its lease ended" : "the key has a lease");
+            case CHANGED ->
+                "conflict: " + name(change) + ": "
+                        + (now == null
+                                ? "the key does not exist here"
+                                : "the key has another version here, of revision " + now.getModRevision());
+            case DEPENDS ->
+                "conflict: " + name(change) + ": another key of this or an earlier transaction has changed here";
+        };
+        if (!line.isEmpty()) {
+            out.line(Shown.line(line));
+        }
+    }
+
+    private static String name(LostChange change) {
+        String key = change.key().isValidUtf8()
+                ? '"' + change.key().toStringUtf8() + '"'
+                : "0x" + HexFormat.of().formatHex(change.key().toByteArray());
+        long revision = change.revision().number();
+        return (change.now().isPresent() ? "PUT " : "DELETE ")
+                + key
+                + (revision == 0 ? "" : " of revision " + revision);
+    }
+}

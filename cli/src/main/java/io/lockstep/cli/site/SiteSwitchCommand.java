@@ -1,0 +1,105 @@
+package io.lockstep.cli.site;
+
+import io.lockstep.cli.command.Console;
+import io.lockstep.cli.command.Progress;
+import io.lockstep.cli.command.Waiting;
+import io.lockstep.cli.output.SitePrinter;
+import io.lockstep.cli.output.SiteView;
+import io.lockstep.cli.output.Text;
+import io.lockstep.cli.usage.CommandFailed;
+import io.lockstep.cli.usage.DurationConverter;
+import io.lockstep.client.ClientException;
+import io.lockstep.client.KvClient;
+import io.lockstep.client.SiteStatus;
+import io.lockstep.client.SiteStatus.Role;
+import io.lockstep.client.Sites.Switched;
+import java.time.Duration;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+@Command(
+        name = "switch",
+        description =
+                "Makes this standby the leading site. The old leading site becomes its standby. No write is lost.",
+        footer = {
+            "",
+            "Writes are refused for a moment: the command says for how long. After a failure run it again: it"
+                    + " continues a",
+            "switch that has begun, and does nothing if this site leads already. An etcd can't be asked to stop: stop"
+                    + " its",
+            "writers first, and this site takes over once nothing has changed there for five seconds.",
+            "",
+            "Examples:",
+            "  kv site switch --site b                b takes over",
+            "  kv site switch --abort                 a switch is stuck: the site that has yielded leads again",
+            "  kv site switch --endpoints 10.1.0.1:2379 --user root --other-user root:secret"
+        })
+final class SiteSwitchCommand extends SiteCommand {
+    @Mixin
+    OtherSite other = new OtherSite();
+
+    @Option(
+            names = "--wait",
+            paramLabel = "TIME",
+            defaultValue = "60s",
+            converter = DurationConverter.class,
+            description = "How long to wait until this site has everything and leads. Default: 60s.")
+    Duration patience = Duration.ofSeconds(60);
+
+    @Option(names = "--abort", description = "Take back an unfinished switch. Works at either of its two sites.")
+    boolean abort;
+
+    SiteSwitchCommand(Console console) {
+        super(console);
+    }
+
+    @Override
+    public Progress progress() {
+        return Progress.of(console(), "switching");
+    }
+
+    @Override
+    void change(KvClient client, Text out) {
+        SiteLook look = new SiteLook(console());
+        SiteView site = look.of(client);
+        if (abort) {
+            abort(client, site, out);
+            return;
+        }
+        if (site.status().role() == Role.LEADS) {
+            requireRelated(site);
+            out.line(SitePrinter.line(look.withStandbys(site, other, connection)));
+            site.status()
+                    .standbys()
+                    .forEach(standby -> out.line("To have " + look.name(standby.endpoints())
+                            + " take over, run this command there: with its --site or --endpoints"));
+            return;
+        }
+        try (KvClient source = other.open(site.status(), connection, console())) {
+            Switched done = Waiting.on(client.sites().takeOver(source, patience));
+            out.line(site.name() + " leads from revision " + SitePrinter.number(done.revision()) + " on"
+                    + done.withoutWrites()
+                            .map(pause -> "; no site took writes for " + pause.toMillis() + " ms")
+                            .orElse(""));
+        }
+    }
+
+    private void abort(KvClient client, SiteView site, Text out) {
+        if (site.status().role() == Role.LEADS) {
+            throw new CommandFailed("no switch is under way: " + SitePrinter.line(site));
+        }
+        try (KvClient partner = other.open(site.status(), connection, console())) {
+            try {
+                Waiting.on(partner.sites().status());
+            } catch (ClientException silent) {
+                throw new CommandFailed(site.other() + " can't be asked (" + silent.reason() + "), and may have taken"
+                        + " over; if it is lost, run " + advice(client, "promote"));
+            }
+            SiteStatus leads = Waiting.on(client.sites().abortSwitch(partner));
+            out.line("the switch is taken back: "
+                    + (leads.clusterId() == site.status().clusterId() ? site.name() : site.other())
+                    + " leads again, at revision " + SitePrinter.number(leads.revision()));
+        }
+    }
+}

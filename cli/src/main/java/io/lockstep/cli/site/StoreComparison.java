@@ -1,0 +1,121 @@
+package io.lockstep.cli.site;
+
+import io.grpc.Status;
+import io.lockstep.api.HashKVResponse;
+import io.lockstep.api.RangeRequest;
+import io.lockstep.cli.command.Progress;
+import io.lockstep.cli.command.Waiting;
+import io.lockstep.cli.output.Compared;
+import io.lockstep.cli.scan.KeyPages;
+import io.lockstep.cli.scan.KeyPairs;
+import io.lockstep.cli.usage.CommandFailed;
+import io.lockstep.client.ClientException;
+import io.lockstep.client.Consistency;
+import io.lockstep.client.Endpoint;
+import io.lockstep.client.KvClient;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Whether two sites have the same at one revision, also while they are written to. Two Lockstep sites whose history is equally
+ * compacted answer with a hash each. Otherwise, and to name what differs, all keys are compared.
+ */
+final class StoreComparison {
+    /** A busy store may compact the revision meanwhile. */
+    private static final int TRIES = 3;
+
+    private static final int MOST_NAMED = 10;
+
+    private final KvClient here;
+    private final KvClient there;
+    private final Progress progress;
+
+    StoreComparison(KvClient here, KvClient there, Progress progress) {
+        this.progress = progress;
+        this.here = here;
+        this.there = there;
+    }
+
+    /** Compares the newest revision that both have. */
+    Compared run() {
+        for (int left = TRIES - 1; ; left--) {
+            try {
+                return at(newestOfBoth());
+            } catch (ClientException failed) {
+                if (failed.code() != Status.Code.OUT_OF_RANGE) {
+                    throw failed;
+                }
+                if (left == 0) {
+                    throw new CommandFailed("the sites compacted their history " + TRIES
+                            + " times while they were compared: pause automatic compaction, then try again");
+                }
+            }
+        }
+    }
+
+    /** All stores are equal at revision 1, so that says nothing about a standby whose first copy is incomplete. */
+    private long newestOfBoth() {
+        long one = newest(here);
+        long other = newest(there);
+        if (one != other && Math.min(one, other) == 1) {
+            throw new CommandFailed("nothing can be compared: one site is at revision " + Math.max(one, other)
+                    + ", and the other one is still empty; see \"kv site status\"");
+        }
+        return Math.min(one, other);
+    }
+
+    private static long newest(KvClient site) {
+        RangeRequest.Builder any =
+                RangeRequest.newBuilder().setKey(KeyPages.ZERO).setCountOnly(true);
+        Consistency.stale().applyTo(any);
+        return Waiting.on(site.raw().range(any.build())).getHeader().getRevision();
+    }
+
+    private Compared at(long revision) {
+        boolean alike = isLockstep(here) && isLockstep(there);
+        Optional<HashKVResponse> one = alike ? hash(here, revision) : Optional.empty();
+        Optional<HashKVResponse> other = one.isPresent() ? hash(there, revision) : Optional.empty();
+        boolean comparable = other.isPresent()
+                && one.get().getCompactRevision() == other.get().getCompactRevision();
+        if (comparable && one.get().getHash() == other.get().getHash()) {
+            return new Compared(revision, 0, 0, List.of(), true);
+        }
+        KeyPairs pairs = new KeyPairs(new KeyPages(here, revision), new KeyPages(there, revision));
+        long keys = 0;
+        long different = 0;
+        List<Compared.Pair> first = new ArrayList<>();
+        for (Optional<Compared.Pair> pair = pairs.next(); pair.isPresent(); pair = pairs.next()) {
+            progress.count(++keys, 0, "keys");
+            if (!pair.get().isEqual()) {
+                different++;
+                if (first.size() < MOST_NAMED) {
+                    first.add(pair.get());
+                }
+            }
+        }
+        return new Compared(revision, keys, different, List.copyOf(first), !comparable);
+    }
+
+    /** An etcd computes its hash in another way. */
+    private static boolean isLockstep(KvClient site) {
+        try {
+            Waiting.on(site.sites().status());
+            return true;
+        } catch (ClientException unknownThere) {
+            return false;
+        }
+    }
+
+    /** Of the first member that has the revision already. */
+    private static Optional<HashKVResponse> hash(KvClient site, long revision) {
+        for (Endpoint member : site.endpoints()) {
+            try {
+                return Optional.of(Waiting.on(site.maintenance().hashKv(member, revision)));
+            } catch (ClientException behindOrAway) {
+                // Another one may have it; without any, the keys are compared.
+            }
+        }
+        return Optional.empty();
+    }
+}

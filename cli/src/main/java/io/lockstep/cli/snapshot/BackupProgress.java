@@ -1,0 +1,34 @@
+package io.lockstep.cli.snapshot;
+
+import io.lockstep.cli.command.Console;
+import io.lockstep.cli.command.Progress;
+import io.lockstep.node.BackupCommand;
+import io.lockstep.node.backup.ReadListener;
+
+/** Runs {@code kv snapshot status} or {@code restore} of the server's code, and shows how far it is. */
+public final class BackupProgress implements ReadListener {
+    private final Progress progress;
+    private String step = "";
+
+    private BackupProgress(Progress progress) {
+        this.progress = progress;
+    }
+
+    /** Returns the exit code. */
+    public static int run(String[] words, Console console) {
+        try (Progress progress = Progress.of(console, "opening the backup")) {
+            return BackupCommand.run(new BackupProgress(progress), words);
+        }
+    }
+
+    @Override
+    public void progress(String next, long doneBytes, long totalBytes) {
+        if (!next.equals(step)) {
+            step = next;
+            progress.step(next);
+        }
+        if (totalBytes > 0) {
+            progress.bytes(doneBytes, totalBytes);
+        }
+    }
+}

@@ -1,0 +1,28 @@
+package io.lockstep.cli.snapshot;
+
+import io.lockstep.cli.command.Console;
+import io.lockstep.cli.command.OutputFile;
+import io.lockstep.cli.command.Progress;
+import io.lockstep.node.StoppedMember;
+import java.io.IOException;
+import java.nio.file.Path;
+
+/**
+ * Saves a backup from a stopped member's data directory. Uses the server's classes, which {@link SnapshotSaveCommand} must
+ * not name: the shell runs that command without them.
+ */
+final class OfflineBackup {
+    private OfflineBackup() {}
+
+    static void save(Path directory, OutputFile target, Console console) throws IOException {
+        try (Progress progress = Progress.of(console, "reading " + directory);
+                StoppedMember member = StoppedMember.read(directory, target.workFolder())) {
+            progress.step("saving the backup");
+            target.write(out -> member.writeTo(progress.counting(out)));
+            console.note("the backup ends at revision " + member.revision() + " and index " + member.lastIndex()
+                    + (member.hasLog()
+                            ? ", with all that this member's log holds"
+                            : "; this member has no log, so its newest writes may be missing"));
+        }
+    }
+}

@@ -1,0 +1,49 @@
+package io.lockstep.cli.snapshot;
+
+import io.lockstep.cli.command.ClientCommand;
+import io.lockstep.cli.command.Console;
+import io.lockstep.cli.command.OutputFile;
+import io.lockstep.cli.output.Text;
+import io.lockstep.cli.usage.Bytes;
+import io.lockstep.cli.usage.CommandFailed;
+import io.lockstep.client.KvClient;
+import io.lockstep.proto.failure.Reason;
+import java.io.IOException;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "import",
+        description =
+                "Copies all keys of a running etcd, at one revision, into a backup from which a cluster is restored."
+                        + " Revisions, versions and leases stay; users and roles are not copied.",
+        footer = {
+            "",
+            "Examples:",
+            "  kv snapshot import backup.db --endpoints etcd-1:2379,etcd-2:2379",
+            "  kv snapshot import backup.db --endpoints https://etcd:2379 --cacert ca.crt --user root"
+        })
+final class SnapshotImportCommand extends ClientCommand {
+    @Parameters(index = "0", paramLabel = "FILE", description = "Where the backup goes; \"-\" is standard output.")
+    String file = "";
+
+    SnapshotImportCommand(Console console) {
+        super(console);
+    }
+
+    @Override
+    public int run(KvClient client, Text out) {
+        OutputFile target = OutputFile.named(Bytes.text(file), console());
+        try {
+            String done = StoreImport.save(client, target, target.workFolder(), console());
+            if (target.isStandardOutput()) {
+                console().note(done);
+            } else {
+                out.line(done + " to " + Bytes.text(file));
+            }
+            return CommandFailed.DONE;
+        } catch (IOException | IllegalArgumentException failed) {
+            throw new CommandFailed("nothing was imported: " + Reason.of(failed));
+        }
+    }
+}

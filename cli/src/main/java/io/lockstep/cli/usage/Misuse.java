@@ -1,0 +1,80 @@
+package io.lockstep.cli.usage;
+
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.TypeConversionException;
+import picocli.CommandLine.UnmatchedArgumentException;
+
+/** Says what is wrong with a command line in the user's terms. Picocli's own messages speak of indexes and Java types. */
+public final class Misuse {
+    private Misuse() {}
+
+    /** Repeats the user's words as the command got them: see {@link Bytes}. */
+    public static String of(ParameterException error) {
+        if (error instanceof UnmatchedArgumentException unmatched
+                && !unmatched.getUnmatched().isEmpty()) {
+            CommandSpec command = error.getCommandLine().getCommandSpec();
+            String first = unmatched.getUnmatched().get(0);
+            return unmatched.isUnknownOption() ? unknown(first.split("=", 2)[0], command) : surplus(first, command);
+        }
+        ArgSpec argument = error.getArgSpec();
+        String value = error.getValue();
+        if (argument != null && value != null && error.getCause() instanceof TypeConversionException why) {
+            String name = argument instanceof OptionSpec option ? option.longestName() : argument.paramLabel();
+            String problem = problem(argument, value, String.valueOf(why.getMessage()));
+            // Our converters continue the sentence. Those of other modules write their own.
+            if (problem.matches("(is|has|must) .*")) {
+                return name + " \"" + value + "\" " + problem;
+            }
+        }
+        return String.valueOf(error.getMessage()).replace('\n', ' ').strip();
+    }
+
+    private static String unknown(String typed, CommandSpec command) {
+        List<String> options =
+                command.options().stream().map(OptionSpec::longestName).toList();
+        String meant = Suggestion.of(typed, options);
+        boolean mayBeData = meant.isEmpty()
+                && command.positionalParameters().stream()
+                        .anyMatch(parameter -> parameter.paramLabel().equals("KEY"));
+        return "there is no option " + typed + meant
+                + (mayBeData ? " (write -- before a key or value that begins with -)" : "");
+    }
+
+    private static String surplus(String word, CommandSpec command) {
+        String takes = parameters(command);
+        return "\"" + word + "\" is one word too many: this command takes "
+                + (takes.isEmpty() ? "only options" : takes + ", and a text with blanks needs quotes");
+    }
+
+    /** {@code KEY [VALUE]} */
+    public static String parameters(CommandSpec command) {
+        return command.positionalParameters().stream()
+                .map(parameter ->
+                        parameter.arity().min() == 0 ? "[" + parameter.paramLabel() + "]" : parameter.paramLabel())
+                .collect(Collectors.joining(" "));
+    }
+
+    private static String problem(ArgSpec argument, String value, String ofConverter) {
+        Class<?> type = argument.auxiliaryTypes()[0];
+        if (argument.converters().length > 0) {
+            return ofConverter;
+        }
+        if (type.isEnum()) {
+            return "is none of "
+                    + Arrays.stream(type.getEnumConstants())
+                            .map(String::valueOf)
+                            .filter(name -> !name.equals("UNRECOGNIZED")) // protobuf adds it
+                            .collect(Collectors.joining(", "));
+        }
+        if (List.of(int.class, Integer.class, long.class, Long.class).contains(type)) {
+            return value.matches("[+-]?\\d+") ? "is too large" : "is not a whole number";
+        }
+        return ofConverter;
+    }
+}

@@ -1,0 +1,23 @@
+package io.lockstep.cli.usage;
+
+import java.time.Duration;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.TypeConversionException;
+
+/** A lease's time to live: a number of seconds, or a duration such as {@code 10s} or {@code 5m}. */
+public final class SecondsConverter implements ITypeConverter<Long> {
+    @Override
+    public Long convert(String text) {
+        if (text.matches("[+-]?\\d{1,18}")) {
+            return Long.parseLong(text);
+        }
+        if (text.matches("[+-]?\\d+")) {
+            throw new TypeConversionException("is too large");
+        }
+        Duration duration = new DurationConverter().convert(text);
+        if (duration.toNanosPart() != 0) {
+            throw new TypeConversionException("is no whole number of seconds: write 10, 10s or 5m");
+        }
+        return duration.toSeconds();
+    }
+}

@@ -1,0 +1,92 @@
+package io.lockstep.cli.usage;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
+/** What somebody may have meant to type. */
+public final class Suggestion {
+    private static final int MAX_DISTANCE = 2;
+
+    /** Words that mean the same, here or in other programs. Of those that are commands, the first is proposed. */
+    private static final List<List<String>> SYNONYMS = List.of(
+            List.of("put", "set", "write", "mk"),
+            List.of("get", "read", "cat", "show"),
+            List.of("del", "delete", "remove", "revoke", "rm", "rmdir", "unset"),
+            List.of("ls", "list", "keys", "dir", "scan", "tree"),
+            List.of("add", "grant", "create", "new"),
+            List.of("export", "dump"),
+            List.of("import", "load"),
+            List.of("txn", "transaction", "cas"),
+            List.of("down", "stop", "shutdown"),
+            List.of("node", "server", "serve"),
+            List.of("defrag", "defragment"),
+            List.of("snapshot save", "save", "backup"),
+            List.of("endpoint health", "health", "cluster-health", "ping"),
+            List.of("timetolive", "ttl"),
+            List.of("keep-alive", "renew", "refresh"));
+
+    private Suggestion() {}
+
+    /** @param commands all names, also those of two words */
+    public static String ofCommand(String typed, List<String> commands) {
+        List<String> single =
+                commands.stream().filter(name -> !name.contains(" ")).toList();
+        List<String> inGroups =
+                commands.stream().filter(name -> name.endsWith(" " + typed)).toList();
+        return synonym(typed, commands)
+                .or(() -> inGroups.stream().findFirst())
+                .map(Suggestion::question)
+                .orElseGet(() -> of(typed, single));
+    }
+
+    /** @param members the second words of a group's commands */
+    public static String ofMember(String typed, List<String> members) {
+        return synonym(typed, members).map(Suggestion::question).orElseGet(() -> of(typed, members));
+    }
+
+    private static Optional<String> synonym(String typed, List<String> known) {
+        return SYNONYMS.stream()
+                .filter(same -> same.contains(typed.toLowerCase(Locale.ROOT)))
+                .flatMap(List::stream)
+                .filter(known::contains)
+                .findFirst();
+    }
+
+    private static String question(String meant) {
+        return ", did you mean \"" + meant + "\"?";
+    }
+
+    /** {@code , did you mean "get"?}, or nothing. */
+    public static String of(String typed, List<String> known) {
+        String best = "";
+        int bestDistance = MAX_DISTANCE + 1;
+        for (String candidate : known) {
+            int distance = distance(typed.toLowerCase(Locale.ROOT), candidate.toLowerCase(Locale.ROOT));
+            if (distance < bestDistance && distance < candidate.length()) {
+                best = candidate;
+                bestDistance = distance;
+            }
+        }
+        return best.isEmpty() ? "" : question(best);
+    }
+
+    /** How many letters must be added, removed or changed. */
+    private static int distance(String a, String b) {
+        int[] row = new int[b.length() + 1];
+        for (int j = 0; j <= b.length(); j++) {
+            row[j] = j;
+        }
+        for (int i = 1; i <= a.length(); i++) {
+            int diagonal = row[0];
+            row[0] = i;
+            for (int j = 1; j <= b.length(); j++) {
+                int above = row[j];
+                int change = diagonal + (a.charAt(i - 1) == b.charAt(j - 1) ? 0 : 1);
+                row[j] = Math.min(change, Math.min(above, row[j - 1]) + 1);
+                diagonal = above;
+            }
+        }
+        return row[b.length()];
+    }
+}

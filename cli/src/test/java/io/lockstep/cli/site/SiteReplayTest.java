@@ -1,0 +1,244 @@
+package io.lockstep.cli.site;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_16BE;
+import static java.nio.charset.StandardCharsets.UTF_16LE;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import io.lockstep.api.PutRequest;
+import io.lockstep.cli.KvRun;
+import io.lockstep.cli.output.LostChange;
+import io.lockstep.cli.scan.KeyPages;
+import io.lockstep.client.KeyRange;
+import io.lockstep.client.KvClient;
+import io.lockstep.node.embedded.EmbeddedCluster;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code kv site replay}, and the lists that it reads. */
+@Tag("cluster")
+final class SiteReplayTest {
+    private static EmbeddedCluster cluster;
+    private static KvClient site;
+
+    @TempDir
+    Path directory;
+
+    @BeforeAll
+    static void start() {
+        cluster = EmbeddedCluster.start(1);
+        site = KvClient.builder().endpoints(cluster.endpoint(0)).build();
+    }
+
+    @AfterAll
+    static void stop() {
+        site.close();
+        cluster.close();
+    }
+
+    @BeforeEach
+    void empty() {
+        site.delete(KeyRange.prefix("")).join();
+    }
+
+    @Test
+    void replay_listOfKvSiteLost_writesItOnce() throws IOException {
+        long shared = put("shared", "1");
+        put("new", "1");
+        put("new", "Müller\n<\u202e");
+        ByteString noText = ByteString.copyFrom(new byte[] {(byte) 0xff});
+        site.put(noText, noText).join();
+        put("gone", "");
+        site.sync().delete("gone");
+        Files.writeString(
+                directory.resolve("lost"),
+                kv().run("site", "lost", "--since", "" + shared).out(),
+                ISO_8859_1);
+        site.sync().delete("new");
+        long before = site.delete(noText).join().getHeader().getRevision();
+
+        assertThat(kv().run("site", "replay", "lost", "--dry-run").out())
+                .contains("would write: PUT 0xff of revision")
+                .endsWith("5 changes: 3 would be written, 2 already there, 0 skipped, 0 in conflict\n");
+        assertThat(revision()).isEqualTo(before);
+        assertThat(kv().run("site", "replay", "lost"))
+                .isEqualTo(done("5 changes: 3 written, 2 already there, 0 skipped, 0 in conflict"));
+        assertThat(get("new")).contains("Müller\n<\u202e");
+        assertThat(site.find("gone").join()).isEmpty();
+        assertThat(kv().run("site", "replay", "lost"))
+                .isEqualTo(done("5 changes: 0 written, 5 already there, 0 skipped, 0 in conflict"));
+        assertThat(revision()).isEqualTo(before + 1);
+    }
+
+    @Test
+    void replay_keysThatChangedSince_areConflictsWithTheirTransactions() {
+        put("from", "100");
+        put("to", "100");
+        put("same", "old");
+        put("free", "old");
+        long shared = put("counter", "5");
+        put("counter", "6");
+        put("from", "90");
+        put("same", "old");
+        String list = change(shared + 1, "counter", "5", "6")
+                + change(shared + 2, "counter", "6", "7")
+                + change(shared + 3, "same", "old", "new")
+                + change(shared + 4, "from", "100", "90")
+                + change(shared + 4, "to", "100", "110")
+                + change(shared + 5, "to", "110", "111")
+                + "{\"type\":\"DELETE\",\"key\":\"free\",\"previous_value\":\"old\"}";
+
+        KvRun.Result result = replay(list);
+
+        assertThat(result.exitCode()).isEqualTo(1);
+        assertThat(result.out())
+                .contains("conflict: PUT \"counter\" of revision " + (shared + 2) + ": the key has another version")
+                .contains("conflict: PUT \"to\" of revision " + (shared + 5) + ": another key of this or an earlier")
+                .endsWith("7 changes: 1 written, 2 already there, 0 skipped, 4 in conflict\n");
+        assertThat(List.of(get("counter"), get("same"), get("to"), get("free")))
+                .containsExactly(Optional.of("6"), Optional.of("old"), Optional.of("100"), Optional.empty());
+    }
+
+    @Test
+    void replay_keysWithLeasesAndExpiries_areSkipped() {
+        site.leases().grant(600, 7).join();
+        for (String key : List.of("expired", "released", "unlisted")) {
+            site.put(PutRequest.newBuilder()
+                            .setKey(ByteString.copyFromUtf8(key))
+                            .setLease(7)
+                            .build())
+                    .join();
+        }
+
+        KvRun.Result result = replay("""
+                {"revision":9001,"type":"PUT","key":"lock","value":"","lease":"7"}
+                {"revision":9002,"type":"DELETE","key":"released","previous_value":"","previous_lease":"7"}
+                {"revision":9003,"type":"DELETE","key":"expired","previous_value":"","previous_lease":"7","expired":true}
+                {"revision":9004,"type":"DELETE","key":"unlisted","previous_value":""}
+                """);
+
+        assertThat(result).isEqualTo(done("""
+                skipped: PUT "lock" of revision 9001: the key has a lease
+                skipped: DELETE "expired" of revision 9003: its lease ended
+                skipped: DELETE "unlisted" of revision 9004: the key has a lease
+                4 changes: 1 written, 0 already there, 3 skipped, 0 in conflict"""));
+        assertThat(List.of(get("lock"), get("released"), get("expired"), get("unlisted")))
+                .containsExactly(Optional.empty(), Optional.empty(), Optional.of(""), Optional.of(""));
+    }
+
+    @Test
+    void replay_afterAnInterruptionInALargeRevision_writesTheRest() {
+        StringBuilder list = new StringBuilder();
+        for (int i = 0; i < 300; i++) {
+            list.append("{\"revision\":9001,\"type\":\"PUT\",\"key\":\"k" + i + "\",\"value\":\"v\"}\n");
+        }
+        List<LostChange> changes = LostList.read(list.toString().getBytes(UTF_8));
+        Replay first = new Replay(site, changes);
+        List<List<LostChange>> batches = ReplayBatches.of(new ReplayPlan(changes, first.found()).groups());
+        assertThat(first.write(batches.get(0))).isTrue();
+
+        assertThat(replay(list.toString()))
+                .isEqualTo(done("300 changes: 172 written, 128 already there, 0 skipped, 0 in conflict"));
+        assertThat(first.write(batches.get(1))).as("changed after it was read").isFalse();
+    }
+
+    @Test
+    void replay_transactionWithAKeyThatIsDeletedLater_hasNoConflictTheSecondTime() {
+        String list = """
+                {"revision":9001,"type":"PUT","key":"job","value":"1"}
+                {"revision":9001,"type":"PUT","key":"queue/job","value":""}
+                {"revision":9002,"type":"DELETE","key":"queue/job","previous_value":""}
+                """;
+
+        assertThat(replay(list)).isEqualTo(done("3 changes: 3 written, 0 already there, 0 skipped, 0 in conflict"));
+        assertThat(replay(list)).isEqualTo(done("3 changes: 0 written, 3 already there, 0 skipped, 0 in conflict"));
+    }
+
+    @Test
+    void replay_fileWithAMistake_writesNothing() {
+        String good = "{\"revision\":9001,\"type\":\"PUT\",\"key\":\"a\",\"value\":\"1\"}\n";
+        Map.of(
+                        "{\"revision\":9002,\"type\":\"PUT\",\"key\":\"b\",\"val",
+                        "line 2: the file is cut off",
+                        "{\"revision\":9002,\"type\":\"PUT\",\"key\":\"b\",\"value\":\"\",\"changes_in_revision\":2}",
+                        "revision 9002 has only 1 of its 2 changes",
+                        "{\"revision\":9002,\"type\":\"PUT\",\"key\":\"b\",\"vaule\":\"1\"}",
+                        "no field [vaule]",
+                        "{\"revision\":9002,\"type\":\"PUT\",\"key\":\"b\"}",
+                        "a PUT must have a \"value\"",
+                        "{\"type\":\"DELETE\",\"key_base64\":\"?\"}",
+                        "\"key_base64\" is not base64",
+                        "{\"type\":\"DELETE\",\"key\":\"\\ud800\"}",
+                        "half a character",
+                        "1 changes after revision 9,000",
+                        "line 2: expected { at \"1 changes",
+                        good,
+                        "line 2: an earlier line changes the same key")
+                .forEach((bad, message) -> {
+                    KvRun.Result result = replay(good + bad);
+                    assertThat(result.exitCode()).isEqualTo(1);
+                    assertThat(result.err()).contains("nothing was written: standard input: ", message);
+                });
+        assertThat(get("a")).isEmpty();
+        assertThat(kv().run("site", "replay", "missing").err()).contains("there is no file missing");
+    }
+
+    @Test
+    void read_fileAsEditorsAndWindowsSaveIt_isTheSameList() {
+        String list = change(5, "Müller", "1", "2") + change(6, "b", "1", "2");
+        List<LostChange> plain = LostList.read(list.getBytes(UTF_8));
+
+        assertThat(plain).hasSize(2);
+        assertThat(List.of(
+                        ("\ufeff" + list.replace("\n", "\r\n\r\n")).getBytes(UTF_8),
+                        ("\ufeff" + list.replace("\n", "\r\n")).getBytes(UTF_16LE),
+                        ("\ufeff" + list).getBytes(UTF_16BE),
+                        list.replace(",", ",\n  ").replace(":", ": ").strip().getBytes(UTF_8)))
+                .allSatisfy(saved -> assertThat(LostList.read(saved)).isEqualTo(plain));
+        assertThatThrownBy(() -> LostList.read(list.getBytes(ISO_8859_1)))
+                .hasMessageStartingWith("line 1: this is not UTF-8");
+    }
+
+    /** A line as release 0.2.0 writes it. */
+    private static String change(long revision, String key, String previous, String value) {
+        return "{\"revision\":" + revision + ",\"type\":\"PUT\",\"key\":\"" + key + "\",\"value\":\"" + value
+                + "\",\"previous_value\":\"" + previous + "\"}\n";
+    }
+
+    private static KvRun.Result done(String out) {
+        return new KvRun.Result(0, out + "\n", "");
+    }
+
+    private static long put(String key, String value) {
+        return site.sync().put(key, value).getHeader().getRevision();
+    }
+
+    private static Optional<String> get(String key) {
+        return site.getString(key).join();
+    }
+
+    private static long revision() {
+        return site.get(KeyPages.ZERO).join().getHeader().getRevision();
+    }
+
+    private KvRun.Result replay(String list) {
+        return kv().runWithInput(list, "site", "replay", "-");
+    }
+
+    private KvRun kv() {
+        return new KvRun(Map.of("LOCKSTEP_ENDPOINTS", cluster.endpoint(0)), directory);
+    }
+}

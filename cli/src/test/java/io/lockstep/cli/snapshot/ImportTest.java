@@ -1,0 +1,206 @@
+package io.lockstep.cli.snapshot;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.MethodDescriptor;
+import io.lockstep.api.LeaseTimeToLiveResponse;
+import io.lockstep.api.RangeRequest;
+import io.lockstep.api.WatchCreateRequest;
+import io.lockstep.api.WatchResponse;
+import io.lockstep.api.mvcc.Event;
+import io.lockstep.api.mvcc.KeyValue;
+import io.lockstep.cli.KvRun;
+import io.lockstep.cli.RealEtcd;
+import io.lockstep.cli.command.Console;
+import io.lockstep.cli.command.OutputFile;
+import io.lockstep.client.KvClient;
+import io.lockstep.client.Watch;
+import io.lockstep.client.WatchListener;
+import io.lockstep.node.KvNode;
+import io.lockstep.node.config.NodeConfig;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The way from a running etcd to a Lockstep with the same revisions. */
+@Tag("cluster")
+@Tag("full")
+class ImportTest {
+    private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
+
+    @TempDir
+    Path directory;
+
+    private static KvClient client(String endpoint) {
+        return KvClient.builder()
+                .endpoints(endpoint)
+                .timeout(Duration.ofSeconds(20))
+                .build();
+    }
+
+    private static List<KeyValue> all(KvClient client) {
+        return client.range(
+                        RangeRequest.newBuilder().setKey(ZERO).setRangeEnd(ZERO).build())
+                .join()
+                .getKvsList();
+    }
+
+    private static List<Event> changesFrom(KvClient client, long revision) throws Exception {
+        CompletableFuture<WatchResponse> first = new CompletableFuture<>();
+        WatchListener listener = new WatchListener() {
+            @Override
+            public void onAnswer(WatchResponse answer) {
+                first.complete(answer);
+            }
+
+            @Override
+            public void onCompacted(WatchResponse answer) {
+                first.complete(answer);
+            }
+
+            @Override
+            public void onRefused(String reason) {
+                first.completeExceptionally(new IOException(reason));
+            }
+        };
+        WatchCreateRequest everything = WatchCreateRequest.newBuilder()
+                .setKey(ZERO)
+                .setRangeEnd(ZERO)
+                .setStartRevision(revision)
+                .build();
+        try (Watch watch = client.watch(everything, listener)) {
+            return first.get(20, TimeUnit.SECONDS).getEventsList();
+        }
+    }
+
+    @Test
+    void import_ofARunningEtcd_keepsRevisionsVersionsLeasesAndTheNewestChanges() throws Exception {
+        try (RealEtcd etcd = RealEtcd.start(directory);
+                KvClient source = client(etcd.endpoint())) {
+            for (int i = 0; i < 1_500; i++) {
+                source.put(ByteString.copyFromUtf8("key/" + i % 700), ByteString.copyFromUtf8("value " + i))
+                        .join();
+            }
+            source.leases().grant(700, 77).join();
+            assertThat(etcd.etcdctl("", "put", "leased", "x", "--lease=4d").exitCode())
+                    .isZero();
+            etcd.etcdctl("", "compact", "100");
+            // Several changes of one revision, a deletion among them.
+            assertThat(etcd.etcdctl("", "del", "key/1", "--prefix").exitCode()).isZero();
+
+            Path data = directory.resolve("data");
+            KvRun kv = new KvRun(Map.of("LOCKSTEP_ENDPOINTS", etcd.endpoint()), directory);
+            KvRun.Result imported = kv.run("snapshot", "import", "copy.db");
+            assertThat(imported)
+                    .extracting(KvRun.Result::exitCode)
+                    .as(imported.err())
+                    .isEqualTo(0);
+            List<KeyValue> original = all(source);
+            assertThat(imported.out())
+                    .isEqualTo("imported " + original.size() + " keys at revision " + newest(source) + " to copy.db\n");
+            assertThat(directory).isDirectoryNotContaining("glob:**kv-import*");
+
+            String peer = "http://127.0.0.1:" + RealEtcd.freePort();
+            assertThat(kv.run(
+                                    "snapshot",
+                                    "restore",
+                                    directory.resolve("copy.db").toString(),
+                                    "--data-dir",
+                                    data.toString(),
+                                    "--name",
+                                    "n1",
+                                    "--initial-cluster",
+                                    "n1=" + peer,
+                                    "--initial-cluster-token",
+                                    "new")
+                            .exitCode())
+                    .isZero();
+            NodeConfig config = NodeConfig.embedded(data)
+                    .memberOf("n1", Map.of("n1", peer), "new")
+                    .clientUrls("http://127.0.0.1:0")
+                    .build();
+            try (KvNode node = KvNode.start(config);
+                    KvClient copy =
+                            client("127.0.0.1:" + node.clientAddresses().get(0).getPort())) {
+                assertThat(all(copy)).isEqualTo(original).hasSizeGreaterThan(500);
+                assertThat(newest(copy)).isEqualTo(newest(source));
+                assertThat(changesFrom(copy, newest(copy)))
+                        .isEqualTo(changesFrom(source, newest(source)))
+                        .hasSizeGreaterThan(50);
+                LeaseTimeToLiveResponse lease =
+                        copy.leases().timeToLive(77, true).join();
+                assertThat(lease.getGrantedTTL()).isEqualTo(700);
+                assertThat(lease.getKeysList()).containsExactly(ByteString.copyFromUtf8("leased"));
+
+                ByteString key = ByteString.copyFromUtf8("key/2");
+                source.put(key, key).join();
+                copy.put(key, key).join();
+                assertThat(all(copy)).as("and go on alike").isEqualTo(all(source));
+            }
+        }
+    }
+
+    @Test
+    void import_whileTheStoreCompacts_startsAgainAtTheNewestRevision() throws Exception {
+        try (RealEtcd etcd = RealEtcd.start(directory);
+                KvClient source = client(etcd.endpoint())) {
+            for (int i = 0; i < 300; i++) {
+                source.put(ByteString.copyFromUtf8("key/" + i), ZERO).join();
+            }
+            AtomicInteger pages = new AtomicInteger();
+            ClientInterceptor compactsBeforeTheSecondPage = new ClientInterceptor() {
+                @Override
+                public <Q, A> ClientCall<Q, A> interceptCall(
+                        MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
+                    if (method.getBareMethodName().equals("Range") && pages.incrementAndGet() == 3) {
+                        long revision = source.put(ZERO, ZERO)
+                                .thenCompose(put -> source.compact(
+                                                put.getHeader().getRevision(), false)
+                                        .thenApply(done -> put.getHeader().getRevision()))
+                                .join();
+                        assertThat(revision).isEqualTo(302);
+                    }
+                    return next.newCall(method, options);
+                }
+            };
+            ByteArrayOutputStream notes = new ByteArrayOutputStream();
+            Console console = new Console(
+                    InputStream.nullInputStream(),
+                    new PrintStream(OutputStream.nullOutputStream()),
+                    new PrintStream(notes, true, StandardCharsets.UTF_8),
+                    Map.of(),
+                    directory,
+                    false);
+            try (KvClient client = KvClient.builder()
+                    .endpoints(etcd.endpoint())
+                    .interceptors(compactsBeforeTheSecondPage)
+                    .build()) {
+                assertThat(StoreImport.save(client, OutputFile.named("copy.db", console), directory, console))
+                        .isEqualTo("imported 301 keys at revision 302");
+            }
+            assertThat(notes.toString(StandardCharsets.UTF_8)).contains("revision 301 meanwhile");
+        }
+    }
+
+    private static long newest(KvClient client) {
+        return client.get(ZERO).join().getHeader().getRevision();
+    }
+}
