@@ -1,10 +1,10 @@
 package io.lockstep.node.auth;
 
 /**
- * Who asks.
+ * The user who sent a request.
  *
- * @param user empty: nobody said who
- * @param authRevision the auth revision by which the user was known; 0 with an empty user
+ * @param user the user's name, or empty for an anonymous request
+ * @param authRevision the auth revision at which the user was authenticated; 0 for an anonymous request
  */
 public record Asker(String user, long authRevision) {
     public static final Asker NOBODY = new Asker("", 0);

@@ -2,18 +2,18 @@ package io.lockstep.node.auth;
 
 import com.google.protobuf.ByteString;
 
-/** What the applied log says of log-ins, for the tables of tokens that each member keeps in memory. */
+/** A login or logout in the applied log. Each member updates its in-memory table of tokens from these events. */
 public sealed interface AuthEvent {
     /**
-     * A password was right; the user is known by this token from now on.
+     * A user has logged in, and is identified by this token from now on.
      *
-     * @param password as it is stored: the token counts for no other
+     * @param password the stored password hash; the token is valid only as long as it stays the same
      */
     record LoggedIn(String user, ByteString tokenHash, ByteString password) implements AuthEvent {}
 
-    /** What the user logged in with is not valid any more. */
+    /** The user's tokens are invalid, because the user was deleted or the password changed. */
     record UserEnded(String user) implements AuthEvent {}
 
-    /** Nobody is logged in any more. */
+    /** All tokens are invalid, because auth was disabled. */
     record AllEnded() implements AuthEvent {}
 }

@@ -15,9 +15,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
-/** The rows of the family of auth: {@code user/<name>}, {@code role/<name>}, and one with what holds for all. */
+/** Reads and writes the auth column family: {@code user/<name>}, {@code role/<name>}, and one row of settings. */
 final class AuthRows {
-    /** etcd's of a new cluster. */
+    /** The auth revision of a new cluster, as in etcd. */
     static final long FIRST_REVISION = 1;
 
     private static final byte[] SETTINGS_ROW = "settings".getBytes(StandardCharsets.UTF_8);

@@ -15,9 +15,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The replicated users and roles, and whether auth is on. Each command checks everything first, so one that is refused
- * has changed nothing. A change writes its rows and makes new {@link Permissions} of them, which the next command sees and
- * the next view carries. Apply thread only.
+ * The replicated users and roles, and whether auth is enabled. Each command makes all its checks first, so a rejected
+ * command changes nothing. A change writes its rows and builds new {@link Permissions}, which the next command and the
+ * next view use. Apply thread only.
  */
 public final class AuthTable {
     private final ApplyBatch batch;
@@ -33,7 +33,7 @@ public final class AuthTable {
         this.roles = new RoleCommands(this);
     }
 
-    /** As the last executed command left them. */
+    /** Returns the permissions after the last executed command. */
     public Permissions permissions() {
         return permissions;
     }
@@ -70,7 +70,9 @@ public final class AuthTable {
         return AuthDisableResponse.getDefaultInstance();
     }
 
-    /** @param checkedRevision the revision of the users by which the password was found right */
+    /**
+     * @param checkedRevision the auth revision at which the password was verified
+     */
     public AuthenticateResponse logIn(LogIn logIn, long checkedRevision) {
         refuseIf(!permissions.enabled(), KvError.AUTH_NOT_ENABLED);
         refuseIf(permissions.revision() != checkedRevision, KvError.AUTH_OLD_REVISION);
@@ -98,7 +100,7 @@ public final class AuthTable {
         }
     }
 
-    /** Rows of users or roles were changed. */
+    /** Advances the auth revision and reloads the permissions, after rows of users or roles have changed. */
     void changed() {
         settle(permissions.enabled(), permissions.revision() + 1);
     }
@@ -112,7 +114,7 @@ public final class AuthTable {
         events.add(new AuthEvent.UserEnded(user.toStringUtf8()));
     }
 
-    /** What happened since the last call, in its order. */
+    /** Returns and clears the events since the last call, in order. */
     public List<AuthEvent> takeEvents() {
         if (events.isEmpty()) {
             return List.of();

@@ -4,9 +4,9 @@ import io.lockstep.api.auth.Permission;
 import java.util.List;
 
 /**
- * What a user may do by all roles together.
+ * The combined permissions of all of a user's roles.
  *
- * @param root everything
+ * @param root whether the user has the root role, which permits everything
  */
 record Grants(boolean root, KeyIntervals read, KeyIntervals write) {
     static Grants of(boolean root, List<Permission> permissions) {
@@ -20,7 +20,7 @@ record Grants(boolean root, KeyIntervals read, KeyIntervals write) {
                     read.add(permission.getKey(), permission.getRangeEnd());
                     write.add(permission.getKey(), permission.getRangeEnd());
                 }
-                // Of a type that nobody knows: stored, as etcd stores it, and worth nothing.
+                // As in etcd, a permission of an unknown type is stored but grants nothing.
                 case UNRECOGNIZED -> {}
             }
         }

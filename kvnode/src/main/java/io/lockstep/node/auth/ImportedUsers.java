@@ -3,11 +3,13 @@ package io.lockstep.node.auth;
 import io.lockstep.node.storage.ApplyBatch;
 import io.lockstep.proto.site.SiteUsers;
 
-/** Stores the users and roles of another store in a state that has none. */
+/** Imports the users and roles of another store into a state that has none. */
 public final class ImportedUsers {
     private ImportedUsers() {}
 
-    /** @param revision the other store's auth revision, by which the commands in its log were admitted */
+    /**
+     * @param revision the other store's auth revision, to which the commands in its log refer
+     */
     public static void put(ApplyBatch batch, SiteUsers users, long revision) {
         users.getUsersList().forEach(user -> AuthRows.putUser(batch, user));
         users.getRolesList().forEach(role -> AuthRows.putRole(batch, role));

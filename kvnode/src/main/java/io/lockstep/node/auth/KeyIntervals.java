@@ -9,15 +9,17 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keys that were granted, as the union of ranges: what two adjoining grants cover together is covered. Keys and ends are
- * given as in requests: an empty end is the one key, an end of one zero byte is everything from the key on. Bytes are
- * unsigned. Immutable.
+ * An immutable union of granted key ranges, so two adjacent grants also cover a range that spans both. Ranges are given
+ * as in requests: an empty end means a single key, and an end of one zero byte means all keys from the key on. Bytes
+ * compare as unsigned.
  */
 final class KeyIntervals {
     private static final Comparator<ByteString> BYTES = ByteString.unsignedLexicographicalComparator();
     private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
 
-    /** @param end exclusive; null: to the last key */
+    /**
+     * @param end the exclusive end, or null if the interval is unbounded
+     */
     private record Interval(ByteString start, @Nullable ByteString end) {
         static Interval of(ByteString key, ByteString rangeEnd) {
             if (rangeEnd.isEmpty()) {
@@ -32,7 +34,7 @@ final class KeyIntervals {
     }
 
     private final List<Interval> granted;
-    /** Disjoint and not adjoining, by their start. */
+    /** The merged intervals by their start. No two of them overlap or touch. */
     private final TreeMap<ByteString, Interval> merged = new TreeMap<>(BYTES);
 
     private KeyIntervals(List<Interval> granted) {
@@ -54,7 +56,7 @@ final class KeyIntervals {
         }
     }
 
-    /** Of one that starts no earlier than those before it. */
+    /** Adds an interval. Intervals must be added in the order of their starts. */
     private void merge(Interval next) {
         Map.@Nullable Entry<ByteString, Interval> last = merged.lastEntry();
         if (last == null || !reaches(last.getValue().end(), next.start())) {
@@ -73,9 +75,7 @@ final class KeyIntervals {
         return around != null && compareEnds(around.getValue().end(), asked.end()) >= 0;
     }
 
-    /**
-     * Whether all keys of a lease are covered: one look for each interval that holds some of them, however many they are.
-     */
+    /** Returns whether all keys of a lease are covered. It needs one lookup for each interval, not for each key. */
     boolean coverAll(long lease, LeaseKeys keys) {
         ByteString key = keys.next(lease, ByteString.EMPTY);
         while (key != null) {
@@ -89,7 +89,9 @@ final class KeyIntervals {
         return true;
     }
 
-    /** A range that ends before it begins reads nothing; etcd allows it where one grant holds both of its ends. */
+    /**
+     * Checks a range that ends before it begins. It reads nothing, and etcd allows it if one grant contains both ends.
+     */
     private boolean holdBothEnds(Interval asked) {
         return granted.stream()
                 .anyMatch(grant -> asked.end() != null

@@ -3,10 +3,10 @@ package io.lockstep.node.auth;
 import com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
 
-/** The keys that are attached to leases, in their order. */
+/** Looks up the keys that are attached to a lease, in key order. */
 @FunctionalInterface
 public interface LeaseKeys {
-    /** The first key of the lease at or behind another one; null: there is none, or no such lease. */
+    /** Returns the lease's first key at or after {@code from}, or null if there is no such key or lease. */
     @Nullable
     ByteString next(long lease, ByteString from);
 }

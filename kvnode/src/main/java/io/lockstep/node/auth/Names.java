@@ -7,7 +7,7 @@ import java.util.Comparator;
 final class Names {
     static final Comparator<ByteString> ORDER = ByteString.unsignedLexicographicalComparator();
 
-    /** The user that must be there, and the role that may do everything and need not be. */
+    /** The name of the user that auth requires, and of the all-powerful role, which works without being created. */
     static final ByteString ROOT = ByteString.copyFromUtf8("root");
 
     private Names() {}

@@ -15,9 +15,9 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
 
-/** Users and roles at one applied index, and whether anyone asks for them. Immutable; any thread. */
+/** The users and roles at one applied index, and whether auth is enabled. Immutable, so any thread may use it. */
 public final class Permissions {
-    /** Of a new cluster. */
+    /** The permissions of a new cluster: no users, no roles, and auth disabled. */
     public static final Permissions NONE =
             new Permissions(false, AuthRows.FIRST_REVISION, new TreeMap<>(Names.ORDER), new TreeMap<>(Names.ORDER));
 
@@ -25,7 +25,7 @@ public final class Permissions {
     private final long revision;
     private final NavigableMap<ByteString, User> users;
     private final NavigableMap<ByteString, Role> roles;
-    /** What follows from users and roles, worked out by whichever thread asks first. */
+    /** Caches each user's combined grants. The first thread that needs an entry computes it. */
     private final ConcurrentSkipListMap<ByteString, Grants> grants = new ConcurrentSkipListMap<>(Names.ORDER);
 
     Permissions(
@@ -43,12 +43,12 @@ public final class Permissions {
         return enabled;
     }
 
-    /** Grows with each change of users, roles or permissions. */
+    /** Returns the auth revision, which grows with each change of users, roles or permissions. */
     public long revision() {
         return revision;
     }
 
-    /** With the hash of the password: not for answers or logs. */
+    /** Returns the user, or null. The result contains the password hash, so keep it out of responses and logs. */
     public @Nullable User user(String name) {
         return users.get(Names.of(name));
     }
@@ -66,7 +66,7 @@ public final class Permissions {
         return users;
     }
 
-    /** Returns all users and roles for a standby, with the hashes of the passwords: not for logs. */
+    /** Returns all users and roles for a standby. The result contains password hashes, so never log it. */
     public SiteUsers all() {
         return SiteUsers.newBuilder()
                 .setEnabled(enabled)
@@ -75,38 +75,46 @@ public final class Permissions {
                 .build();
     }
 
-    /** In the order of their bytes. */
+    /** Returns the names of all users, sorted by their bytes. */
     public List<String> userNames() {
         return users.keySet().stream().map(ByteString::toStringUtf8).toList();
     }
 
-    /** In the order of their bytes. */
+    /** Returns the names of all roles, sorted by their bytes. */
     public List<String> roleNames() {
         return roles.keySet().stream().map(ByteString::toStringUtf8).toList();
     }
 
-    /** @throws KvException.Rejected USER_EMPTY or PERMISSION_DENIED, unless the asker is some user that exists */
+    /**
+     * @throws KvException.Rejected USER_EMPTY or PERMISSION_DENIED, if auth is on and the caller is no existing user
+     */
     public void requireUser(Asker asker) {
         if (enabled) {
             grants(asker);
         }
     }
 
-    /** @throws KvException.Rejected USER_EMPTY or PERMISSION_DENIED, unless the asker may do everything */
+    /**
+     * @throws KvException.Rejected USER_EMPTY or PERMISSION_DENIED, if auth is on and the caller lacks the root role
+     */
     public void requireRoot(Asker asker) {
         if (enabled && !grants(asker).root()) {
             throw new KvException.Rejected(KvError.PERMISSION_DENIED);
         }
     }
 
-    /** @throws KvException.Rejected unless the asker is this user, or may do everything */
+    /**
+     * @throws KvException.Rejected if auth is on, and the caller is not this user and lacks the root role
+     */
     public void requireSelfOrRoot(Asker asker, String user) {
         if (enabled && (asker.user().isEmpty() || !asker.user().equals(user))) {
             requireRoot(asker);
         }
     }
 
-    /** @throws KvException.Rejected unless the asker has this role, or may do everything */
+    /**
+     * @throws KvException.Rejected if auth is on, and the caller has neither this role nor the root role
+     */
     public void requireRoleOrRoot(Asker asker, String role) {
         User user = user(asker.user());
         if (enabled && (user == null || !user.getRolesList().contains(role))) {
@@ -114,7 +122,7 @@ public final class Permissions {
         }
     }
 
-    /** What the asker may do, once auth is on. */
+    /** Returns the caller's combined grants. Only meaningful while auth is enabled. */
     Grants grants(Asker asker) {
         if (asker.user().isEmpty()) {
             throw new KvException.Rejected(KvError.USER_EMPTY);

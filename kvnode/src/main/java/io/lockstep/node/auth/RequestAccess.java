@@ -14,25 +14,27 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Whether one asker may do one request on keys, by one state of the permissions: the only place that knows which keys a
- * request touches. Transactions are judged whole, both branches and whatever is nested in them, before any comparison.
- * Each method throws a {@link KvException.Rejected}: USER_EMPTY, AUTH_OLD_REVISION or PERMISSION_DENIED.
+ * Checks whether a user may execute a request on keys. This is the only class that knows which keys a request touches.
+ * A transaction is checked as a whole before any comparison, with both branches and all nested transactions. A failed
+ * check throws {@link KvException.Rejected} with USER_EMPTY, AUTH_OLD_REVISION or PERMISSION_DENIED.
  */
 public final class RequestAccess {
     private final Grants grants;
     private final LeaseKeys leaseKeys;
-    /** Each once: a transaction may have thousands of puts for a lease of thousands of keys. */
+    /** The leases already checked. A transaction may have thousands of puts under a lease with thousands of keys. */
     private final Set<Long> judgedLeases = new TreeSet<>();
 
-    /** @param leaseKeys as they are attached now */
     private RequestAccess(Grants grants, LeaseKeys leaseKeys) {
         this.grants = grants;
         this.leaseKeys = leaseKeys;
     }
 
     /**
-     * @param permissions with auth enabled
-     * @throws KvException.Rejected if nobody asks, or one who was known by older permissions
+     * Prepares the checks of one request.
+     *
+     * @param permissions permissions in which auth is enabled
+     * @throws KvException.Rejected if the caller is anonymous or unknown, or was authenticated at an older auth
+     *     revision
      */
     public static RequestAccess of(Permissions permissions, Asker asker, LeaseKeys leaseKeys) {
         if (!asker.user().isEmpty() && Long.compareUnsigned(asker.authRevision(), permissions.revision()) < 0) {
@@ -41,7 +43,7 @@ public final class RequestAccess {
         return new RequestAccess(permissions.grants(asker), leaseKeys);
     }
 
-    /** Reads keys, given as in a RangeRequest: a range, a watch. */
+    /** Requires read access to the keys of a range or watch, given as in a RangeRequest. */
     public void requireRead(ByteString key, ByteString rangeEnd) {
         require(grants.root() || grants.read().cover(key, rangeEnd));
     }
@@ -56,7 +58,7 @@ public final class RequestAccess {
 
     public void put(PutRequest put) {
         requireWrite(put.getKey(), ByteString.EMPTY);
-        // Who attaches a key to a lease can keep the lease's other keys from their end, or end them by its revocation.
+        // A user of a lease can keep its other keys alive, or delete them by revoking it, so they must be writable too.
         requireLease(put.getLease());
         if (put.getPrevKv()) {
             requireRead(put.getKey(), ByteString.EMPTY);
@@ -70,14 +72,14 @@ public final class RequestAccess {
         }
     }
 
-    /** May end the lease: may write every key that would go with it. */
+    /** Requires write access to every key of the lease, because revoking it deletes them. */
     public void requireLease(long lease) {
         if (lease != 0 && !grants.root() && judgedLeases.add(lease)) {
             require(grants.write().coverAll(lease, leaseKeys));
         }
     }
 
-    /** May see the keys of the lease. */
+    /** Requires read access to every key of the lease. */
     public void requireLeaseKeysReadable(long lease) {
         require(grants.root() || grants.read().coverAll(lease, leaseKeys));
     }

@@ -15,7 +15,7 @@ import io.lockstep.node.error.KvError;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Changes of roles, with etcd's checks in etcd's order. Apply thread only. */
+/** Executes the commands that change roles, with etcd's checks in etcd's order. Apply thread only. */
 public final class RoleCommands {
     private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
 
@@ -44,8 +44,9 @@ public final class RoleCommands {
     }
 
     /**
-     * Adds a range, or changes the type of one that is there. Of several ranges with the same key etcd 3.5 looks at the first
-     * alone and adds any other once more: there, a READWRITE that is granted anew as READ stays a READWRITE beside it.
+     * Grants a range, or changes the permission type of a range that the role already has. etcd 3.5 differs: among
+     * ranges with the same key it only checks the first, and adds any other one again. So there, granting READ may
+     * leave an older READWRITE in force.
      */
     public AuthRoleGrantPermissionResponse grantPermission(AuthRoleGrantPermissionRequest request) {
         checkPermission(request);
@@ -71,8 +72,8 @@ public final class RoleCommands {
     }
 
     /**
-     * What can be said of such a request without knowing the roles. An etcd 3.4 fell over one without a permission, on every
-     * member and again at each start; so it is asked before the log and, of whatever reached the log, again here.
+     * Validates a grant without looking at the roles. A grant without a permission crashed etcd 3.4 on every member and
+     * at every restart, so this check runs both before the command is proposed and when it is applied.
      *
      * @throws io.lockstep.node.error.KvException.Rejected PERMISSION_NOT_GIVEN or INVALID_AUTH_MANAGEMENT
      */

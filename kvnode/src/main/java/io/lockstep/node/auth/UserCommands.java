@@ -16,7 +16,7 @@ import io.lockstep.node.error.KvError;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Changes of users, with etcd's checks in etcd's order. Apply thread only. */
+/** Executes the commands that change users, with etcd's checks in etcd's order. Apply thread only. */
 public final class UserCommands {
     private final AuthTable table;
 
@@ -57,7 +57,7 @@ public final class UserCommands {
         return AuthUserDeleteResponse.getDefaultInstance();
     }
 
-    /** A role that the user has already changes nothing. */
+    /** Grants a role to a user. Nothing changes if the user already has it. */
     public AuthUserGrantRoleResponse grantRole(AuthUserGrantRoleRequest request) {
         User user = existing(request.getUser());
         ByteString role = request.getRoleBytes();
@@ -85,7 +85,7 @@ public final class UserCommands {
         return stored(withRoles(user, roles), AuthUserRevokeRoleResponse.getDefaultInstance());
     }
 
-    /** The role is gone: takes it from whoever has it; the caller settles the change. */
+    /** Removes a deleted role from all users. The caller must then call {@link AuthTable#changed}. */
     void forgetRole(ByteString role) {
         for (User user : table.permissions().users().values()) {
             List<ByteString> roles = new ArrayList<>(user.getRolesList().asByteStringList());
@@ -111,7 +111,9 @@ public final class UserCommands {
         return response;
     }
 
-    /** Whoever proposed this has put a password into the log; at least it does not become a user's. */
+    /**
+     * Rejects a command with a plain password. The password is already in the log, but at least it never becomes valid.
+     */
     private static void requireHashed(String password) {
         AuthTable.refuseIf(!password.isEmpty(), KvError.INVALID_AUTH_MANAGEMENT);
     }

@@ -1,7 +1,8 @@
 /**
- * Users, roles and permissions: the replicated table, changed only by the apply thread ({@link io.lockstep.node.auth.AuthTable}), and the
- * immutable {@link io.lockstep.node.auth.Permissions} in every view, which any thread may ask. There is no clock here and no readable
- * password: {@code rpc.auth} hashes those before they reach this package.
+ * Users, roles and permissions: the replicated table, changed only by the apply thread
+ * ({@link io.lockstep.node.auth.AuthTable}), and the immutable {@link io.lockstep.node.auth.Permissions} in every view,
+ * which any thread may query. The package has no clock and sees no plain passwords: {@code rpc.auth} hashes them before
+ * they reach this package.
  */
 @NullMarked
 package io.lockstep.node.auth;

@@ -9,7 +9,7 @@ import io.lockstep.proto.log.LeaseRecord;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** Stores the leases of keys that are copied from another store. One thread. */
+/** Stores the leases of keys that are copied from another store. One thread uses an instance. */
 public final class CopiedLeases {
     private final LeaseLimits limits;
     private final TreeMap<Long, LeaseRecord.Builder> leases = new TreeMap<>();
@@ -19,7 +19,7 @@ public final class CopiedLeases {
         this.limits = limits;
     }
 
-    /** A key that carries a lease. */
+    /** Attaches a copied key to its lease. */
     public void attach(ByteString key, Load load, Mutations rows) {
         LeaseRecord.Builder record = leases.computeIfAbsent(load.lease(), id -> LeaseRecord.newBuilder());
         record.setKeys(record.getKeys() + 1)
@@ -27,15 +27,15 @@ public final class CopiedLeases {
         rows.put(Family.LEASE_KEY, LeaseRows.key(load.lease(), key.toByteArray()), LeaseRows.NOTHING);
     }
 
-    /** Those that keys carry. */
+    /** Returns the ids of the leases that have keys attached. */
     public Set<Long> ids() {
         return Set.copyOf(leases.keySet());
     }
 
     /**
-     * Stores a lease, once all its keys are attached.
+     * Stores a lease. Call it after all its keys are attached.
      *
-     * @throws IllegalArgumentException with a one-line message for a person: it carries more than a lease may
+     * @throws IllegalArgumentException if the lease exceeds the {@link LeaseLimits}; the message is meant for the user
      */
     public void grant(long id, long ttlSeconds, Mutations rows) {
         LeaseRecord.Builder record = leases.computeIfAbsent(id, none -> LeaseRecord.newBuilder());

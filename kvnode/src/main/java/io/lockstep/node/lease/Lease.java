@@ -1,11 +1,11 @@
 package io.lockstep.node.lease;
 
 /**
- * A lease as it stands in the table.
+ * A lease in the replicated table.
  *
- * @param id never 0; may be negative
- * @param ttlSeconds how long it lives after its grant and after each renewal, at least
- * @param grant the number of its grant among all grants: tells two leases of the same id apart
- * @param renewals how often it was renewed
+ * @param id the lease id, which is never 0 but may be negative
+ * @param ttlSeconds the minimum time that the lease lives after its grant and after each renewal
+ * @param grant the sequence number of the grant, which distinguishes two leases with the same id
+ * @param renewals how often the lease was renewed
  */
 public record Lease(long id, long ttlSeconds, long grant, long renewals) {}

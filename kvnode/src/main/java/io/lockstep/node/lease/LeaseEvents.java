@@ -2,17 +2,19 @@ package io.lockstep.node.lease;
 
 import java.util.List;
 
-/** Told by the apply thread what becomes of leases, as it executes the commands. Must not block and must not throw. */
+/** A listener for changes of leases. The apply thread calls it, so it must neither block nor throw. */
 public interface LeaseEvents {
-    /** For a listener that keeps no time. */
+    /** A listener that ignores all events. */
     LeaseEvents NONE = new LeaseEvents() {};
 
-    /** At the start, when a snapshot replaced the state, and when this site begins to lead: these are all that there are. */
+    /**
+     * Replaces all known leases. Called at startup, after a snapshot is installed, and when this site begins to lead.
+     */
     default void loaded(List<Lease> all) {}
 
-    /** Granted or renewed: from now on it lives for its whole TTL. */
+    /** Reports that a lease was granted or renewed, so its TTL starts now. */
     default void begins(Lease lease) {}
 
-    /** Revoked, or expired. */
+    /** Reports that a lease was revoked or has expired. */
     default void ended(long id) {}
 }

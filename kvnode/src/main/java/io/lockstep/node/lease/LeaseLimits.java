@@ -1,16 +1,16 @@
 package io.lockstep.node.lease;
 
 /**
- * What one lease may carry: its revoke is one command, which must never be refused for its size. The limits decide
- * outcomes, so they are the same on every member.
+ * Limits the keys of one lease, because revoking it is one command that must never be rejected for its size. The limits
+ * decide outcomes, so they are equal on all members.
  *
- * @param maxKeysPerLease keys attached at a time
- * @param maxRevokeBytes what their deletion may change
+ * @param maxKeysPerLease the most keys that may be attached at a time
+ * @param maxRevokeBytes the most bytes that deleting those keys may change
  */
 public record LeaseLimits(int maxKeysPerLease, long maxRevokeBytes) {
     private static final int MAX_KEYS = 100_000;
 
-    /** For leases that another site has granted by limits of its own. */
+    /** No limits, for leases that another site has already checked against its own. */
     public static final LeaseLimits NONE = new LeaseLimits(Integer.MAX_VALUE, Long.MAX_VALUE);
 
     public static LeaseLimits of(long maxCommandChangeBytes) {

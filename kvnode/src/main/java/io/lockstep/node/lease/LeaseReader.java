@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** What the table holds, as of a view or of the command under way. */
+/** Reads the lease table of a view, or as the current command sees it. */
 public final class LeaseReader {
     private static final byte[] FIRST = new byte[0];
 
@@ -20,13 +20,13 @@ public final class LeaseReader {
         this.reader = reader;
     }
 
-    /** Empty: there is no such lease. */
+    /** Returns the lease with this id, if it exists. */
     public Optional<Lease> find(long id) {
         LeaseRecord record = LeaseRows.record(reader, id);
         return record == null ? Optional.empty() : Optional.of(LeaseRows.lease(id, record));
     }
 
-    /** All leases; by id, as unsigned numbers. */
+    /** Returns all leases, sorted by unsigned id. */
     public List<Lease> all() {
         List<Lease> found = new ArrayList<>();
         try (Cursor rows = reader.cursor(Family.LEASE, FIRST, null)) {
@@ -37,7 +37,7 @@ public final class LeaseReader {
         return found;
     }
 
-    /** Those that no key is attached to; by id, as unsigned numbers. */
+    /** Returns the leases that have no keys attached, sorted by unsigned id. */
     public List<Lease> withoutKeys() {
         List<Lease> found = new ArrayList<>();
         try (Cursor rows = reader.cursor(Family.LEASE, FIRST, null)) {
@@ -51,7 +51,7 @@ public final class LeaseReader {
         return found;
     }
 
-    /** The first key of a lease at or behind another one; null: there is none. */
+    /** Returns the lease's first key at or after {@code from}, or null if there is none. */
     public @Nullable ByteString nextKey(long id, ByteString from) {
         byte[] first = LeaseRows.key(id, from.toByteArray());
         try (Cursor rows = reader.cursor(Family.LEASE_KEY, first, LeaseRows.afterKeysOf(id))) {
@@ -59,7 +59,7 @@ public final class LeaseReader {
         }
     }
 
-    /** The keys that are attached to a lease, in order. */
+    /** Returns the keys that are attached to a lease, in key order. */
     public List<ByteString> keys(long id) {
         List<ByteString> found = new ArrayList<>();
         try (Cursor rows = reader.cursor(Family.LEASE_KEY, LeaseRows.lease(id), LeaseRows.afterKeysOf(id))) {

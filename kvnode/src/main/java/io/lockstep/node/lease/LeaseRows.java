@@ -11,11 +11,14 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** How the table lies in storage: {@code lease} has id to record, {@code lease_key} has id and user key to nothing. */
+/**
+ * The storage format of leases. The family {@code lease} maps an id to its record, and {@code lease_key} has an empty
+ * row for each pair of id and attached key.
+ */
 final class LeaseRows {
     static final byte[] NOTHING = new byte[0];
 
-    /** In the family of metadata. */
+    /** The key of the grant counter in the metadata column family. */
     static final byte[] GRANTS_ROW = "lease_grants".getBytes(StandardCharsets.UTF_8);
 
     private LeaseRows() {}
@@ -39,7 +42,7 @@ final class LeaseRows {
         return Arrays.copyOfRange(keyRow, Long.BYTES, keyRow.length);
     }
 
-    /** Behind the last key of the lease; null: to the end. Ids are ordered as unsigned numbers here. */
+    /** Returns the exclusive upper bound of a lease's key rows, or null for the largest unsigned id. */
     static byte @Nullable [] afterKeysOf(long id) {
         return id == -1 ? null : lease(id + 1);
     }
@@ -53,7 +56,7 @@ final class LeaseRows {
         return new Lease(id, record.getTtl(), record.getGrant(), record.getRenewals());
     }
 
-    /** How many leases were ever granted. */
+    /** Returns how many leases were ever granted. */
     static long grants(Reader reader) {
         byte[] value = reader.get(Family.META, GRANTS_ROW);
         return value == null ? 0 : ByteBuffer.wrap(value).getLong();

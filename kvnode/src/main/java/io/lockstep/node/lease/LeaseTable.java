@@ -14,20 +14,20 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes the table within the batch of the command under way. Apply thread only.
+ * Changes the lease table within the batch of the current command. Apply thread only.
  *
- * <p>A lease knows how many keys it carries and how much their deletion changes at most, so that a revoke always fits into
- * a command: a key too many is refused when it is attached. Both numbers follow from the stored rows alone and are equal
- * on every member.
+ * <p>Each lease records its number of keys, and an upper bound for the bytes that deleting them would change. A key
+ * that would exceed the limits is rejected when it is attached, so a revoke always fits into one command. Both numbers
+ * depend only on the stored rows, and are equal on all members.
  */
 public final class LeaseTable {
-    /** etcd's bound, in seconds. */
+    /** The longest TTL, as in etcd. */
     public static final long MAX_TTL_SECONDS = 9_000_000_000L;
 
-    /** What the deletion of a key changes beside copies of the key and its value: rows of all families and their cost. */
+    /** An upper bound for the bytes that deleting a key changes, in addition to the copies of its key and value. */
     private static final int REVOKE_OVERHEAD_BYTES = 512;
 
-    /** How often a deletion writes the key itself, twice as long where each byte is escaped. */
+    /** An upper bound for how often a deletion writes the key's bytes. An escaped copy counts twice. */
     private static final int KEY_COPIES = 8;
 
     private final ApplyBatch batch;
@@ -44,13 +44,13 @@ public final class LeaseTable {
         return batch.get(Family.LEASE, LeaseRows.lease(id)) != null;
     }
 
-    /** Whether the lease is there, and carries no key. */
+    /** Returns whether the lease exists and has no keys. */
     public boolean isWithoutKeys(long id) {
         LeaseRecord record = LeaseRows.record(batch, id);
         return record != null && record.getKeys() == 0;
     }
 
-    /** As of the command under way. */
+    /** Returns a reader that sees the changes of the current command. */
     public LeaseReader reader() {
         return reader;
     }
@@ -66,14 +66,14 @@ public final class LeaseTable {
         if (has(id)) {
             throw new KvException.Rejected(KvError.LEASE_EXISTS);
         }
-        // A member that proposes raises the TTL to its own minimum; here only nonsense is kept out.
+        // The proposing member has already raised the TTL to its own minimum. This only guards against invalid values.
         long ttl = Math.max(1, ttlSeconds);
         long grant = LeaseRows.grants(batch) + 1;
         batch.put(Family.META, LeaseRows.GRANTS_ROW, Longs.toByteArray(grant));
         return write(id, LeaseRecord.newBuilder().setTtl(ttl).setGrant(grant));
     }
 
-    /** Grants the lease, or changes the TTL of the one that is there. */
+    /** Grants the lease, or changes its TTL if it already exists. */
     public void grantOrChange(long id, long ttlSeconds) {
         LeaseRecord record = LeaseRows.record(batch, id);
         if (record == null) {
@@ -83,7 +83,7 @@ public final class LeaseTable {
         }
     }
 
-    /** Null: there is no such lease. */
+    /** Counts a renewal. Returns the renewed lease, or null if it does not exist. */
     public @Nullable Lease renew(long id) {
         LeaseRecord record = LeaseRows.record(batch, id);
         if (record == null) {
@@ -92,16 +92,16 @@ public final class LeaseTable {
         return write(id, record.toBuilder().setRenewals(record.getRenewals() + 1));
     }
 
-    /** Takes the lease out of the table; its keys must have been deleted. */
+    /** Removes the lease from the table. Its keys must have been deleted. */
     public void remove(long id) {
         batch.delete(Family.LEASE, LeaseRows.lease(id));
     }
 
     /**
-     * A key was put.
+     * Updates the leases of a key that was put.
      *
-     * @param before what it carried until now; {@link Load#NONE} if it was not there
-     * @param now what it carries from now on
+     * @param before the key's previous lease and size, or {@link Load#NONE} if the key was absent
+     * @param now the key's new lease and size
      * @throws KvException.Rejected LEASE_FULL
      */
     public void moved(ByteString key, Load before, Load now) {
@@ -118,7 +118,7 @@ public final class LeaseTable {
         }
     }
 
-    /** A key was deleted, or put without its lease. */
+    /** Detaches a key from its lease, because the key was deleted or put without that lease. */
     public void detach(ByteString key, Load before) {
         if (before.lease() != 0) {
             weigh(before.lease(), -1, -cost(key.size(), before));
@@ -126,7 +126,7 @@ public final class LeaseTable {
         }
     }
 
-    /** The keys of a lease that is about to be revoked are let go, all at once. */
+    /** Detaches all keys of a lease that is about to be revoked. */
     public void detachAll(long id, List<ByteString> keys) {
         for (ByteString key : keys) {
             batch.delete(Family.LEASE_KEY, LeaseRows.key(id, key.toByteArray()));
@@ -134,8 +134,8 @@ public final class LeaseTable {
     }
 
     /**
-     * The keys of one range that are deleted together, too many to remember each: of every lease they are neighbours in the
-     * table, so two keys tell which rows go.
+     * Detaches the keys of a deleted range that has too many keys to hold in memory. The affected rows of each lease
+     * are contiguous, so it is enough to remember the first and the last key.
      */
     public final class RangeDetachment {
         private final int maxLeases;
@@ -146,9 +146,9 @@ public final class LeaseTable {
         }
 
         /**
-         * In the order of the keys.
+         * Adds a deleted key. Keys must be added in ascending order.
          *
-         * @throws KvException.Rejected DELETES_TOO_MUCH: they carry more leases than allowed
+         * @throws KvException.Rejected DELETES_TOO_MUCH if the keys belong to too many leases
          */
         public void add(byte[] key, Load before) {
             Share share = shares.get(before.lease());
@@ -164,7 +164,7 @@ public final class LeaseTable {
             share.bytes += cost(key.length, before);
         }
 
-        /** All keys were added. */
+        /** Updates the leases, after the last key has been added. */
         public void finish() {
             shares.forEach((lease, share) -> {
                 weigh(lease, -share.keys, -share.bytes);
@@ -179,7 +179,7 @@ public final class LeaseTable {
         }
     }
 
-    /** What a range holds of one lease. */
+    /** The keys of one lease within the deleted range. */
     private static final class Share {
         private final byte[] first;
         private byte[] last;
@@ -192,7 +192,7 @@ public final class LeaseTable {
         }
     }
 
-    /** For keys that are deleted by a command which has the batch to itself. */
+    /** Starts to detach the keys of a large deletion, which must be the only command in its batch. */
     public RangeDetachment newRangeDetachment(int maxLeases) {
         return new RangeDetachment(maxLeases);
     }
@@ -221,10 +221,10 @@ public final class LeaseTable {
     }
 
     /**
-     * What a key weighs on its lease.
+     * What a key contributes to the limits of its lease.
      *
-     * @param lease 0: it has none
-     * @param storedBytes of the key-value pair as it is stored
+     * @param lease the lease id, or 0 if the key has no lease
+     * @param storedBytes the stored size of the key-value pair
      */
     public record Load(long lease, int storedBytes) {
         public static final Load NONE = new Load(0, 0);

@@ -1,6 +1,7 @@
 /**
- * The replicated table of leases and the keys attached to them. There is no clock here: {@code expiry} decides when a lease is over, and
- * only a command in the log ends it. {@link LeaseTable} belongs to the apply thread; {@link LeaseReader} reads a view, on any thread.
+ * The replicated table of leases and the keys attached to them. The package has no clock: {@code expiry} decides when a
+ * lease expires, and only a command in the log ends it. {@link LeaseTable} belongs to the apply thread;
+ * {@link LeaseReader} reads a view, on any thread.
  */
 @NullMarked
 package io.lockstep.node.lease;

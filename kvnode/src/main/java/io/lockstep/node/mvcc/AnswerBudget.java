@@ -5,14 +5,15 @@ import io.lockstep.node.error.KvException;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * How much memory an answer may take while it is made: all of it is there before the first byte leaves. All answers that are being made share a
- * quarter of what the process may have. Short ones, which are most, are not counted. One thread.
+ * Limits the memory that a response may use while it is being built. A response is complete in memory before its first
+ * byte is sent, so all responses under construction share a quarter of the heap. Short responses are not counted. One
+ * thread uses an instance.
  */
 public final class AnswerBudget implements AutoCloseable {
-    /** What a pair takes beside its bytes. */
+    /** The memory that a key-value pair needs in addition to its bytes. */
     static final int PAIR_BYTES = 100;
 
-    /** For ranges that are known to be short. */
+    /** A budget without a limit, for ranges that are known to be short. */
     static final AnswerBudget UNLIMITED = new AnswerBudget(Long.MAX_VALUE, Long.MAX_VALUE, new AtomicLong());
 
     private static final long SHORT_BYTES = 128 << 10;
@@ -20,10 +21,12 @@ public final class AnswerBudget implements AutoCloseable {
 
     private static final long MOST_OF_MEMORY = Runtime.getRuntime().maxMemory() / 4;
 
-    /** Of the process, as its memory is. */
+    /**
+     * The bytes reserved by all responses under construction. Static, because all nodes of a process share its heap.
+     */
     private static final AtomicLong TAKEN = new AtomicLong();
 
-    /** Of the process: long answers that are made, and wait for their clients to take them. */
+    /** The bytes of all long responses in this process that are complete but not yet read by their clients. */
     private static final AtomicLong UNREAD = new AtomicLong();
 
     private final long most;
@@ -32,7 +35,9 @@ public final class AnswerBudget implements AutoCloseable {
     private long counted;
     private long inAnswer;
 
-    /** @param mostOfAll answers that are counted in the same place */
+    /**
+     * @param mostOfAll the limit for all budgets that share the counter {@code taken}
+     */
     AnswerBudget(long most, long mostOfAll, AtomicLong taken) {
         this.most = most;
         this.mostOfAll = mostOfAll;
@@ -43,12 +48,14 @@ public final class AnswerBudget implements AutoCloseable {
         return upTo(MOST_OF_MEMORY);
     }
 
-    /** For one that can be made another way if it takes more. */
+    /** Returns a smaller budget, for a response that can be built another way if it exceeds this size. */
     static AnswerBudget upTo(long bytes) {
         return new AnswerBudget(Math.min(bytes, MOST_OF_MEMORY), MOST_OF_MEMORY, TAKEN);
     }
 
-    /** An answer begins to wait for its client, or, with as many bytes less than 0, does so no longer. Any thread. */
+    /**
+     * Counts a response as waiting for its client to read it; a negative size undoes that. Any thread may call this.
+     */
     public static void unread(long bytes) {
         if (Math.abs(bytes) > SHORT_BYTES) {
             UNREAD.addAndGet(bytes);
@@ -56,9 +63,11 @@ public final class AnswerBudget implements AutoCloseable {
     }
 
     /**
-     * @param bytes of the part that is being read, beside those that are in the answer
-     * @throws KvException.Rejected ANSWER_TOO_LARGE: there is never room for so much
-     * @throws KvException.Failed TOO_MANY_REQUESTS: there is none now
+     * Reserves memory for a part of the response that is being read.
+     *
+     * @param bytes the size of that part, without the parts that the response already holds
+     * @throws KvException.Rejected ANSWER_TOO_LARGE if the response can never fit
+     * @throws KvException.Failed TOO_MANY_REQUESTS if other responses use the memory at the moment
      */
     void require(long bytes) {
         if (most == Long.MAX_VALUE || inAnswer + bytes <= counted + SHORT_BYTES) {
@@ -76,7 +85,7 @@ public final class AnswerBudget implements AutoCloseable {
         counted += step;
     }
 
-    /** The part is read, and stays in the answer. */
+    /** Counts a part that has been read and stays in the response. */
     void keep(long bytes) {
         require(bytes);
         if (most != Long.MAX_VALUE) {
@@ -84,10 +93,10 @@ public final class AnswerBudget implements AutoCloseable {
         }
     }
 
-    /** The answer is made, and counted elsewhere from now on. */
+    /** Releases the reservation once the response is built. The sender accounts for its memory from then on. */
     @Override
     public void close() {
-        // All readers share it, and most have taken nothing.
+        // All readers share the counter, so skip the write in the common case that nothing was reserved.
         if (counted != 0) {
             taken.addAndGet(-counted);
             counted = 0;

@@ -16,13 +16,14 @@ import java.nio.file.StandardOpenOption;
 import java.util.function.LongConsumer;
 
 /**
- * Where the rows of an answer lie that is too long for memory, in the form in which they go over the wire. The file has no name by the time it
- * is written to: its space is free as soon as it is closed, after a crash too. One thread writes, then one other reads.
+ * A temporary file with the key-value pairs of a response that is too large for memory, in wire format. The file is
+ * unlinked before the first write, so its space is freed when it is closed or the process crashes. One thread writes
+ * it, then another one reads it.
  */
 public final class AnswerFile implements AutoCloseable {
     private static final int BUFFER_BYTES = 256 << 10;
 
-    /** Some bytes of the file. */
+    /** A range of bytes in the file. */
     record Section(long from, long to) {
         long sizeBytes() {
             return to - from;
@@ -42,9 +43,11 @@ public final class AnswerFile implements AutoCloseable {
     }
 
     /**
-     * @param path of no other file; it is gone when this returns
-     * @param growth asked before the file grows, by how many bytes; may wait, and refuses with a KvException. Given what it took, less than 0,
-     *     once it is closed
+     * Creates the file.
+     *
+     * @param path an unused path; the file is unlinked before this method returns
+     * @param growth called with the number of bytes before the file grows; it may block, or refuse with a KvException.
+     *     On close it is called with the negated total
      */
     public static AnswerFile create(Path path, LongConsumer growth) {
         try {
@@ -61,12 +64,12 @@ public final class AnswerFile implements AutoCloseable {
         }
     }
 
-    /** How much was written so far: where the next row begins. */
+    /** Returns the number of bytes written so far, which is the offset of the next row. */
     long position() {
         return writtenBytes;
     }
 
-    /** One serialised KeyValue as a field of a RangeResponse. */
+    /** Appends a serialised KeyValue as a field of a RangeResponse. */
     void addRow(byte[] encoded) {
         try {
             CodedOutputStream out = CodedOutputStream.newInstance(head);
@@ -83,7 +86,7 @@ public final class AnswerFile implements AutoCloseable {
         addRow(encoded.toByteArray());
     }
 
-    /** Once more what is already there. */
+    /** Appends a copy of a section that is already in the file. */
     void addAgain(Section section) {
         byte[] bytes = new byte[Math.toIntExact(section.sizeBytes())];
         ByteBuffer target = ByteBuffer.wrap(bytes);
@@ -106,7 +109,7 @@ public final class AnswerFile implements AutoCloseable {
         writtenBytes += length;
     }
 
-    /** What was added can be read from here on. */
+    /** Writes out the buffer, so that everything appended so far can be read. */
     void flush() {
         buffer.flip();
         try {
@@ -121,7 +124,7 @@ public final class AnswerFile implements AutoCloseable {
         buffer.clear();
     }
 
-    /** Reads some bytes, at least one. */
+    /** Reads at least one byte from the given position. */
     void read(ByteBuffer target, long position) {
         try {
             if (file.read(target, position) < 0) {

@@ -6,25 +6,27 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What happened to a key at a revision: a row of the family of history, without the version that it replaced, which follows in
- * the same row. The new version itself stands with the next change of the key, or among the current ones.
+ * What happened to a key at a revision: the head of a row of the history column family. The rest of the row is the
+ * version that was replaced. The new version is stored with the key's next change, or in the current column family.
  *
- * @param sub place within the revision, from 0
- * @param newBytes size of the new version as it is stored; 0: the key was deleted
- * @param replacedBytes likewise of the version that was replaced; 0: the key was absent
- * @param landmark whether a row in the order of keys leads here
+ * @param sub the position of the change within its revision, from 0
+ * @param newBytes the stored size of the new version, or 0 if the key was deleted
+ * @param replacedBytes the stored size of the replaced version, or 0 if the key was absent
+ * @param landmark whether the landmarks column family has a row that points to this change
  */
 record Change(long revision, byte[] userKey, int sub, int newBytes, int replacedBytes, boolean landmark) {
-    /** So many bytes of a row's value are all but what was replaced. */
+    /** The size of the head of a row's value. The replaced version follows the head. */
     static final int HEAD_BYTES = 1 + 3 * Integer.BYTES;
 
-    /** Who looks for an old version goes back over so many changes at most. */
+    /** The most changes that a read walks back to find an old version. */
     static final int VERSIONS_A_LANDMARK = 16;
 
-    /** @param version of the key from now on; 0: it is deleted, and nothing but a landmark will tell that it was there */
+    /**
+     * @param version the key's new version, or 0 for a deletion. Only a landmark shows that a deleted key existed
+     */
     static Change of(long revision, byte[] userKey, int sub, int newBytes, int replacedBytes, long version) {
-        // An etcd that this site follows may have deleted the key and put it again in one revision: version 1 replaced
-        // something.
+        // If this site follows an etcd, one revision may delete a key and put it again. Version 1 then replaces an
+        // older version, and the deletion needs a landmark.
         boolean again = version == 1 && replacedBytes > 0;
         return new Change(revision, userKey, sub, newBytes, replacedBytes, again || version % VERSIONS_A_LANDMARK == 0);
     }
@@ -48,12 +50,14 @@ record Change(long revision, byte[] userKey, int sub, int newBytes, int replaced
         return Arrays.copyOfRange(rowKey, Long.BYTES, rowKey.length);
     }
 
-    /** @return null: the key was absent, or what was replaced is compacted */
+    /** Returns the replaced version in a row, or null if the key was absent or that version is compacted. */
     static byte @Nullable [] replacedIn(byte[] rowValue) {
         return rowValue.length == HEAD_BYTES ? null : Arrays.copyOfRange(rowValue, HEAD_BYTES, rowValue.length);
     }
 
-    /** @param rowValue all of it or its head */
+    /**
+     * @param rowValue the whole value of the row, or only its head
+     */
     static Change decode(byte[] rowKey, byte[] rowValue) {
         ByteBuffer value = ByteBuffer.wrap(rowValue);
         boolean landmark = value.get() != 0;
@@ -78,7 +82,7 @@ record Change(long revision, byte[] userKey, int sub, int newBytes, int replaced
         return newBytes == 0;
     }
 
-    /** How many keys it adds: 1, 0 or -1. */
+    /** Returns the effect on the number of keys: 1, 0 or -1. */
     int added() {
         return (deletion() ? 0 : 1) - (replacedBytes == 0 ? 0 : 1);
     }

@@ -3,15 +3,15 @@ package io.lockstep.node.mvcc;
 import java.util.List;
 
 /**
- * A piece of history: whole revisions, in order.
+ * A chunk of history: the changes of whole revisions, in order.
  *
- * @param to nothing up to and including this revision is missing
+ * @param to the last revision that the chunk covers
  */
 public record ChangeChunk(long to, List<KeyChange> changes) {
     /**
-     * How much of history is read at a time. The last revision is whole, unless it alone takes more than a revision may.
+     * Limits how much history is read at once. A chunk ends between revisions, so it may exceed the first two limits.
      *
-     * @param revisionBytes of the changes of one revision that are wanted
+     * @param revisionBytes the limit for the wanted changes of a single revision
      */
     public record Limit(int changes, long bytes, long revisionBytes) {}
 }

@@ -2,38 +2,41 @@ package io.lockstep.node.mvcc;
 
 import com.google.protobuf.ByteString;
 
-/** What happened to keys, as far back as it is not compacted. */
+/** The changes of all keys since the compact revision. */
 public interface ChangeHistory {
-    /** What a reader wants to know of the changes of a key. Called on the thread that reads. */
+    /** Selects what a reader wants from each change. Called on the reading thread. */
     interface Wanted {
         enum Part {
             NOTHING,
             CHANGE,
-            /** And what it replaced. */
+            /** The change together with the version that it replaced. */
             WITH_PREVIOUS
         }
 
         Part of(long revision, ByteString key);
 
         /**
-         * A single revision changed more than is read at once: this change is left out, and {@link #of} is asked again. It must
-         * want less of the key then.
+         * Reports that a change does not fit, because its revision exceeds the limit. {@link #of} is then called again
+         * for the same key, and must ask for less.
          */
         void leftOut(long revision, ByteString key);
     }
 
-    /** Reads below this revision are refused; at it they still succeed. */
+    /** Returns the oldest revision that can still be read. */
     long compactRevision();
 
-    /** The oldest revision at which a watch can start: the compact revision, or the next one if its changes are not known. */
+    /**
+     * Returns the oldest revision at which a watch can start: the compact revision, or the next one if the changes of
+     * the compact revision are unknown.
+     */
     default long oldestWatchable() {
         return compactRevision();
     }
 
     /**
-     * Reads history on from a revision; nothing is found in the future.
+     * Reads history, starting at the given revision. A future revision gives an empty chunk.
      *
-     * @param wanted asked for each key that changed
+     * @param wanted called for each key that changed
      * @throws io.lockstep.node.error.KvException.Rejected COMPACTED
      */
     ChangeChunk changes(long from, ChangeChunk.Limit limit, Wanted wanted);

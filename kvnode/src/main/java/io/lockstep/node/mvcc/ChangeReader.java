@@ -17,16 +17,18 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Reads history back: for watchers that start in the past, or that were too slow to be told as it happened. */
+/** Reads history for watchers that start in the past or have fallen behind. */
 final class ChangeReader {
-    /** To search a version takes about as long as to walk over so many rows. */
+    /** Looking up one version costs about as much as stepping over this many rows. */
     private static final int ROWS_A_SEARCH = 16;
 
-    /** Rows of one revision lie in the order of their keys. */
+    /** The order in which changes happened. On disk, the rows of one revision are sorted by key instead. */
     private static final Comparator<Row> AS_IT_HAPPENED =
             Comparator.<Row>comparingLong(row -> row.change.revision()).thenComparingInt(row -> row.change.sub());
 
-    /** @param replaced null: nothing, or it is compacted, or nobody wants it */
+    /**
+     * @param replaced the replaced version, or null if there was none, it is compacted, or it is not needed
+     */
     private record Row(Change change, byte @Nullable [] replaced) {
         long bytes() {
             return (long) KeyChange.OVERHEAD_BYTES
@@ -47,8 +49,10 @@ final class ChangeReader {
     }
 
     /**
-     * @param from first revision to read, at least 1
-     * @param wanted asked for each key; the others are walked over at little cost
+     * Reads one chunk of history.
+     *
+     * @param from the first revision to read, at least 1
+     * @param wanted called for each key; unwanted changes are skipped cheaply
      * @throws KvException.Rejected COMPACTED
      */
     ChangeChunk read(long from, ChangeChunk.Limit limit, Wanted wanted) {
@@ -76,7 +80,7 @@ final class ChangeReader {
                 seen++;
                 ByteString key = UnsafeByteOperations.unsafeWrap(Change.userKeyIn(rowKey));
                 for (Wanted.Part part = wanted.of(last, key); part != Wanted.Part.NOTHING; ) {
-                    // Earlier changes of the same key are made whole by what this one replaced.
+                    // The replaced version is the new version of the key's previous change, which may be in this chunk.
                     Row row = read(rows, part == Wanted.Part.WITH_PREVIOUS || last > from);
                     if (bytes + row.bytes() - bytesBefore <= limit.revisionBytes()) {
                         bytes += row.bytes();
@@ -84,7 +88,7 @@ final class ChangeReader {
                         break;
                     }
                     if (last > from) {
-                        // It comes first next time, when nothing else takes memory.
+                        // End the chunk before this revision. In the next chunk it has the whole limit to itself.
                         found.subList(foundBefore, found.size()).clear();
                         rows.seek(Change.firstKeyOf(last));
                         return new ChangeChunk(last - 1, whole(found, rows));
@@ -106,9 +110,9 @@ final class ChangeReader {
     }
 
     /**
-     * Adds what each change wrote: the next change of the key replaced it.
+     * Completes each change with the version that it wrote, which is stored with the key's next change.
      *
-     * @param rest stands behind the changes
+     * @param rest a cursor at the first row after these changes
      */
     private List<KeyChange> whole(List<Row> changes, Cursor rest) {
         changes.sort(AS_IT_HAPPENED);
@@ -131,7 +135,7 @@ final class ChangeReader {
         return whole;
     }
 
-    /** What the last of the changes of each key wrote, if it was no deletion. */
+    /** Returns for each key the version that its last change in the list wrote. Deleted keys are left out. */
     private NavigableMap<byte[], byte[]> writtenLast(List<Row> changes, Cursor rest) {
         NavigableMap<byte[], Long> open = new TreeMap<>(Arrays::compareUnsigned);
         for (Row row : changes) {
@@ -170,7 +174,10 @@ final class ChangeReader {
         return written;
     }
 
-    /** As a read one revision earlier would find it: not if that is compacted, whether it is still on disk or not. */
+    /**
+     * Returns the version that a read at the previous revision would find. Returns null if that revision is compacted,
+     * even if the version is still on disk.
+     */
     private @Nullable StoredKeyValue previousIn(Row row) {
         return row.replaced == null || row.change.revision() - 1 < revisions.compact()
                 ? null

@@ -7,12 +7,12 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What the replicated state says of the cluster itself.
+ * The part of the replicated state that describes the cluster itself.
  *
- * @param members by member id (unsigned)
- * @param gone members that were removed, by id
- * @param alarms that are raised, by kind, then by member id (unsigned)
- * @param site how this cluster stands to others
+ * @param members the members, sorted by unsigned id
+ * @param gone the ids of removed members
+ * @param alarms the raised alarms, sorted by kind and then by unsigned member id
+ * @param site whether this cluster leads or follows another site
  */
 public record ClusterFacts(List<MemberRecord> members, Set<Long> gone, List<AlarmMember> alarms, SiteRecord site) {
     public ClusterFacts {

@@ -9,26 +9,30 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /**
- * The physical half of compaction, in steps, each one write. What a step removes no reader of a published view can ask
- * for, because the compact revision of that view lies at or above the step's.
+ * Deletes compacted history from the disk, in steps of bounded size. A step only removes rows below the published
+ * compact revision, which no reader of a newer view can ask for.
  *
- * <p>A read at revision R needs the changes after R, so a compaction to C drops all that came before C, with their landmarks. Those
- * at C stay, as a watch may start there, but what they replaced goes. The cost follows the number of changes, not of keys. How far the
- * steps have come is this member's own affair and shows in no answer. One thread at a time, not the apply thread.
+ * <p>A read at revision R needs the changes after R. So a compaction to C drops all changes before C, with their
+ * landmarks. The changes at C stay, because a watch may start there, but lose the versions that they replaced. The cost
+ * depends on the number of changes, not of keys. Progress is local to this member and affects no response. One thread
+ * at a time may call this class, but not the apply thread.
  */
 public final class Compactor {
     private static final byte[] PROGRESS_ROW = "compaction".getBytes(StandardCharsets.UTF_8);
 
-    /** A step has about so many bytes read, as large values are read past. */
+    /** About how many bytes a step reads. Large values count too, because RocksDB reads them to get past them. */
     private static final long BYTES_A_STEP = 8 << 20;
 
     private static final int MOST_NEW_TABLES = 512;
 
     private final Database database;
     private final int changesPerStep;
-    /** Written by the thread that compacts, read by those who wait for it. */
+    /** Written by the compacting thread, read by the threads that wait for a compaction. */
     private volatile long doneTo;
-    /** Of history, after the last merge or at the start: much history has many, however often it is merged. Any thread reads. */
+    /**
+     * The number of history tables after the last merge, or at startup. It is the baseline for {@link #isScattered},
+     * because a long history has many tables even when merged. Any thread reads it.
+     */
     private volatile int mergedTables;
 
     public Compactor(Database database, int changesPerStep) {
@@ -39,12 +43,12 @@ public final class Compactor {
         this.mergedTables = database.tables(Family.HISTORY);
     }
 
-    /** Everything up to this compaction is gone from the database. */
+    /** Returns the compact revision up to which history has been deleted from the database. */
     public long doneTo() {
         return doneTo;
     }
 
-    /** Takes one step towards a compact revision that is published. */
+    /** Deletes the next part of history, up to a compact revision that has already been published. */
     public void step(long target) {
         if (target <= doneTo) {
             return;
@@ -62,21 +66,27 @@ public final class Compactor {
     }
 
     /**
-     * Whether history has got so many more tables that taking a snapshot would be slow: each flush adds one, however small, and RocksDB leaves
-     * them alone, as they do not overlap.
+     * Returns whether history has gained so many tables that a snapshot would be slow. Each flush adds a table, however
+     * small, and RocksDB never merges them because they do not overlap.
      */
     public boolean isScattered() {
         return database.tables(Family.HISTORY) - mergedTables > MOST_NEW_TABLES;
     }
 
-    /** Gives back the room that the steps have made on the disk, and joins tables. Takes as long as there is history; from any thread. */
+    /**
+     * Frees the disk space of deleted history, and merges small tables. The time needed grows with the size of the
+     * history. Any thread may call this.
+     */
     public void merge() {
         database.merge(Family.HISTORY);
         database.merge(Family.LANDMARKS);
         mergedTables = database.tables(Family.HISTORY);
     }
 
-    /** Up to the revision that it returns, which is the target or, after enough work, one before. */
+    /**
+     * Deletes the landmarks of one step. Returns the revision reached: the target, or an earlier one if the step is
+     * full.
+     */
     private long removeLandmarks(long target, Mutations mutations) {
         int seen = 0;
         long bytes = 0;
@@ -96,8 +106,8 @@ public final class Compactor {
                 if (change.landmark()) {
                     mutations.delete(Family.LANDMARKS, LandmarkKey.of(change.userKey(), change.revision()));
                     if (mutations.sizeBytes() > BYTES_A_STEP) {
-                        // A single revision may have changed millions of keys. Nobody reads these landmarks, even if
-                        // the step ends here.
+                        // A single revision may have changed millions of keys. Writing early is safe: nobody reads
+                        // these landmarks, even if the step never completes.
                         database.write(mutations);
                         mutations.clear();
                     }
@@ -107,7 +117,7 @@ public final class Compactor {
         }
     }
 
-    /** Who deletes much to have room again, and compacts right there, is to get it. */
+    /** Drops the versions that the revision replaced, so that compacting right at a large deletion frees its space. */
     private void removeReplacedAt(long revision, Mutations mutations) {
         try (Cursor changes =
                 database.cursor(Family.HISTORY, Change.firstKeyOf(revision), Change.firstKeyOf(revision + 1))) {

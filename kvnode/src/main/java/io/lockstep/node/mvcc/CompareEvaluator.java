@@ -9,16 +9,16 @@ import io.lockstep.node.error.KvException;
 import java.util.List;
 
 /**
- * Decides the comparisons of a transaction on the newest state. An absent key, and an empty range, behave as a key with
- * all numbers 0, whose value compares as false with anything. Unsigned bytes.
+ * Evaluates the comparisons of a transaction against the newest state. An absent key or an empty range behaves like a
+ * key whose numbers are all 0, except that every comparison of its value is false. Bytes compare as unsigned.
  */
 final class CompareEvaluator {
     private static final StoredKeyValue ABSENT =
             StoredKeyValue.of(KeyValue.getDefaultInstance().toByteArray());
 
     /**
-     * What the comparisons of one transaction may look at in ranges. The writes of all clients wait meanwhile, on every member, for a
-     * second perhaps. Decides outcomes, so it must be the same everywhere.
+     * The most keys and bytes that the range comparisons of one transaction may scan. All writes wait meanwhile, on
+     * every member, for up to about a second. The limits decide outcomes, so they must be equal on all members.
      */
     private static final long MAX_KEYS = 1_000_000;
 
@@ -72,7 +72,10 @@ final class CompareEvaluator {
         return compare.getTarget() != CompareTarget.VALUE && holdsFor(compare, ABSENT);
     }
 
-    /** A target whose operand is not the one that was sent compares with 0 or empty; unknown enums as etcd's do. */
+    /**
+     * As in etcd, an operand that does not match the target counts as 0 or empty, an unknown target compares as equal,
+     * and an unknown operator is true.
+     */
     private static boolean holdsFor(Compare compare, StoredKeyValue kv) {
         int order = switch (compare.getTarget()) {
             case VERSION -> Long.compare(kv.version(), compare.getVersion());

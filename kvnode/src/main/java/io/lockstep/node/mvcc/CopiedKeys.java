@@ -6,12 +6,12 @@ import io.lockstep.node.storage.Family;
 import io.lockstep.node.storage.Mutations;
 
 /**
- * Stores keys as they are in another store at one revision, with the revisions and versions that they have there. Everything
- * before that revision counts as compacted, so history begins with the changes of the revision itself: a watch may start
- * there. One thread.
+ * Stores a copy of another store's keys at one revision, keeping their revisions and versions. All earlier revisions
+ * count as compacted. History begins with the changes of the copied revision, so that a watch can start there. One
+ * thread uses an instance.
  */
 public final class CopiedKeys {
-    /** Stands for the size of a version that was replaced and is not here. */
+    /** A placeholder for the size of a replaced version that was not copied. */
     private static final int SOME_BYTES = 1;
 
     private final long revision;
@@ -21,20 +21,20 @@ public final class CopiedKeys {
         this.revision = revision;
     }
 
-    /** @return bytes of the pair as it is stored */
+    /** Stores a key-value pair and returns its stored size in bytes. */
     public int put(KeyValue kv, Mutations rows) {
         byte[] encoded = kv.toByteArray();
         rows.put(Family.CURRENT, kv.getKey().toByteArray(), encoded);
         return encoded.length;
     }
 
-    /** An event of the copied revision, in the order in which they happened. */
+    /** Records an event of the copied revision. Events must be passed in the order in which they happened. */
     public void changed(Event event, Mutations rows) {
         Change change = change(event, revision, changes++);
         rows.put(Family.HISTORY, change.rowKey(), change.rowValue(null));
     }
 
-    /** What such an event did, at this place within the revision. What it replaced counts as compacted. */
+    /** Converts an event of the copied revision to a change. The version that it replaced counts as compacted. */
     static Change change(Event event, long revision, int sub) {
         KeyValue kv = event.getKv();
         boolean deleted = event.getType() == Event.EventType.DELETE;

@@ -23,11 +23,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A view on a snapshot of the database. Two counts keep it: holders, who may use it; and calls under way, who must not
- * have the snapshot closed beneath them. A view that is cut off closes when the last call leaves, whoever still holds it.
+ * A view on a snapshot of the database. It has two reference counts: the holders, who may use the view, and the running
+ * calls, which need the snapshot to stay open. A view that is cut off closes its snapshot when the last call returns,
+ * even if it still has holders.
  */
 public final class DatabaseView implements ReadView {
-    /** To count so many takes about as long as to have another thread do it. */
+    /** Counting this many keys costs about as much as handing the read to another thread. */
     private static final int MAX_SHORT_KEYS = 4096;
 
     private final Snapshot snapshot;
@@ -38,14 +39,14 @@ public final class DatabaseView implements ReadView {
     private final KeyCounts counts;
     private final RangeExecutor ranges;
     private final RangeExecutor shortRanges;
-    /** Readers on any thread and the publisher; 0 for good once all have let go. */
+    /** The number of holders: the publisher, and readers on any thread. Once it is 0, it stays 0. */
     private final AtomicInteger holders = new AtomicInteger(1);
-    /** Calls under way on any thread, plus one while the view is neither let go nor cut off; at 0 the snapshot closes. */
+    /** The calls running on any thread, plus one until the view is released or cut off. At 0 the snapshot closes. */
     private final AtomicInteger users = new AtomicInteger(1);
-    /** Set by whoever cuts off, read by every call: only ever from false to true. */
+    /** Set once by the thread that cuts the view off or releases it last; read by every call. */
     private volatile boolean cutOff;
 
-    /** Takes over the snapshot; the caller holds the view. */
+    /** Takes ownership of the snapshot. The caller is the view's first holder. */
     public DatabaseView(
             Snapshot snapshot,
             Revisions revisions,
@@ -66,7 +67,7 @@ public final class DatabaseView implements ReadView {
                 new RangeExecutor(hurried, revisions, range -> counts.count(range, hurried), this::requireNotCutOff);
     }
 
-    /** The same state on a younger snapshot, which the caller knows to hold no other; the caller holds it. */
+    /** Returns this view on a newer snapshot, which must contain the same state. The caller holds the new view. */
     public DatabaseView on(Snapshot younger) {
         return new DatabaseView(younger, revisions, position, cluster, permissions, counts);
     }
@@ -142,8 +143,8 @@ public final class DatabaseView implements ReadView {
 
     @Override
     public @Nullable RangeResult rangeWithin(RangeRequest request, long maxBytes) {
-        // The answer to a list of all keys is small, but its rows bring their values: they would push everything else
-        // out of the cache.
+        // Bypass the block cache. A listing of all keys is small, but its rows include the values, which would evict
+        // everything else.
         RangeExecutor executor = request.getKeysOnly() && request.getLimit() <= 0 ? longRanges() : ranges;
         return within(maxBytes, budget -> executor.execute(request, budget));
     }
@@ -282,17 +283,17 @@ public final class DatabaseView implements ReadView {
         }
     }
 
-    /** Ends the view for everybody: calls under way stop soon, later ones are refused with VIEW_TOO_OLD. */
+    /** Ends the view for all holders. Running calls stop soon, and later ones fail with VIEW_TOO_OLD. */
     public void cutOff() {
         dropBaseUse();
     }
 
-    /** Whether all have let go, or it was cut off. */
+    /** Returns whether the view was cut off or released by all holders. */
     public boolean isOver() {
         return cutOff;
     }
 
-    /** Once only: a view can be cut off and let go by two threads at the same time. */
+    /** Synchronised, because one thread may cut the view off while another one releases it. */
     private synchronized void dropBaseUse() {
         if (!cutOff) {
             cutOff = true;

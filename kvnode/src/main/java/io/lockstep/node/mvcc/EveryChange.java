@@ -3,8 +3,8 @@ package io.lockstep.node.mvcc;
 import com.google.protobuf.ByteString;
 
 /**
- * Wants each change, but not what it replaced. Of a revision that exceeds the reader's limit, it gets only the changes
- * that fit. One instance serves one read.
+ * Selects every change, without the version that it replaced. If a revision exceeds the reader's limit, only the
+ * changes that fit are selected. One instance serves one read.
  */
 public final class EveryChange implements ChangeHistory.Wanted {
     /** The revision that has exceeded the limit, or 0. */

@@ -18,16 +18,18 @@ import org.jspecify.annotations.Nullable;
 /**
  * Makes a store the copy of another one, piece by piece, while its readers still see the old state.
  *
- * <p><b>Problem.</b> A copy of millions of keys takes many commands. Nobody may see a part of it, and there is no space for a second store next
- * to the first.
+ * <p><b>Problem.</b> A copy of millions of keys takes many commands. Nobody may see a part of it, and there is no space
+ * for a second store next to the first.
  *
- * <p><b>Rule.</b> The copy is one large change, at the revision after the current one. Each key that it changes gets the other store's version
- * at once, and a row of history with the version that readers see, which a landmark leads to. The revision does not become current, so every
- * read goes through history ({@link Revisions#stored}). The last piece makes the copied revision the current one, and marks everything before
- * it as compacted. Instead, the changes can be taken back.
+ * <p><b>Rule.</b> The copy is one large change, at the revision after the current one. Each key that it changes gets
+ * the other store's version at once, and a row of history with the version that readers see, which a landmark leads to.
+ * The revision does not become current, so every read goes through history ({@link Revisions#stored}). The last piece
+ * makes the copied revision the current one, and marks everything before it as compacted. An unfinished copy can also
+ * be undone.
  *
- * <p><b>Why it is safe.</b> {@link KeyHistory} starts with what the first landmark after a revision replaced, so it never looks at the version
- * that the copy has put above it. Nothing else changes keys meanwhile. A key that is placed twice keeps the row of the first time.
+ * <p><b>Why it is safe.</b> {@link KeyHistory} starts with what the first landmark after a revision replaced, so it
+ * never looks at the version that the copy has put above it. Nothing else changes keys meanwhile. A key that is placed
+ * twice keeps the replaced version of its first row.
  *
  * <p><b>Example.</b> Readers are at revision 5, and a copy of revision 900 is under way:
  *
@@ -40,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 final class HiddenCopy {
-    /** The changes that one command takes back. */
+    /** The most changes that one command undoes. */
     private static final int MAX_UNDONE = 10_000;
 
     private static final long MAX_UNDONE_BYTES = 8 << 20;
@@ -61,9 +63,11 @@ final class HiddenCopy {
     }
 
     /**
-     * @param revision after the current one
-     * @param kv null: the copied store does not have the key
-     * @param stored what is there until now
+     * Writes one key of the copy.
+     *
+     * @param revision the revision after the current one
+     * @param kv the copied version, or null if the other store does not have the key
+     * @param stored the version that is stored now, or null
      */
     void place(long revision, byte[] userKey, @Nullable KeyValue kv, @Nullable StoredKeyValue stored) {
         byte[] row = batch.get(Family.HISTORY, Change.rowKey(revision, userKey));
@@ -84,7 +88,7 @@ final class HiddenCopy {
         }
     }
 
-    /** Takes back changes, as many as fit into one command. Returns whether none is left. */
+    /** Undoes as many changes of the copy as fit into one command. Returns true if none is left. */
     boolean undo(long revision, int most, MvccWriter.Undone undone) {
         List<byte[]> rows = new ArrayList<>();
         boolean all;
@@ -124,11 +128,11 @@ final class HiddenCopy {
     /**
      * Makes history begin with the changes of the copied revision.
      *
-     * @param hidden the revision at which the copy was placed
+     * @param hidden the revision under which the copy was written
      */
     void complete(long hidden, long copiedRevision, Collection<Event> events) {
         if (copiedRevision == hidden) {
-            // Otherwise a compaction removes these rows. Their landmarks stay, but lie before every read.
+            // At any other revision, a compaction removes these rows. Their landmarks stay, but no read reaches them.
             batch.deleteRange(Family.HISTORY, Change.firstKeyOf(hidden), Change.firstKeyOf(hidden + 1));
         }
         int sub = 0;

@@ -7,8 +7,9 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An older revision R: what is current already was so at R unless it is newer; for the keys that are newer today, or gone
- * today, history is asked. Keys that are gone have landmarks, so those are walked side by side with the current ones.
+ * Scans a range at an older revision. A key's current version is used if it is old enough; otherwise the key is looked
+ * up in history. Deleted keys can only be found through their landmarks, so the scan merges the landmarks with the
+ * current keys.
  */
 final class HistoricalScan implements KeyValueScan {
     private static final int KEYS_PER_CHECK = 256;
@@ -21,7 +22,9 @@ final class HistoricalScan implements KeyValueScan {
     private long walked;
     private byte[] found = new byte[0];
 
-    /** @param stillAllowed called now and then, also while no key is found; throws to end the walk */
+    /**
+     * @param stillAllowed called periodically, even while no key matches; it throws to abort the scan
+     */
     HistoricalScan(Reader reader, KeyRange range, PastRevision revision, Runnable stillAllowed) {
         this.reader = reader;
         this.stillAllowed = stillAllowed;
@@ -31,7 +34,7 @@ final class HistoricalScan implements KeyValueScan {
         try {
             this.landmarks = reader.cursor(Family.LANDMARKS, LandmarkKey.first(range.start()), end);
         } catch (RuntimeException e) {
-            current.close(); // nobody else will, and it pins what it stands on
+            current.close(); // an open cursor would pin its tables forever
             throw e;
         }
     }
@@ -77,7 +80,7 @@ final class HistoricalScan implements KeyValueScan {
         return Arrays.compareUnsigned(currentKey, landmarksKey) <= 0 ? currentKey : landmarksKey;
     }
 
-    /** Most keys have one: a step costs much less than a seek. */
+    /** Tries one step before it seeks: most keys have a single landmark, and a step is much cheaper. */
     private void skipLandmarksOf(byte[] key) {
         if (atLandmarkOf(key)) {
             landmarks.next();
@@ -87,7 +90,10 @@ final class HistoricalScan implements KeyValueScan {
         }
     }
 
-    /** What the first landmark after the revision replaced, or the newest version if they all came before. */
+    /**
+     * Returns the version that the first landmark after the revision replaced, or the newest version if there is no
+     * such landmark.
+     */
     private byte @Nullable [] replacedAtLandmark(byte[] key, byte @Nullable [] newest) {
         if (LandmarkKey.revisionOf(landmarks.key()) <= revision.number()) {
             landmarks.seek(LandmarkKey.of(key, revision.number() + 1));

@@ -9,11 +9,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores the history of another store, change by change, in the rows that {@link MvccWriter} and {@link Compactor} would have left. The
- * batch may be written between any two changes, so a revision may be larger than memory. One thread.
+ * Imports the history of another store change by change, writing the rows that {@link MvccWriter} and {@link Compactor}
+ * would have left. The batch may be written between any two changes, so a revision need not fit into memory. One thread
+ * uses an instance.
  *
- * <p>Up to the compact revision the other store has only some of its changes. After it, none may be missing, and each must continue the
- * version before it.
+ * <p>Up to its compact revision, the other store has only some of its changes. After it, no change may be missing, and
+ * each must follow from the key's previous version.
  */
 public final class ImportedKeys {
     private final ApplyBatch batch;
@@ -28,8 +29,10 @@ public final class ImportedKeys {
     }
 
     /**
-     * @param place within the revision, from 0
-     * @throws IllegalArgumentException changes before this one are missing
+     * Adds the next change.
+     *
+     * @param place the position of the change within its revision, from 0
+     * @throws IllegalArgumentException if earlier changes are missing
      */
     public void add(Event event, int place) {
         KeyValue kv = event.getKv();
@@ -83,7 +86,7 @@ public final class ImportedKeys {
         return new Revisions(revision, compactRevision);
     }
 
-    /** Passes on the newest version of each key. The batch must be empty at first. */
+    /** Passes the newest version of each key to the consumer. The batch must have been written before. */
     public void forEachNewest(Consumer<StoredKeyValue> keys) {
         try (Cursor rows = batch.longWalk(Family.CURRENT, new byte[0], null)) {
             for (; rows.valid(); rows.next()) {

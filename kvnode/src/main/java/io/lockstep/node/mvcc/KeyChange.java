@@ -5,10 +5,10 @@ import io.lockstep.api.mvcc.KeyValue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What happened to one key at a revision, as watchers are told of it.
+ * The change of one key at one revision, as watchers see it.
  *
- * @param put the new version; null: the key was deleted
- * @param previous what that replaced; null: nothing was there, or it is compacted
+ * @param put the new version, or null if the key was deleted
+ * @param previous the replaced version, or null if the key was absent or that version is compacted
  */
 public record KeyChange(
         long revision,
@@ -17,7 +17,7 @@ public record KeyChange(
         @Nullable StoredKeyValue previous) {
     static final int OVERHEAD_BYTES = 128;
 
-    /** About what it holds in memory. */
+    /** Estimates the memory that this change occupies. */
     public long sizeBytes() {
         return OVERHEAD_BYTES
                 + key.size()

@@ -13,26 +13,27 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How many keys there are, in pieces of some hundred: the keys at which a piece begins are the fences. A range is counted from
- * the sums of its whole pieces, and only those at its ends are walked over, so that its size hardly matters.
+ * Counts the keys of a range without scanning all of it. The key space is divided into pieces of a few hundred keys;
+ * the first key of a piece is its fence. A count adds up the pieces that the range covers completely, and scans only
+ * the two at its ends.
  *
- * <p>Immutable: a view has the counts of its own revision. Their rows are written with the keys, for the next start. Where
- * the fences are is this member's own affair and shows in no answer.
+ * <p>Instances are immutable, so each view has the counts of its own revision. The counts are stored together with the
+ * keys, and loaded at the next start. The fences are local to this member and affect no response.
  */
 public final class KeyCounts {
     private static final int PIECE_KEYS = 256;
-    /** About as many are held and summed up; then they grow. */
+    /** The approximate limit for the number of pieces. Beyond it, the pieces grow instead. */
     private static final int PIECES = 4096;
 
     private static final byte[] FIRST_KEY = new byte[0];
 
-    /** In order, the first one below every key. */
+    /** The first key of each piece, in ascending order. The first fence sorts before every key. */
     private final byte[][] fences;
-    /** By piece. */
+    /** The number of keys in each piece. */
     private final int[] keys;
 
     private final int smallest;
-    /** A piece with more is cut, neighbours with less than a quarter of it together become one. */
+    /** A piece with more keys is split. Neighbours that together have at most a quarter as many are merged. */
     private final int largest;
 
     private KeyCounts(byte[][] fences, int[] keys, int smallest, int largest) {
@@ -42,12 +43,14 @@ public final class KeyCounts {
         this.largest = largest;
     }
 
-    /** As they were written; where none were, all keys are walked over once. */
+    /** Loads the stored counts. If there are none, it scans all keys once to compute them. */
     static KeyCounts read(ApplyBatch batch) {
         return read(batch, PIECE_KEYS);
     }
 
-    /** @param smallest how many keys a piece may have at least before it is cut */
+    /**
+     * @param smallest the number of keys up to which a piece is never split
+     */
     static KeyCounts read(ApplyBatch batch, int smallest) {
         Pieces pieces = new Pieces();
         try (Cursor rows = batch.cursor(Family.KEY_COUNTS, FIRST_KEY, null)) {
@@ -62,12 +65,12 @@ public final class KeyCounts {
         return unknown.reshaped(batch);
     }
 
-    /** How many keys a change adds: 1, 0 or -1. */
+    /** Returns the effect of a change on the number of keys: 1, 0 or -1. */
     static int added(KeyChange change) {
         return (change.put() == null ? 0 : 1) - (change.previous() == null ? 0 : 1);
     }
 
-    /** @param reader of the state that is counted here */
+    /** Counts the keys of a range. The reader must show the state that these counts describe. */
     long count(KeyRange range, Reader reader) {
         int first = pieceOf(range.start());
         int last = range.end() == null ? fences.length : pieceOf(range.end());
@@ -82,7 +85,7 @@ public final class KeyCounts {
         return last == fences.length ? count : count + walk(reader, fences[last], range.end());
     }
 
-    /** Keys that a count walks over at most: the pieces at both ends. */
+    /** Returns the most keys that one count scans: the pieces at both ends of its range. */
     int mostWalked() {
         return 2 * largest;
     }
@@ -109,7 +112,7 @@ public final class KeyCounts {
         return count;
     }
 
-    /** The counts after changes that the batch holds, which gets what is new in them. */
+    /** Returns the counts after the given changes, which the batch holds, and adds the changed counts to the batch. */
     KeyCounts after(List<KeyChange> changes, ApplyBatch batch) {
         BitSet touched = new BitSet();
         int[] changed = keys;
@@ -131,9 +134,9 @@ public final class KeyCounts {
     }
 
     /**
-     * The counts once a range is empty; the batch gets what is new in them.
+     * Returns the counts after the deletion of a range, and adds the changed counts to the batch.
      *
-     * @param written the state that is counted here
+     * @param written the state before the deletion
      */
     KeyCounts without(KeyRange range, Reader written, ApplyBatch batch) {
         int first = pieceOf(range.start());
@@ -215,7 +218,7 @@ public final class KeyCounts {
         batch.put(Family.KEY_COUNTS, fence, Ints.toByteArray(keys));
     }
 
-    /** Counts in the making. */
+    /** A builder of counts. */
     private static final class Pieces {
         private final List<byte[]> fences = new ArrayList<>();
         private final List<Integer> keys = new ArrayList<>();

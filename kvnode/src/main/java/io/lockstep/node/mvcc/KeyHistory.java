@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 final class KeyHistory {
     private KeyHistory() {}
 
-    /** The key as it was at a revision that is not compacted, or null if it was absent then. */
+    /** Returns the key's version at a revision that is not compacted, or null if the key was absent then. */
     static byte @Nullable [] at(Reader reader, byte[] key, PastRevision revision) {
         byte[] newest = reader.get(Family.CURRENT, key);
         if (revision.has(newest)) {
@@ -49,9 +49,10 @@ final class KeyHistory {
     }
 
     /**
-     * Goes back to the version that was there at a revision.
+     * Walks back through a key's changes to its version at the given revision.
      *
-     * @param later the version to start with: what the first landmark after the revision replaced, or the newest if there is none
+     * @param later the version to start from: the one that the first landmark after the revision replaced, or the
+     *     newest if there is no such landmark
      */
     static byte @Nullable [] back(Reader reader, byte[] key, byte @Nullable [] later, long revision) {
         byte[] version = later;

@@ -5,10 +5,11 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keys that a request names, by etcd's rules for key and range_end: an empty end is the one key, an end of one zero
- * byte is everything from the key on, anything else is exclusive. An end at or before the key holds nothing.
+ * The keys that a request selects, by etcd's rules for key and range_end. An empty end selects the single key, and an
+ * end of one zero byte selects all keys from the key on. Any other end is exclusive; if it is not after the key, the
+ * range is empty.
  *
- * @param end exclusive; null: to the last key
+ * @param end the exclusive end, or null if the range is unbounded
  */
 public record KeyRange(byte[] start, byte @Nullable [] end, boolean single) {
     private static final byte[] NOTHING = new byte[0];
@@ -24,7 +25,7 @@ public record KeyRange(byte[] start, byte @Nullable [] end, boolean single) {
         return new KeyRange(start, rangeEnd.toByteArray(), false);
     }
 
-    /** Of a range, not of a single key. */
+    /** Returns whether the key is in this range. Must not be called for a single key. */
     boolean contains(byte[] key) {
         return Arrays.compareUnsigned(start, key) <= 0 && (end == null || Arrays.compareUnsigned(key, end) < 0);
     }

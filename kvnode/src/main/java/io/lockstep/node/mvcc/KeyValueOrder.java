@@ -4,9 +4,9 @@ import com.google.protobuf.ByteString;
 import io.lockstep.api.RangeRequest.SortTarget;
 import java.util.Comparator;
 
-/** The order that a range request asks for. Equal ones keep the order of their keys, descending too. */
+/** The sort order that a range request asks for. Ties stay in ascending key order, even in a descending sort. */
 final class KeyValueOrder implements Comparator<KeyValueOrder.Candidate> {
-    /** A key-value pair and its place among the keys. */
+    /** A key-value pair and its position in key order. */
     record Candidate(long place, StoredKeyValue kv) {}
 
     private static final Comparator<ByteString> UNSIGNED = ByteString.unsignedLexicographicalComparator();

@@ -1,14 +1,14 @@
 package io.lockstep.node.mvcc;
 
-/** A walk over the keys of a range as of one revision, in unsigned order of keys. */
+/** A scan of the keys of a range at one revision, in unsigned key order. */
 interface KeyValueScan extends AutoCloseable {
-    /** Moves on to the next key; false at the end. Begins before the first. */
+    /** Moves to the next key, and returns false if there is none. A new scan is positioned before the first key. */
     boolean advance();
 
-    /** The serialised KeyValue of the key it stands on. */
+    /** Returns the serialised KeyValue at the scan's position. */
     byte[] encoded();
 
-    /** The same with an empty value. */
+    /** Returns the serialised KeyValue at the scan's position, without its value. */
     default byte[] encodedWithoutValue() {
         return StoredKeyValue.of(encoded()).encodedWithoutValue().toByteArray();
     }

@@ -5,10 +5,10 @@ import io.lockstep.node.storage.Family;
 import java.util.zip.CRC32C;
 
 /**
- * A hash over everything that a reader could still see at revisions from the compact one to R: the versions that were there then,
- * and the deletions in between. What compaction has yet to remove from this member's disk, or already has, makes no difference.
+ * Hashes everything that is readable between the compact revision and a given revision: all versions of keys, and all
+ * deletions. The hash does not depend on how far this member has deleted compacted history from its disk.
  *
- * <p>It is the sum of what their checksums give, so that they can be read in the order in which they lie.
+ * <p>The hash is a sum of mixed checksums, so the rows can be read in the order in which they are stored.
  */
 final class KvHash {
     private static final int ROWS_PER_CHECK = 1024;
@@ -27,7 +27,9 @@ final class KvHash {
         this.nowAndThen = nowAndThen;
     }
 
-    /** @param nowAndThen throws to end it */
+    /**
+     * @param nowAndThen called periodically; it throws to abort the hashing
+     */
     static int of(Versions versions, long revision, Runnable nowAndThen) {
         KvHash hash = new KvHash(versions, revision, nowAndThen);
         hash.addNewest();
@@ -55,7 +57,7 @@ final class KvHash {
                 if (change.deletion() && change.revision() <= revision) {
                     add(history.key());
                 }
-                // What was replaced at the compact revision is out of reach already.
+                // A version that was replaced at the compact revision can't be read any more.
                 byte[] replaced = change.revision() > compactRevision ? Change.replacedIn(row) : null;
                 if (replaced != null) {
                     addVersion(replaced);
@@ -77,7 +79,7 @@ final class KvHash {
         sum += scattered((int) crc.getValue());
     }
 
-    /** Checksums are linear: where two keys have each other's values, a plain sum would often be the same. */
+    /** Mixes the bits of a checksum. CRCs are linear, so a plain sum would often miss that two keys swapped values. */
     private static int scattered(int checksum) {
         int mixed = (checksum ^ checksum >>> 16) * 0x85EBCA6B;
         mixed = (mixed ^ mixed >>> 13) * 0xC2B2AE35;

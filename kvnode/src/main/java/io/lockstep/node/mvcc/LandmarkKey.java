@@ -4,18 +4,18 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * Keys of the family of landmarks: the user key, escaped so that no key is another's prefix, then the revision, so that one
- * seek to (key, R + 1) finds the first landmark after R.
+ * Encodes the keys of the landmarks column family: the user key, escaped so that none is a prefix of another, followed
+ * by the revision. One seek to (key, R + 1) then finds the key's first landmark after R.
  *
- * <p>0x00 is written as 0x00 0xFF and the end as 0x00 0x01: order stays that of the user keys, unsigned.
+ * <p>0x00 is written as 0x00 0xFF, and the end of the key as 0x00 0x01. This preserves the unsigned order of user keys.
  */
 final class LandmarkKey {
-    /** What such a row holds. */
+    /** The value of every landmark row. */
     static final byte[] NOTHING = new byte[0];
 
     private static final byte ESCAPED_ZERO = (byte) 0xFF;
     private static final byte END = 0x01;
-    /** Above the end mark and below an escaped zero: behind every landmark of a key, before every longer key. */
+    /** Sorts between the end mark and an escaped zero: after all landmarks of a key, and before every longer key. */
     private static final byte AFTER_END = 0x02;
 
     private LandmarkKey() {}
@@ -24,12 +24,12 @@ final class LandmarkKey {
         return terminated(userKey, END, Long.BYTES).putLong(revision).array();
     }
 
-    /** At or before every landmark of the key, behind every landmark of smaller keys. */
+    /** Returns a lower bound for the key's landmarks that sorts after those of all smaller keys. */
     static byte[] first(byte[] userKey) {
         return terminated(userKey, END, 0).array();
     }
 
-    /** Behind every landmark of the key. */
+    /** Returns an exclusive upper bound for the key's landmarks. */
     static byte[] after(byte[] userKey) {
         return terminated(userKey, AFTER_END, 0).array();
     }

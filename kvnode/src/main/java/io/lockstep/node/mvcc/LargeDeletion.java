@@ -13,21 +13,21 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Deletes a range whose keys may not fit into memory, as one revision. One walk over the range copies what is replaced
- * into tables of history; then a single row marks the whole range as deleted. Readers later find the same history as
+ * Deletes a range whose keys may not fit into memory, in one revision. One scan copies the deleted versions into new
+ * SST files of the history; then a single range tombstone deletes the keys. Readers later find the same history as
  * after a deletion key by key.
  *
- * <p>The tables are durable before the write that belongs to them. After a crash in between, history may hold rows of a
- * revision that the state has not reached: {@link #removeUnfinished} removes them before anybody reads, and the log
- * brings the command again.
+ * <p>The SST files become durable before the tombstone. After a crash in between, history may contain rows of a
+ * revision that the state has not reached. {@link #removeUnfinished} removes them before the first read, and the
+ * command is replayed from the log.
  */
 public final class LargeDeletion {
     private static final int ROWS_A_STEP = 10_000;
 
     /**
-     * Beyond them the deletion is refused.
+     * The limits above which a deletion is rejected.
      *
-     * @param bytes of keys and values as they are stored
+     * @param bytes the total stored size of keys and values
      */
     public record Bounds(long keys, long bytes) {}
 
@@ -49,7 +49,7 @@ public final class LargeDeletion {
         return keys;
     }
 
-    /** Returns the range from the first deleted key to the last; null: there was none. */
+    /** Deletes the keys. Returns the range from the first deleted key to the last, or null if there were none. */
     @Nullable
     KeyRange delete(KeyRange range) {
         byte[] end = range.single() ? successor(range.start()) : range.end();
@@ -87,12 +87,12 @@ public final class LargeDeletion {
         return new KeyRange(first, behind, false);
     }
 
-    /** The next key that can be. */
+    /** Returns the smallest key that sorts after the given one. */
     private static byte[] successor(byte[] key) {
         return Arrays.copyOf(key, key.length + 1);
     }
 
-    /** Removes the history of a deletion that a crash cut short. Before anybody reads the state. */
+    /** Removes the history of a deletion that a crash interrupted. Must run before the state is read. */
     public static void removeUnfinished(Database database, Revisions revisions) {
         byte[] from = Change.firstKeyOf(revisions.stored() + 1);
         try (Cursor rows = database.cursor(Family.HISTORY, from, null)) {
@@ -110,7 +110,7 @@ public final class LargeDeletion {
                 }
             }
         }
-        // Last, so that another crash finds them again.
+        // Delete the history rows last, so that the cleanup can find the landmarks again after another crash.
         try (Mutations rest = database.newMutations()) {
             rest.deleteRange(Family.HISTORY, from, Change.firstKeyOf(Long.MAX_VALUE));
             database.write(rest);

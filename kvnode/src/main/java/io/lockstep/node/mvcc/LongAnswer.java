@@ -15,11 +15,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A serialised message whose rows lie in a file. What stands around them is kept here: a message may be written in parts one after the other,
- * as protobuf joins them. Read once, from beginning to end, by one thread.
+ * A serialised response whose key-value pairs are in a file, while its other fields are in memory. This works because
+ * protobuf merges the concatenated parts of a message. One thread reads it once, from beginning to end.
  */
 public final class LongAnswer implements ReadableByteChannel {
-    /** What a protobuf message can be, and most clients of gRPC take. */
+    /** The largest possible protobuf message, and the most that gRPC clients usually accept. */
     static final long MAX_BYTES = Integer.MAX_VALUE;
 
     private record Part(byte @Nullable [] bytes, Section section) {}
@@ -55,7 +55,7 @@ public final class LongAnswer implements ReadableByteChannel {
         return this;
     }
 
-    /** Another message as a field of this one. */
+    /** Appends another message as a field of this one. */
     LongAnswer add(int fieldNumber, LongAnswer field) {
         requirePossible(sizeBytes + field.sizeBytes);
         byte[] head = new byte
@@ -116,7 +116,7 @@ public final class LongAnswer implements ReadableByteChannel {
         return open;
     }
 
-    /** Frees the space on disk. May be called twice. */
+    /** Frees the disk space. Calling it again has no effect. */
     @Override
     public void close() {
         if (open) {

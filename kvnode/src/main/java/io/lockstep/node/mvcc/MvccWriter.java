@@ -19,28 +19,30 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes keys. All changes of one command share one revision, the current one plus 1 (invariant I2), and become visible
- * to the next command when this one is kept. Apply thread only.
+ * Changes keys. All changes of one command share one revision, the current one plus 1 (invariant I2).
+ * {@link #keepCommand} makes them visible to the next command. Apply thread only.
  */
 public final class MvccWriter {
     private final ApplyBatch batch;
     private final long maxCommandChangeBytes;
     private Revisions revisions;
-    /** Keys that the command under way changed: none may change twice, or a revision would name two versions of it. */
+    /** The keys that the current command has changed. A key may not change twice in one revision. */
     private final Set<byte[]> changedKeys = new TreeSet<>(Arrays::compareUnsigned);
 
-    /** Of the command under way, and of those that were kept since the last {@link #endBatch}. */
+    /** The changes of the current command, and those of the commands kept since the last {@link #endBatch}. */
     private final List<KeyChange> commandChanges = new ArrayList<>();
 
     private List<KeyChange> keptChanges = new ArrayList<>();
     private final HiddenCopy copy;
-    /** Changes of a copy since the last {@link #endBatch}: they count as keys in the database, but nobody hears of them. */
+    /**
+     * The changes of a hidden copy since the last {@link #endBatch}. They affect the key counts, but reach no watcher.
+     */
     private List<KeyChange> copiedChanges = new ArrayList<>();
 
-    /** Of what is written. */
+    /** The key counts of the database, without the current batch. */
     private KeyCounts counts;
 
-    /** Once a large deletion, which has the batch to itself, is written; null: there is none. */
+    /** The key counts that apply once a large deletion is written, or null if this batch has no such deletion. */
     private @Nullable KeyCounts countsAfterDeletion;
 
     private boolean commandDeletedRange;
@@ -54,12 +56,12 @@ public final class MvccWriter {
         batch.keepCommand();
     }
 
-    /** As of the last kept command. */
+    /** Returns the revisions after the last command that was kept. */
     public Revisions revisions() {
         return revisions;
     }
 
-    /** As the command under way sees them: with its own revision once it has changed something. */
+    /** Returns the revisions as the current command sees them: with its own revision once it has changed a key. */
     public Revisions revisionsWithin() {
         boolean unchanged = changedKeys.isEmpty() && !commandDeletedRange;
         return unchanged ? revisions : new Revisions(nextRevision(), revisions.compact());
@@ -74,12 +76,12 @@ public final class MvccWriter {
         return encoded == null ? null : StoredKeyValue.of(encoded);
     }
 
-    /** Decides a transaction's comparisons on the state before it. */
+    /** Evaluates a transaction's comparisons against the state before the transaction. */
     public TxnPlan plan(TxnRequest txn) {
         return TxnPlan.of(txn, new Versions(batch, revisions));
     }
 
-    /** Executes ranges on the state as the command under way sees it. */
+    /** Returns an executor for ranges that sees the changes of the current command. */
     RangeExecutor ranges(Runnable stillAllowed) {
         return new RangeExecutor(batch, revisionsWithin(), this::count, stillAllowed);
     }
@@ -98,15 +100,17 @@ public final class MvccWriter {
         return added;
     }
 
-    /** Of what is written. */
+    /** Returns the key counts as of the last {@link #endBatch}. */
     public KeyCounts counts() {
         return counts;
     }
 
     /**
-     * @param old what {@link #newest} gave for the key
-     * @return bytes of the pair as it is stored
-     * @throws KvException.Rejected the command must then be dropped
+     * Puts a key, and returns the stored size of the pair in bytes.
+     *
+     * @param old the result of {@link #newest} for the key
+     * @throws KvException.Rejected if the key changes twice or the command changes too much; the caller must then drop
+     *     the command
      */
     public int put(ByteString key, ByteString value, long lease, @Nullable StoredKeyValue old) {
         KeyValue kv = KeyValue.newBuilder()
@@ -123,12 +127,12 @@ public final class MvccWriter {
     }
 
     /**
-     * Stores a version with the numbers that it comes with. Its size is not bounded.
+     * Stores a version with the revisions and version number that it already has, without a size limit. Returns the
+     * stored size of the pair in bytes.
      *
-     * @param kv of the next revision
-     * @param old what {@link #newest} gave for the key
-     * @return bytes of the pair as it is stored
-     * @throws KvException.Rejected DUPLICATE_KEY; the command must then be dropped
+     * @param kv a version of the next revision
+     * @param old the result of {@link #newest} for the key
+     * @throws KvException.Rejected DUPLICATE_KEY; the caller must then drop the command
      */
     public int store(KeyValue kv, @Nullable StoredKeyValue old) {
         byte[] userKey = kv.getKey().toByteArray();
@@ -141,10 +145,10 @@ public final class MvccWriter {
     }
 
     /**
-     * Deletes the keys of a range.
+     * Deletes the keys of a range, and returns their last versions in key order.
      *
-     * @return what was there, in key order
-     * @throws KvException.Rejected the command must then be dropped
+     * @throws KvException.Rejected if a key changes twice or the command changes too much; the caller must then drop
+     *     the command
      */
     public List<StoredKeyValue> delete(KeyRange range) {
         List<StoredKeyValue> doomed = newestOf(range);
@@ -156,10 +160,10 @@ public final class MvccWriter {
     }
 
     /**
-     * Deletes one key. The size of the change is not bounded.
+     * Deletes one key, without a size limit.
      *
-     * @param old what {@link #newest} gave for the key
-     * @throws KvException.Rejected DUPLICATE_KEY; the command must then be dropped
+     * @param old the result of {@link #newest} for the key
+     * @throws KvException.Rejected DUPLICATE_KEY; the caller must then drop the command
      */
     public void remove(ByteString key, @Nullable StoredKeyValue old) {
         byte[] userKey = key.toByteArray();
@@ -170,12 +174,11 @@ public final class MvccWriter {
     }
 
     /**
-     * Deletes the keys of a range that may hold more than memory. The batch must be empty, and be written before the next
-     * command.
+     * Deletes a range that may not fit into memory, and returns the number of deleted keys. The batch must be empty,
+     * and must be written before the next command.
      *
-     * @param leased called with each key that carries a lease
-     * @return how many keys there were
-     * @throws KvException.Rejected DELETES_TOO_MUCH; the command must then be dropped
+     * @param leased called with each deleted key that has a lease
+     * @throws KvException.Rejected DELETES_TOO_MUCH; the caller must then drop the command
      */
     public long deleteLarge(KeyRange range, LargeDeletion.Bounds bounds, Consumer<StoredKeyValue> leased) {
         LargeDeletion deletion = new LargeDeletion(batch, nextRevision(), bounds, leased);
@@ -217,7 +220,9 @@ public final class MvccWriter {
         }
     }
 
-    /** @param kv the new version; the default instance: there is none */
+    /**
+     * @param kv the new version, or the default instance for a deletion
+     */
     private void recordChange(byte[] userKey, KeyValue kv, int newBytes, @Nullable StoredKeyValue old) {
         byte[] replaced = old == null ? null : old.encoded();
         Change change = Change.of(
@@ -239,9 +244,7 @@ public final class MvccWriter {
         }
     }
 
-    /**
-     * Lets go of what was superseded before the revision: at once for every reader, on disk later, by {@link Compactor}.
-     */
+    /** Compacts history before the revision. Readers lose access at once; {@link Compactor} deletes the rows later. */
     public void compact(long revision) {
         if (revision <= revisions.compact()) {
             throw new KvException.Rejected(KvError.COMPACTED);
@@ -252,23 +255,25 @@ public final class MvccWriter {
         revisions = new Revisions(revisions.current(), revision, revisions.copying());
     }
 
-    /** Skips revisions: history before the new one counts as compacted. The batch must be written before the next change. */
+    /**
+     * Skips revisions, and marks all history before the new revision as compacted. The batch must be written before the
+     * next change.
+     */
     public void skip(long skipped) {
         long current = revisions.current() + skipped;
         revisions = new Revisions(current, current);
     }
 
-    /** From now on nobody sees what {@link #place} changes, until {@link #completeCopy}. */
+    /** Starts a hidden copy: the changes of {@link #place} stay invisible until {@link #completeCopy}. */
     public void beginCopy() {
         revisions = new Revisions(revisions.current(), revisions.compact(), true);
     }
 
     /**
-     * Places a key as another site has it.
+     * Writes one key of a copy of another site. Returns false if the key already had this version.
      *
-     * @param kv null: it does not have the key
-     * @param old what {@link #newest} gave for the key
-     * @return false: nothing had to be changed
+     * @param kv the other site's version, or null if it does not have the key
+     * @param old the result of {@link #newest} for the key
      */
     public boolean place(ByteString key, @Nullable KeyValue kv, @Nullable StoredKeyValue old) {
         if (HiddenCopy.isSame(kv, old)) {
@@ -279,13 +284,13 @@ public final class MvccWriter {
         return true;
     }
 
-    /** Called with each change that was taken back: what the copy had placed, and what is there again. */
+    /** Receives each undone change of a copy: the version that the copy had written, and the restored one. */
     @FunctionalInterface
     public interface Undone {
         void from(ByteString key, @Nullable StoredKeyValue placed, @Nullable StoredKeyValue before);
     }
 
-    /** Takes back changes of the copy, as many as fit into one command. Returns whether none is left: then the copy is gone. */
+    /** Undoes as many changes of the copy as fit into one command. Returns true once the whole copy is undone. */
     public boolean undoCopy(int most, Undone undone) {
         boolean gone = copy.undo(nextRevision(), most, (key, placed, before) -> {
             copiedChanges.add(new KeyChange(nextRevision(), key, before == null ? null : before.message(), placed));
@@ -298,9 +303,9 @@ public final class MvccWriter {
     }
 
     /**
-     * Makes the copy visible. The batch must be empty before, and be written before the next change.
+     * Makes the copy visible. The batch must be empty, and must be written before the next change.
      *
-     * @param events what happened at the copied revision, each key once
+     * @param events the changes of the copied revision, at most one for each key
      */
     public void completeCopy(long copiedRevision, Collection<Event> events) {
         copy.complete(nextRevision(), copiedRevision, events);
@@ -318,7 +323,7 @@ public final class MvccWriter {
         copy.markChangesUnknown(copiedRevision);
     }
 
-    /** The command under way stands. */
+    /** Accepts the changes of the current command. */
     public void keepCommand() {
         revisions = revisionsWithin();
         changedKeys.clear();
@@ -328,7 +333,7 @@ public final class MvccWriter {
         batch.keepCommand();
     }
 
-    /** The command under way was refused: nothing of it happened. */
+    /** Discards the changes of the current command, because it was rejected. */
     public void dropCommand() {
         changedKeys.clear();
         commandDeletedRange = false;
@@ -338,10 +343,10 @@ public final class MvccWriter {
     }
 
     /**
-     * Right before the batch is written: adds to it how many keys there are then.
+     * Adds the new key counts to the batch. Must be called just before the batch is written.
      *
-     * @return what was kept since the last call, in order; the caller's from now on. Without the changes of a large deletion,
-     *     which has the batch to itself
+     * @return the changes kept since the last call, in order, except those of a large deletion. The caller owns the
+     *     list
      */
     public List<KeyChange> endBatch() {
         List<KeyChange> counted = keptChanges;

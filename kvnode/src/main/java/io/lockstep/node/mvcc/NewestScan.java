@@ -6,9 +6,9 @@ import io.lockstep.node.storage.Reader;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** The newest revision: what the family of current versions holds, as it stands. */
+/** Scans a range at the newest revision, directly from the column family of current versions. */
 final class NewestScan implements KeyValueScan {
-    /** Holds all that precedes the value, unless the key is unusually long. */
+    /** Enough bytes for all fields that precede the value, unless the key is unusually long. */
     private static final int HEAD_BYTES = 512;
 
     private final Cursor current;
@@ -33,7 +33,9 @@ final class NewestScan implements KeyValueScan {
         return current.value();
     }
 
-    /** RocksDB reads the value with its row's block in any case. But it need not be copied to the heap, unless a lease follows it. */
+    /**
+     * Avoids copying a large value to the heap, unless a lease field follows it. RocksDB still reads it with its block.
+     */
     @Override
     public byte[] encodedWithoutValue() {
         if (head == null) {

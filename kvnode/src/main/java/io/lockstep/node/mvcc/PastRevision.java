@@ -5,11 +5,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * A revision that is read from history.
  *
- * @param copying whether the newest versions may come from a copy that nobody sees yet. They have the numbers of another site, which do not
- *     tell what was here
+ * @param copying whether the newest versions may belong to a hidden copy. Their revisions are then those of another
+ *     site, and say nothing about this store's past
  */
 record PastRevision(long number, boolean copying) {
-    /** Whether the newest version of a key was there already. False: only history can tell. */
+    /**
+     * Returns true if a key's newest version was already its version at this revision. Otherwise history must be read.
+     */
     boolean has(byte @Nullable [] newest) {
         return newest != null && !copying && StoredKeyValue.of(newest).modRevision() <= number;
     }

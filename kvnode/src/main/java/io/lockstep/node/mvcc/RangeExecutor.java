@@ -15,14 +15,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Executes ranges, for views and for transactions alike. Only what a request needs is read: a point is one get, a plain
- * range copies rows as they stand, and beyond the limit nothing is read but counts.
+ * Executes range requests, both for views and for transactions. It reads only what a request needs: a single key is one
+ * lookup, a plain range copies rows without parsing them, and keys beyond the limit are only counted.
  */
 public final class RangeExecutor {
-    /** How many keys are walked between two looks at whether the view may still be used. */
+    /** The number of keys that a scan reads between two checks that its view is still usable. */
     private static final int KEYS_PER_CHECK = 1024;
 
-    /** A range is short up to so many bytes, of which each key counts for some. */
+    /** The size up to which a range is short. Each key adds {@link #KEY_BYTES} to the size. */
     private static final int SHORT_BYTES = 64 << 10;
 
     private static final int KEY_BYTES = 128;
@@ -33,12 +33,14 @@ public final class RangeExecutor {
     private final Counter counter;
     private final Runnable stillAllowed;
 
-    /** Knows how many keys a range has at the newest revision in the database. */
+    /** Counts the keys of a range at the newest revision in the database. */
     interface Counter {
         long count(KeyRange range);
     }
 
-    /** @param stillAllowed called now and then during long walks; throws to end them */
+    /**
+     * @param stillAllowed called periodically during long scans; it throws to abort them
+     */
     RangeExecutor(Reader reader, Revisions revisions, Counter counter, Runnable stillAllowed) {
         this.reader = reader;
         this.revisions = revisions;
@@ -48,7 +50,9 @@ public final class RangeExecutor {
     }
 
     /**
-     * @param budget of the whole answer that this is part of
+     * Executes a range of any length.
+     *
+     * @param budget the memory budget of the whole response that contains this range
      * @throws io.lockstep.node.error.KvException.Rejected COMPACTED, FUTURE_REVISION or ANSWER_TOO_LARGE
      */
     RangeResult execute(RangeRequest request, AnswerBudget budget) {
@@ -59,7 +63,7 @@ public final class RangeExecutor {
         return result;
     }
 
-    /** @return null: it turned out not to be short, or reads an older revision */
+    /** Executes a range, or returns null if the range is not short or needs history. */
     @Nullable
     RangeResult executeIfShort(RangeRequest request) {
         return revisions.resolve(request.getRevision()) == revisions.stored()
@@ -102,7 +106,9 @@ public final class RangeExecutor {
         return count < 0 ? null : answer(request, selection.selected(), count);
     }
 
-    /** @return how many keys the range has; less than 0: more than so many bytes passed by */
+    /**
+     * Offers the keys of a range to the selection. Returns their number, or -1 if the scan exceeded {@code maxBytes}.
+     */
     private long select(
             RangeRequest request,
             KeyRange range,
@@ -110,7 +116,7 @@ public final class RangeExecutor {
             Selection selection,
             long maxBytes,
             AnswerBudget budget) {
-        // What is not wanted is not kept until the end: values may be large, and keys many.
+        // Drop unwanted values during the scan, because there may be many large ones.
         boolean keysOnly = request.getKeysOnly() && request.getSortTarget() != SortTarget.VALUE;
         long held = 0;
         try (KeyValueScan scan = versions.scan(range, revision, stillAllowed)) {
@@ -157,7 +163,9 @@ public final class RangeExecutor {
         }
     }
 
-    /** A range as a message whose rows are in a file. One whose order needs all values at hand is still made in memory. */
+    /**
+     * Executes a range and writes its rows to the file. A range that is sorted by value is still built in memory first.
+     */
     LongAnswer write(RangeRequest request, ResponseHeader header, AnswerFile file) {
         KeyRange range = KeyRange.of(request.getKey(), request.getRangeEnd());
         WrittenSelection selection = RangeOrder.of(request).writtenTo(file);
@@ -174,7 +182,7 @@ public final class RangeExecutor {
         }
     }
 
-    /** Of a range inside a transaction: the revision that it is read at. */
+    /** Returns the header for a range inside a transaction, which holds only the revision. */
     ResponseHeader header() {
         return ResponseHeader.newBuilder().setRevision(revisions.current()).build();
     }
@@ -194,7 +202,7 @@ public final class RangeExecutor {
         return revisions.stored() - revision < now ? now - addedSince(revision, range) : walk(range, revision);
     }
 
-    /** How many more keys there are than at an earlier revision. */
+    /** Returns by how many keys the range has grown since an earlier revision. */
     private long addedSince(long revision, KeyRange range) {
         long added = 0;
         long seen = 0;

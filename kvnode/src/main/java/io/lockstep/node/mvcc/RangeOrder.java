@@ -6,12 +6,12 @@ import io.lockstep.api.RangeRequest.SortTarget;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which keys of its range a request wants, and in which order. etcd's rules: without a sort order and filters only limit + 1 keys are read
- * before anything else happens; with a target other than the key these few are sorted all the same. Unknown orders and targets sort nothing.
+ * The filter, order and limit of a range request, by etcd's rules. Without a sort order or filters, only limit + 1 keys
+ * are read; if the sort target is not the key, only these few are sorted. An unknown order or target sorts nothing.
  *
- * @param sorted not by key, ascending: that is how they are stored
- * @param readsAll the limit counts for what is shown, not for what is read
- * @param limit {@link Long#MAX_VALUE}: none
+ * @param sorted whether the order differs from the stored one, which is ascending by key
+ * @param readsAll whether the whole range is read before the limit is applied
+ * @param limit the most keys to return, or {@link Long#MAX_VALUE} for no limit
  */
 record RangeOrder(
         RevisionFilter filter, SortTarget target, boolean sorted, boolean descending, boolean readsAll, long limit) {
@@ -45,7 +45,7 @@ record RangeOrder(
         return new Selection.SmallestByOrder(filter, new KeyValueOrder(target, descending), readsAll, atMost);
     }
 
-    /** Null: in this order the file can't be written, as its values would have to be compared. */
+    /** Returns a selection that writes to the file, or null for a sort by value, which needs the values in memory. */
     @Nullable
     WrittenSelection writtenTo(AnswerFile file) {
         if (!sorted) {

@@ -5,15 +5,15 @@ import io.lockstep.api.RangeResponse;
 import java.util.List;
 
 /**
- * What a range read found.
+ * The result of a range read.
  *
- * @param revision the store's revision at the view that was read (never the requested historical one)
- * @param encodedKvs serialised {@code mvccpb.KeyValue} messages, ready to be copied into an answer
- * @param count keys in the whole range at the requested revision, whatever the limit
- * @param more whether the limit cut something off
+ * @param revision the newest revision of the view that was read, even if the request named an older one
+ * @param encodedKvs serialised {@code mvccpb.KeyValue} messages, ready to be copied into a response
+ * @param count the number of keys in the whole range at the requested revision, regardless of the limit
+ * @param more whether the limit left out any keys
  */
 public record RangeResult(long revision, List<ByteString> encodedKvs, long count, boolean more) {
-    /** The answer as a message, without its header. */
+    /** Converts this result to a response without a header. */
     public RangeResponse.Builder toResponse() {
         RangeResponse.Builder response =
                 RangeResponse.newBuilder().setCount(count).setMore(more);

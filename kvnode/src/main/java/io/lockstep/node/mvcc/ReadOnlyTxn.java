@@ -9,11 +9,11 @@ import io.lockstep.api.TxnResponse;
 import io.lockstep.node.storage.Reader;
 import java.util.List;
 
-/** Transactions that can write nothing: they need no place in the log and are executed on a view. */
+/** Executes transactions that can't write. They run on a view and bypass the log. */
 public final class ReadOnlyTxn {
     private ReadOnlyTxn() {}
 
-    /** Whether neither branch, at any depth, holds anything but ranges. */
+    /** Returns whether both branches contain only ranges, including those of nested transactions. */
     public static boolean is(TxnRequest txn) {
         return onlyReads(txn.getSuccessList()) && onlyReads(txn.getFailureList());
     }
@@ -45,7 +45,7 @@ public final class ReadOnlyTxn {
         return run(plan, ranges, budget).build();
     }
 
-    /** The same as a message whose rows are in a file. */
+    /** Executes a transaction and writes the rows of its ranges to the file. */
     static LongAnswer write(TxnPlan plan, ResponseHeader header, RangeExecutor ranges, AnswerFile file) {
         LongAnswer response = new LongAnswer(file)
                 .add(TxnResponse.newBuilder()
@@ -85,7 +85,7 @@ public final class ReadOnlyTxn {
         return response;
     }
 
-    /** A range inside a transaction carries the revision it was read at. */
+    /** Converts the result of a range inside a transaction to a response, with the revision in its header. */
     static RangeResponse.Builder withHeader(RangeResult result) {
         return result.toResponse().setHeader(ResponseHeader.newBuilder().setRevision(result.revision()));
     }

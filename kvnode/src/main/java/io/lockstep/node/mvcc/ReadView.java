@@ -14,24 +14,26 @@ import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The state at one applied index, immutable and reference counted: one revision, one state, no locks. */
+/** The state at one applied index. A view is immutable and reference counted, so readers need no locks. */
 public interface ReadView extends ChangeHistory, AutoCloseable {
-    /** The newest revision in this view. */
+    /** Returns the newest revision in this view. */
     long revision();
 
-    /** The index of the last log entry that is in this view as a whole. */
+    /** Returns the index of the last log entry that is completely applied in this view. */
     long appliedIndex();
 
-    /** Whoever has applied the log up to this index has all that is in this view; see {@link StatePosition#begunIndex}. */
+    /** Returns the index of the last log entry that is at least partly applied in this view. */
     long begunIndex();
 
-    /** The term of the last log entry in this view. */
+    /** Returns the term of the last log entry in this view. */
     long term();
 
-    /** Holds the view; false if it was already let go. Each success needs one {@link #close}. */
+    /**
+     * Acquires a reference, or returns false if the view is already released. Each success needs one {@link #close}.
+     */
     boolean tryAcquire();
 
-    /** Releases one hold. The view ends with the last one. */
+    /** Releases one reference. The view ends with its last reference. */
     @Override
     void close();
 
@@ -42,83 +44,84 @@ public interface ReadView extends ChangeHistory, AutoCloseable {
      */
     RangeResult range(RangeRequest request);
 
-    /** @return null: the answer takes more memory than that */
+    /** Executes a range, or returns null if its result needs more than {@code maxBytes} of memory. */
     @Nullable
     RangeResult rangeWithin(RangeRequest request, long maxBytes);
 
     /**
-     * Reads the first keys of a range in their order: up to the request's limit, or to the key with which they reach this size. The range is
-     * not counted: the result's count is that of its keys, and {@code more} says whether any others follow.
+     * Reads the first keys of a range in key order, until the request's limit or {@code maxBytes} is reached. The
+     * result's count is the number of keys returned, not that of the whole range; {@code more} says whether keys
+     * follow.
      *
-     * @param request with a range end; its order and filters are ignored
+     * @param request a request with a range end; its order and filters are ignored
      * @throws io.lockstep.node.error.KvException.Rejected COMPACTED or FUTURE_REVISION
      */
     RangeResult rangeChunk(RangeRequest request, long maxBytes);
 
     /**
-     * A range with what an unfinished copy of another site has placed, which nobody else may see yet: for whoever continues that copy. It
-     * reads the newest state only, and the result's revision means nothing.
+     * Executes a range that also sees the keys of an unfinished copy of another site. Only the code that resumes the
+     * copy may call this. It reads only the newest state, and the result's revision is meaningless.
      */
     default RangeResult rangeWithCopy(RangeRequest request) {
         return range(request);
     }
 
-    /** The same as a message of any length, whose rows are written to the file: for clients that take it piece by piece. */
+    /** Executes a range of any size and writes its rows to the file, from which the response is then streamed. */
     LongAnswer write(RangeRequest request, ResponseHeader header, AnswerFile file);
 
     /**
-     * The same for those who must not be held up.
+     * Executes a range if that is quick, for threads that must not block.
      *
-     * @return null: it is not short, or nobody can tell beforehand
+     * @return null if the range is not short, or might not be
      * @throws io.lockstep.node.error.KvException.Rejected COMPACTED or FUTURE_REVISION
      */
     @Nullable
     RangeResult rangeIfShort(RangeRequest request);
 
     /**
-     * Executes a transaction that {@link ReadOnlyTxn#is} one that writes nothing. The response has no header of its own;
-     * the ranges in it carry their revision.
+     * Executes a transaction for which {@link ReadOnlyTxn#is} is true. The response has no header, but each range in it
+     * has one with its revision.
      *
      * @throws io.lockstep.node.error.KvException.Rejected COMPACTED or FUTURE_REVISION
      */
     TxnResponse readTxn(TxnRequest request);
 
-    /** @return null: the answer takes more memory than that */
+    /** Executes a read-only transaction, or returns null if its response needs more than {@code maxBytes} of memory. */
     @Nullable
     TxnResponse readTxnWithin(TxnRequest request, long maxBytes);
 
-    /** The same as a message of any length, whose rows are written to the file. */
+    /** Executes a read-only transaction of any size and writes the rows of its ranges to the file. */
     LongAnswer write(TxnRequest request, ResponseHeader header, AnswerFile file);
 
     /**
-     * A hash over the logical state at a revision (0: this view's), equal on all members. Reads all of it.
+     * Hashes all keys and their history up to a revision; 0 means the newest. All members compute the same hash.
      *
-     * @param nowAndThen called every few hundred microseconds, to rest or to throw
+     * @param nowAndThen called every few hundred microseconds; it may pause the hashing, or throw to abort it
      * @throws io.lockstep.node.error.KvException.Rejected COMPACTED or FUTURE_REVISION
      */
     HashResult hashKv(long revision, Runnable nowAndThen);
 
-    /** The same at once. */
+    /** Hashes all keys and their history up to a revision, without pauses. */
     default HashResult hashKv(long revision) {
         return hashKv(revision, () -> {});
     }
 
-    /** The replicated member list, by member id (unsigned). */
+    /** Returns the replicated member list, sorted by unsigned member id. */
     List<MemberRecord> members();
 
-    /** Members that were removed, by id. */
+    /** Returns the ids of removed members. */
     Set<Long> goneMembers();
 
-    /** Reads the leases of this view; the reader is for the time of the call. */
+    /** Reads the leases of this view. The reader is valid only during the call. */
     <T extends @Nullable Object> T leases(Function<LeaseReader, T> reading);
 
-    /** The alarms that are raised, by kind, then by member id (unsigned). */
+    /** Returns the raised alarms, sorted by kind and then by unsigned member id. */
     List<AlarmMember> alarms();
 
-    /** How this cluster stands to others; the default instance if no other is known. */
+    /** Returns whether this cluster leads or follows another site; the default instance if it knows no other site. */
     SiteRecord site();
 
-    /** Who may do what, as of this view: reads of it are judged by these (invariant I10). */
+    /** Returns the users and roles of this view. Reads of the view are checked against them (invariant I10). */
     Permissions permissions();
 
     /** The outcome of {@link #hashKv}. */

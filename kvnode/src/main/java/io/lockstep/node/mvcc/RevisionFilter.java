@@ -2,7 +2,7 @@ package io.lockstep.node.mvcc;
 
 import io.lockstep.api.RangeRequest;
 
-/** The four inclusive bounds of a range request on revisions; 0 is no bound. */
+/** A range request's inclusive bounds on modRevision and createRevision. 0 means no bound. */
 record RevisionFilter(long minMod, long maxMod, long minCreate, long maxCreate) {
     static RevisionFilter of(RangeRequest request) {
         return new RevisionFilter(

@@ -4,11 +4,11 @@ import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 
 /**
- * Where a store stands.
+ * The range of revisions that a store can serve.
  *
  * @param current the newest revision; 1 in a new store
- * @param compact reads below are refused; -1 before the first compaction, as in etcd
- * @param copying whether the database also holds a part of a copy, which nobody may see yet: see {@link HiddenCopy}
+ * @param compact the revision below which reads are rejected; -1 before the first compaction, as in etcd
+ * @param copying whether the database also holds part of a {@link HiddenCopy}
  */
 public record Revisions(long current, long compact, boolean copying) {
     public static final Revisions NEW_STORE = new Revisions(1, -1);
@@ -17,7 +17,7 @@ public record Revisions(long current, long compact, boolean copying) {
         this(current, compact, false);
     }
 
-    /** The newest revision in the database. A read of any other one needs history. */
+    /** Returns the newest revision in the database, even if it is hidden. Reading any other revision needs history. */
     long stored() {
         return copying ? current + 1 : current;
     }
@@ -26,7 +26,7 @@ public record Revisions(long current, long compact, boolean copying) {
         return new PastRevision(revision, copying);
     }
 
-    /** The revision that a request means: 0 and less is the newest. */
+    /** Returns the revision that a request reads; 0 or less means the newest. Rejects a future or compacted one. */
     long resolve(long requested) {
         if (requested > current) {
             throw new KvException.Rejected(KvError.FUTURE_REVISION);

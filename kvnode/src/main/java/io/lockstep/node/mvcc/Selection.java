@@ -5,19 +5,21 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.PriorityQueue;
 
-/** Takes what a range request wants out of the keys that pass by in their order, and holds no more than that. */
+/** Picks the result of a range request from a scan in key order, keeping no more pairs than it needs. */
 interface Selection {
     boolean wantsMore();
 
-    /** @return how much more memory this holds for it; less than nothing if another one has left for it */
+    /**
+     * Offers the next pair. Returns the growth of the selection in bytes, which is negative if a larger pair left it.
+     */
     long offer(byte[] encoded);
 
-    /** What it wants stays in memory. */
+    /** A selection that keeps its pairs in memory. */
     sealed interface Held extends Selection {
         List<byte[]> selected();
     }
 
-    /** The first ones that pass the filter. */
+    /** Selects the first pairs in key order that pass the filter. */
     final class FirstByKey implements Held {
         private final RevisionFilter filter;
         private final long atMost;
@@ -49,8 +51,8 @@ interface Selection {
     }
 
     /**
-     * The smallest in another order, of all that pass the filter; or the first ones in another order, if the request does not ask to read
-     * all.
+     * Selects the pairs that pass the filter and come first in a sort order. Unless the request reads the whole range,
+     * only the first pairs in key order are sorted.
      */
     final class SmallestByOrder implements Held {
         private final RevisionFilter filter;

@@ -5,8 +5,8 @@ import java.util.Arrays;
 import java.util.function.Consumer;
 
 /**
- * Where rows lie in a file, by a number that each has: 16 bytes for a row, so that millions fit. Equal ones keep the order in which they came.
- * Of more than twice as many as are wanted, those that come last are forgotten.
+ * Sorts the locations of rows in a file by a number, such as their modRevision. A row costs 16 bytes, so millions fit
+ * into memory. The sort is stable. Once there are twice as many rows as wanted, the surplus is dropped.
  */
 final class SortedPlaces {
     private static final int LENGTH_BITS = 30;
@@ -14,11 +14,13 @@ final class SortedPlaces {
 
     private final long wanted;
     private long[] numbers = new long[FIRST_ROWS];
-    /** Where it begins, and how long it is, which therefore sort as they came. */
+    /**
+     * Each row's offset in the high bits and its length in the low bits, so that these values sort in arrival order.
+     */
     private long[] places = new long[FIRST_ROWS];
 
     private int size;
-    /** Once rows were forgotten: one with this number or a greater one comes after all that are wanted. */
+    /** Rows with this number or a greater one can't be among the wanted ones. Set when surplus rows are dropped. */
     private long bound = Long.MAX_VALUE;
 
     SortedPlaces(long wanted) {
@@ -29,7 +31,7 @@ final class SortedPlaces {
         return number < bound;
     }
 
-    /** @return how much more memory this takes */
+    /** Adds a row, and returns by how many bytes the arrays grew. */
     long add(long number, long from, long to) {
         long before = numbers.length;
         if (size == numbers.length) {
@@ -52,7 +54,7 @@ final class SortedPlaces {
         return 2L * Long.BYTES * (numbers.length - before);
     }
 
-    /** In their order, and no more than are wanted. */
+    /** Passes the wanted rows to the consumer, in sorted order. */
     void forEach(Consumer<Section> row) {
         sort();
         for (int i = 0; i < Math.min(size, wanted); i++) {
@@ -61,7 +63,7 @@ final class SortedPlaces {
         }
     }
 
-    /** Heapsort: two arrays at once, and no memory beside them. */
+    /** Sorts both arrays together with heapsort, which needs no extra memory. */
     private void sort() {
         for (int i = size / 2 - 1; i >= 0; i--) {
             sink(i, size);

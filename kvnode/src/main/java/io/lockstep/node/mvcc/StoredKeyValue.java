@@ -11,8 +11,8 @@ import java.io.UncheckedIOException;
 import java.util.Arrays;
 
 /**
- * A stored, serialised KeyValue, with its numbers read and its value left where it is: most reads need the numbers, or
- * nothing, and copy the whole as it stands.
+ * A serialised KeyValue whose numbers are parsed while its key and value stay in place. Most reads need at most the
+ * numbers, and copy the serialised form unchanged.
  */
 public final class StoredKeyValue {
     private final byte[] encoded;
@@ -22,7 +22,7 @@ public final class StoredKeyValue {
     private long modRevision;
     private long version;
     private long lease;
-    /** Of the whole value field, tag included; equal when the value is empty. */
+    /** The offset of the value field, including its tag. It equals {@link #valueEnd} if the value is empty. */
     private int valueFieldStart;
 
     private int valueStart;
@@ -74,9 +74,9 @@ public final class StoredKeyValue {
     }
 
     /**
-     * Finds the value field in the first bytes of a pair of this size.
+     * Finds the value field in the first bytes of a serialised pair whose full size is {@code sizeBytes}.
      *
-     * @return where the field starts; -1 if that is not in the head, or if another field follows it
+     * @return the offset of the field, or -1 if it does not start in the head or another field follows it
      */
     static int bytesBeforeLastValue(byte[] head, int sizeBytes) {
         CodedInputStream in = CodedInputStream.newInstance(head);
@@ -116,7 +116,7 @@ public final class StoredKeyValue {
         return lease;
     }
 
-    /** Shares the stored bytes. */
+    /** Returns the value without copying it. */
     public ByteString value() {
         return UnsafeByteOperations.unsafeWrap(encoded, valueStart, valueEnd - valueStart);
     }
@@ -125,17 +125,17 @@ public final class StoredKeyValue {
         return encoded;
     }
 
-    /** Of the whole pair as it is stored. */
+    /** Returns the stored size of the whole pair. */
     public int sizeBytes() {
         return encoded.length;
     }
 
-    /** Shares the stored bytes. */
+    /** Returns the serialised pair without copying it. */
     ByteString encodedString() {
         return UnsafeByteOperations.unsafeWrap(encoded);
     }
 
-    /** The same, but with an empty value. */
+    /** Returns the serialised pair without its value field. */
     ByteString encodedWithoutValue() {
         ByteString all = encodedString();
         return all.substring(0, valueFieldStart).concat(all.substring(valueEnd));

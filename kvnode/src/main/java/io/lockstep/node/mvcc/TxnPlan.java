@@ -9,11 +9,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Which way a transaction goes: all comparisons along the taken path, nested ones too, are decided before any operation,
- * on the state before the transaction.
+ * The branches that a transaction takes. All comparisons on that path, including nested ones, are evaluated against the
+ * state before the transaction.
  *
- * @param ops the operations of the branch taken
- * @param nested the plans of the nested transactions among them, in their order
+ * @param ops the operations of the chosen branch
+ * @param nested the plans of the nested transactions among those operations, in order
  */
 public record TxnPlan(boolean succeeded, List<RequestOp> ops, List<TxnPlan> nested) {
     /** @throws KvException.Rejected COMPARES_TOO_MUCH */
@@ -34,9 +34,9 @@ public record TxnPlan(boolean succeeded, List<RequestOp> ops, List<TxnPlan> nest
     }
 
     /**
-     * Refuses the transaction if a range of the taken path asks for a revision that is not there. Judged before any
-     * operation: a range cannot name the revision that its own transaction makes. A negative revision counts as any
-     * other number here, as in etcd.
+     * Rejects the transaction if a range on its path names a future or compacted revision. The check precedes all
+     * operations, so a range can't name the revision that its own transaction creates. As in etcd, a negative revision
+     * is compared like any other number here.
      */
     public void requireReadable(Revisions revisions) {
         int nestedPlan = 0;

@@ -8,18 +8,19 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The ranges of a transaction that writes. They are read for its answer alone, on the thread that all writes of this member wait for, and
- * after the others may have made the same writes. So what takes too much time or memory is not read, and cannot refuse the transaction any
- * more: it has no answer then. Apply thread only, but for {@link #close}.
+ * Reads the ranges of a transaction that writes. They are needed only for the response, and all writes of this member
+ * wait meanwhile. Other members may already have applied the transaction, so it can't be rejected any more. If the
+ * ranges need too much time or memory, the transaction therefore takes effect without a response. Apply thread only,
+ * except for {@link #close}.
  */
 public final class TxnReads implements AutoCloseable {
-    /** For all ranges together; looked at between them, and now and then within long ones. */
+    /** The time limit for all ranges together. It is checked between ranges, and periodically within long ones. */
     private static final long MAX_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final MvccWriter writer;
     private final LongSupplier nanoTime;
 
-    /** Null: nothing was read. */
+    /** The memory budget of the response; null until the first range is read. */
     private @Nullable AnswerBudget budget;
 
     private long begunNanos;
@@ -30,7 +31,7 @@ public final class TxnReads implements AutoCloseable {
         this.nanoTime = nanoTime;
     }
 
-    /** As the command under way sees the state. Null: this one or one before it is too much. */
+    /** Reads a range, including the current command's changes. Returns null once a limit has been exceeded. */
     public RangeResponse.@Nullable Builder read(RangeRequest request) {
         AnswerBudget all = budget;
         if (all == null) {
@@ -59,7 +60,7 @@ public final class TxnReads implements AutoCloseable {
         }
     }
 
-    /** The answer is with who waits for it, or nobody does: what it takes is counted elsewhere from now on. Once. */
+    /** Releases the memory budget. Call it once, when the response has been handed to its caller or dropped. */
     @Override
     public void close() {
         if (budget != null) {

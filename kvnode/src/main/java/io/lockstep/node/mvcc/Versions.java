@@ -4,16 +4,18 @@ import io.lockstep.node.storage.Family;
 import io.lockstep.node.storage.Reader;
 import org.jspecify.annotations.Nullable;
 
-/** The versions that keys had at a revision. Those of the newest revision in the database are read as they stand, others from history. */
+/** Reads keys at a given revision: the newest revision in the database directly, and older ones from history. */
 record Versions(Reader reader, Revisions revisions) {
-    /** Null: the key was absent. */
+    /** Returns the key's serialised version at the revision, or null if the key was absent. */
     byte @Nullable [] get(byte[] key, long revision) {
         return revision == revisions.stored()
                 ? reader.get(Family.CURRENT, key)
                 : KeyHistory.at(reader, key, revisions.past(revision));
     }
 
-    /** @param stillAllowed called now and then during long walks; throws to end them */
+    /**
+     * @param stillAllowed called periodically during long scans; it throws to abort them
+     */
     KeyValueScan scan(KeyRange range, long revision, Runnable stillAllowed) {
         return revision == revisions.stored()
                 ? new NewestScan(reader, range)

@@ -7,9 +7,12 @@ import io.lockstep.api.mvcc.Event;
 import io.lockstep.api.mvcc.KeyValue;
 import java.util.List;
 
-/** The room that a write asks for, as the quota counts it: etcd's formula. 0: none, so that it passes when there is none. */
+/**
+ * Computes the space that a write is charged against the quota, by etcd's formula. A write that costs 0 is accepted
+ * even when the quota is used up.
+ */
 public final class WriteCost {
-    /** What a version is charged beside its key and value. */
+    /** The charge for a version in addition to its key and value. */
     private static final int VERSION_OVERHEAD_BYTES = 256;
 
     public static final long LEASE_BYTES = 64;
@@ -20,12 +23,12 @@ public final class WriteCost {
         return VERSION_OVERHEAD_BYTES + put.getKey().size() + put.getValue().size();
     }
 
-    /** Of the dearer branch: which one is taken is not known before. */
+    /** Returns the cost of the more expensive branch, because it is not yet known which one will run. */
     public static long of(TxnRequest txn) {
         return Math.max(of(txn.getSuccessList()), of(txn.getFailureList()));
     }
 
-    /** Of versions that another site has written. */
+    /** Returns the cost of versions that are copied from another site. */
     public static long ofCopies(List<KeyValue> kvs) {
         return kvs.stream()
                 .mapToLong(kv -> VERSION_OVERHEAD_BYTES
@@ -34,7 +37,7 @@ public final class WriteCost {
                 .sum();
     }
 
-    /** Of changes in another site. Deletions cost nothing. */
+    /** Returns the cost of changes from another site. Deletions cost nothing. */
     public static long ofChanges(List<Event> events) {
         return ofCopies(events.stream()
                 .filter(event -> event.getType() == Event.EventType.PUT)

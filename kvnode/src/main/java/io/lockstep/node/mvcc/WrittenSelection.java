@@ -2,15 +2,15 @@ package io.lockstep.node.mvcc;
 
 import io.lockstep.node.mvcc.AnswerFile.Section;
 
-/** Selections for a long answer: rows go to the file, and no more than where they lie is held. */
+/** A selection for a long response. It writes the rows to a file, and keeps at most their locations in memory. */
 sealed interface WrittenSelection extends Selection {
-    /** Once all have passed by. */
+    /** Returns the section of the file that holds the result. Call it after the last row has been offered. */
     Section written();
 
-    /** Whether the limit cut something off. */
+    /** Returns whether the limit left out any keys. */
     boolean more();
 
-    /** The first ones that pass the filter, as they come. */
+    /** Writes the first pairs in key order that pass the filter. */
     final class FirstByKey implements WrittenSelection {
         private final RevisionFilter filter;
         private final long limit;
@@ -18,7 +18,9 @@ sealed interface WrittenSelection extends Selection {
         private final long from;
         private long taken;
 
-        /** @param limit one more is looked for, to tell whether there is more */
+        /**
+         * @param limit the most pairs to write. One more is read, to find out whether the limit left out any
+         */
         FirstByKey(RevisionFilter filter, long limit, AnswerFile file) {
             this.filter = filter;
             this.limit = limit;
@@ -54,7 +56,7 @@ sealed interface WrittenSelection extends Selection {
         }
     }
 
-    /** In the order of a number: written as they come, and once more in their order. */
+    /** Sorts by a number such as the version. It writes the rows in key order first, and then again in sorted order. */
     final class ByNumber implements WrittenSelection {
         private final RangeOrder order;
         private final AnswerFile file;

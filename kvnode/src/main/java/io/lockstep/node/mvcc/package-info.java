@@ -1,6 +1,7 @@
 /**
- * Revisions, versions, views and compaction. No clock, no threads, no I/O but storage. Mutators run on the apply thread,
- * views on any.
+ * The multi-version key space: revisions, views, ranges, comparisons and compaction. The package has no threads of its
+ * own. The apply thread makes all changes, any thread may read a view, and a background thread deletes compacted
+ * history.
  */
 @NullMarked
 package io.lockstep.node.mvcc;

@@ -12,22 +12,21 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the commands of one batch changed, laid over the database, so that each command sees those before it. The whole
- * becomes one write. A command that turns out to be refusable only while it runs is taken back row by row.
+ * The changes of one batch of commands, overlaid on the database so that each command sees the changes of earlier ones.
+ * The batch becomes one atomic write. A command that is rejected halfway is undone row by row.
  *
- * <p>Apply thread only. The rows of {@link Family#CURRENT} change by this thread's hand alone, so what it knows of them stays
- * true.
+ * <p>Apply thread only. No other thread changes {@link Family#CURRENT}, so the cached rows of that family stay valid.
  */
 public final class ApplyBatch implements Reader {
-    /** Compared by identity; distinct from every value, empty ones too. */
+    /** Marks a deleted row. It is compared by identity, so it differs even from an empty value. */
     static final byte[] DELETED = new byte[0];
 
-    /** What a row costs beside its key and value: tree node, arrays, undo entry. */
+    /** The memory that a row needs in addition to its key and value: tree node, arrays and undo entry. */
     private static final int ROW_OVERHEAD_BYTES = 64;
 
     private record Undo(Family family, byte[] key, byte @Nullable [] before) {}
 
-    /** No row of {@code [from, to)} is there after the write but those that the batch puts. */
+    /** A deletion of {@code [from, to)}. Rows that the same batch puts into the range survive. */
     private record DeletedRange(Family family, byte[] from, byte[] to) {}
 
     private final Database database;
@@ -48,7 +47,7 @@ public final class ApplyBatch implements Reader {
         }
     }
 
-    /** The state without what this batch changes. */
+    /** Returns the state without the changes of this batch. */
     public Reader written() {
         return database;
     }
@@ -76,9 +75,9 @@ public final class ApplyBatch implements Reader {
     }
 
     /**
-     * For a walk over much that is not read again soon, by a command that finds the batch empty.
+     * Opens a cursor for a long scan that should not fill the block cache.
      *
-     * @throws IllegalStateException the batch holds rows, which such a walk does not see
+     * @throws IllegalStateException if the batch has changed this family, because the cursor would miss those changes
      */
     public Cursor longWalk(Family family, byte[] from, byte @Nullable [] to) {
         if (!changesOf(family).isEmpty()) {
@@ -87,19 +86,19 @@ public final class ApplyBatch implements Reader {
         return database.longWalk(family, from, to);
     }
 
-    /** Rows that are too many for memory; closed by the batch. Nobody sees them before the write. */
+    /** Returns a writer for more rows than fit into memory. They appear when the batch is written, which closes it. */
     public SortedRows newSortedRows(Family family) {
         SortedRows rows = new SortedRows(database, family);
         sortedRows.add(rows);
         return rows;
     }
 
-    /** Deletes all rows of {@code [from, to)} that are written; they are seen until the write. */
+    /** Deletes the stored rows of {@code [from, to)}. They stay visible until the batch is written. */
     public void deleteRange(Family family, byte[] from, byte[] to) {
         deletedRanges.add(new DeletedRange(family, from, to));
     }
 
-    /** Whether a command has changed what the next one would not see: the batch must be written before it. */
+    /** Returns whether the batch must be written before the next command, which would otherwise miss some changes. */
     public boolean mustBeWritten() {
         return !deletedRanges.isEmpty() || !sortedRows.isEmpty();
     }
@@ -120,27 +119,27 @@ public final class ApplyBatch implements Reader {
         commandBytes += bytes;
     }
 
-    /** Bytes that the command under way has changed. */
+    /** Returns the size of the current command's changes. */
     public long commandBytes() {
         return commandBytes;
     }
 
-    /** Bytes that this batch changes. */
+    /** Returns the size of all changes in this batch. */
     public long sizeBytes() {
         long bytes = sizeBytes;
-        for (SortedRows rows : sortedRows) { // no stream: this runs after every command
+        for (SortedRows rows : sortedRows) { // not a stream, because this runs after every command
             bytes += rows.sizeBytes();
         }
         return bytes;
     }
 
-    /** The command under way stands: what follows belongs to the next one. */
+    /** Accepts the current command's changes. Further changes belong to the next command. */
     public void keepCommand() {
         undo.clear();
         commandBytes = 0;
     }
 
-    /** Takes back what the command under way changed. */
+    /** Undoes the current command's changes. */
     public void dropCommand() {
         while (!undo.isEmpty()) {
             Undo last = undo.pop();
@@ -161,7 +160,7 @@ public final class ApplyBatch implements Reader {
         sortedRows.clear();
     }
 
-    /** Writes everything in one piece and starts anew. */
+    /** Writes all changes atomically, and empties the batch. */
     public void write() {
         DeletedStretches deleted = database.deleted();
         NavigableMap<byte[], byte[]> current = changesOf(Family.CURRENT);

@@ -2,17 +2,17 @@ package io.lockstep.node.storage;
 
 import java.util.Arrays;
 
-/** A forward walk over rows. One thread at a time; to be closed before what it reads from. */
+/** A forward iterator over rows. One thread uses it at a time, and must close it before closing its source. */
 public interface Cursor extends AutoCloseable {
     boolean valid();
 
-    /** The row's key; only while {@link #valid}. */
+    /** Returns the row's key. The cursor must be {@link #valid}. */
     byte[] key();
 
-    /** The row's value; only while {@link #valid}. */
+    /** Returns the row's value. The cursor must be {@link #valid}. */
     byte[] value();
 
-    /** The first bytes of the value, or all if it has fewer: who needs no more does not have the rest copied. */
+    /** Returns at most the first {@code bytes} bytes of the value. An implementation may avoid copying the rest. */
     default byte[] valueHead(int bytes) {
         byte[] value = value();
         return value.length <= bytes ? value : Arrays.copyOf(value, bytes);

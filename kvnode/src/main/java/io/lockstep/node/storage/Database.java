@@ -27,14 +27,14 @@ import org.rocksdb.Slice;
 import org.rocksdb.WriteOptions;
 
 /**
- * One RocksDB in one directory. Reference counted, because snapshots outlive the database's turn as the live one: the
- * native side is closed with the last reference, never under a reader.
+ * One RocksDB in one directory. It is reference counted, because snapshots may still be in use after another database
+ * has replaced it. The last reference closes the native handles, so they never close under a reader.
  */
 public final class Database implements Reader, AutoCloseable {
-    /** Rows that are kept at hand. */
+    /** The size of the cache of recently used rows. */
     private static final long RECENT_BYTES = 16 << 20;
 
-    /** Behind all keys but some that are estimated as nothing. */
+    /** The upper bound for size estimates. The few keys that could sort after it are ignored. */
     private static final byte[] LAST_KEY = new byte[64];
 
     static {
@@ -47,21 +47,23 @@ public final class Database implements Reader, AutoCloseable {
     private final List<ColumnFamilyHandle> handles;
     private final ReadOptions readOptions = new ReadOptions();
     private final WriteOptions writeOptions = new WriteOptions().setDisableWAL(true);
-    /** Kept so that any thread can cancel what runs by it. */
+    /** The options of manual compactions. They are shared so that any thread can cancel a running one. */
     private final CompactRangeOptions compactionHow = new CompactRangeOptions()
             .setExclusiveManualCompaction(false)
             .setAllowWriteStall(false)
             .setBottommostLevelCompaction(CompactRangeOptions.BottommostLevelCompaction.kForceOptimized);
-    /** One for the opener until {@link #close}, one for each snapshot and each maintenance call, from any thread. */
+    /**
+     * One reference for the opener until {@link #close}, and one for each snapshot and maintenance call, on any thread.
+     */
     private final AtomicInteger references = new AtomicInteger(1);
 
-    /** Of {@link Family#CURRENT}, which nobody changes but the apply thread, and it tells. */
+    /** Caches rows of {@link Family#CURRENT}. Only the apply thread changes that family, and it updates the cache. */
     private final RecentRows recent = new RecentRows(RECENT_BYTES);
 
-    /** Of the same family. */
+    /** The ranges of {@link Family#CURRENT} that contain only tombstones. */
     private final DeletedStretches deleted;
 
-    /** Set by the closer before it lets go of its reference, run by whoever lets go of the last one. */
+    /** Set by the closing thread before it releases its reference, and run by the thread that releases the last one. */
     private volatile Runnable afterClose = () -> {};
 
     private Database(Path directory, DatabaseOptions options, RocksDB rocks, List<ColumnFamilyHandle> handles) {
@@ -78,13 +80,13 @@ public final class Database implements Reader, AutoCloseable {
     }
 
     /**
-     * The same where the temporary folder can't hold native code.
+     * Loads RocksDB's native library from another folder, for systems whose temporary folder forbids executable code.
      *
-     * @param folder to unpack it into; nothing stays there
-     * @throws IOException if it can't be unpacked
+     * @param folder the folder to unpack the library into; the file is deleted after loading
+     * @throws IOException if the library can't be unpacked
      */
     public static void loadLibrary(Path folder) throws IOException {
-        // RocksDB has it loaded once: what follows finds that it is.
+        // RocksDB loads its library only once, so the second call does not unpack it again.
         NativeLibraryLoader.getInstance().loadLibrary(folder.toString());
         loadLibrary();
         try (DirectoryStream<Path> unpacked = Files.newDirectoryStream(folder, "librocksdbjni*")) {
@@ -120,19 +122,21 @@ public final class Database implements Reader, AutoCloseable {
         return read(family, key, readOptions);
     }
 
-    /** @param asOfWrite what {@link RecentRows#writes} was when the snapshot was taken */
+    /**
+     * @param asOfWrite the value of {@link RecentRows#writes} when the snapshot was taken
+     */
     byte @Nullable [] get(Family family, byte[] key, ReadOptions snapshot, long asOfWrite) {
         return family == Family.CURRENT
                 ? recent.get(key, asOfWrite, wanted -> read(family, wanted, snapshot))
                 : read(family, key, snapshot);
     }
 
-    /** For the apply thread. */
+    /** Returns the row cache, which the apply thread must update after each write. */
     RecentRows recent() {
         return recent;
     }
 
-    /** For the apply thread. */
+    /** Returns the deleted stretches, which the apply thread must update with each write. */
     DeletedStretches deleted() {
         return deleted;
     }
@@ -151,8 +155,10 @@ public final class Database implements Reader, AutoCloseable {
     }
 
     /**
-     * @param how made anew for each part of the walk, which closes it
-     * @param asOfWrite what {@link RecentRows#writes} was when the snapshot was taken
+     * Opens a cursor that jumps over deleted stretches.
+     *
+     * @param how creates the options for each part of the scan; the cursor closes them
+     * @param asOfWrite the value of {@link RecentRows#writes} when the snapshot was taken
      */
     Cursor cursor(Family family, byte[] from, byte @Nullable [] to, Supplier<ReadOptions> how, long asOfWrite) {
         DetourCursor.Opener opener = (begin, end) -> straight(family, begin, end, how.get());
@@ -161,7 +167,7 @@ public final class Database implements Reader, AutoCloseable {
                 : opener.open(from, to);
     }
 
-    /** For a walk over much that is not read again soon: the cached blocks of others stay. */
+    /** Opens a cursor for a long scan. It does not fill the block cache, so the blocks of other readers stay cached. */
     Cursor longWalk(Family family, byte[] from, byte @Nullable [] to) {
         return cursor(family, from, to, () -> new ReadOptions().setFillCache(false), recent.writes());
     }
@@ -178,7 +184,7 @@ public final class Database implements Reader, AutoCloseable {
         return new Mutations(this);
     }
 
-    /** Visible to readers on return, durable with a later flush; a flush never holds half of it. */
+    /** Writes the rows atomically. They are visible on return, and become durable together with a later flush. */
     public void write(Mutations mutations) {
         try {
             rocks.write(writeOptions, mutations.batch());
@@ -187,7 +193,7 @@ public final class Database implements Reader, AutoCloseable {
         }
     }
 
-    /** The caller closes them. */
+    /** Returns the options for writing a family's SST files. The caller closes them. */
     Options tableOptions(Family family) {
         return options.ofTables(family);
     }
@@ -197,7 +203,7 @@ public final class Database implements Reader, AutoCloseable {
                 handle(family), tables.stream().map(Path::toString).toList(), how);
     }
 
-    /** Of what is written: the caller makes sure that nothing is being written. */
+    /** Takes a snapshot. The caller must make sure that no write is in progress. */
     public Snapshot snapshot() {
         if (!tryAcquire()) {
             throw new IllegalStateException("the database is closed");
@@ -210,7 +216,7 @@ public final class Database implements Reader, AutoCloseable {
         release();
     }
 
-    /** Writes all memtables to disk, in one piece over all families; blocks until they are there. */
+    /** Flushes the memtables of all families atomically, and blocks until they are on disk. */
     public void flush() {
         withReference(() -> {
             try (FlushOptions how = new FlushOptions().setWaitForFlush(true)) {
@@ -219,7 +225,7 @@ public final class Database implements Reader, AutoCloseable {
         });
     }
 
-    /** Hard-links the database, as it is, into a directory that does not exist yet. */
+    /** Creates a checkpoint of the database, made of hard links, in a directory that does not exist yet. */
     public void checkpoint(Path target) {
         withReference(() -> {
             try (Checkpoint checkpoint = Checkpoint.create(rocks)) {
@@ -229,8 +235,8 @@ public final class Database implements Reader, AutoCloseable {
     }
 
     /**
-     * Rewrites all tables, so that they hold only what is live; in the background, beside reads and writes. Blocks until
-     * done or until {@link #cancelCompaction}.
+     * Rewrites all tables so that they hold only live rows, while reads and writes continue. Blocks until it is done or
+     * {@link #cancelCompaction} is called.
      */
     public void compact() {
         flush();
@@ -242,8 +248,8 @@ public final class Database implements Reader, AutoCloseable {
     }
 
     /**
-     * Merges the tables of a family, so that what was deleted there takes no more room; in the background, beside reads and
-     * writes. Blocks until done or until {@link #cancelCompaction}.
+     * Merges the tables of a family to free the space of deleted rows, while reads and writes continue. Blocks until it
+     * is done or {@link #cancelCompaction} is called.
      */
     public void merge(Family family) {
         withReference(() -> merge(handle(family)));
@@ -255,14 +261,14 @@ public final class Database implements Reader, AutoCloseable {
                 rocks.compactRange(family, null, null, compactionHow);
             }
         } catch (RocksDBException e) {
-            // A cancelled one ends in an exception, too.
+            // RocksDB also reports a cancelled compaction as an exception.
             if (!compactionHow.canceled()) {
                 throw e;
             }
         }
     }
 
-    /** How many tables a family has. */
+    /** Returns the number of SST files of a family. */
     public int tables(Family family) {
         int[] tables = new int[1];
         withReference(() -> {
@@ -274,12 +280,12 @@ public final class Database implements Reader, AutoCloseable {
         return tables[0];
     }
 
-    /** Ends {@link #compact} and {@link #merge} soon, without having done all; also those to come. */
+    /** Makes running and future calls of {@link #compact} and {@link #merge} return early. */
     public void cancelCompaction() {
         compactionHow.setCanceled(true);
     }
 
-    /** About what the rows of {@code [from, to)} take; a null {@code to} means to the end. */
+    /** Estimates the size of the rows in {@code [from, to)}. A null {@code to} means no upper bound. */
     public long approximateBytes(Family family, byte[] from, byte @Nullable [] to) {
         long[] bytes = new long[1];
         byte[] end = to == null ? LAST_KEY : to;
@@ -296,12 +302,12 @@ public final class Database implements Reader, AutoCloseable {
         return bytes[0];
     }
 
-    /** Bytes of live tables and memtables. */
+    /** Returns the size of all live tables and memtables. */
     public long totalBytes() {
         return property("rocksdb.live-sst-files-size") + property("rocksdb.size-all-mem-tables");
     }
 
-    /** An estimate of what would be left after a full compaction. */
+    /** Estimates the size that would remain after a full compaction. */
     public long inUseBytes() {
         return property("rocksdb.estimate-live-data-size") + property("rocksdb.cur-size-active-mem-table");
     }
@@ -352,19 +358,19 @@ public final class Database implements Reader, AutoCloseable {
         }
     }
 
-    /** Lets go of the opener's reference, and runs the task once nothing native is open any more, on whatever thread. */
+    /** Releases the opener's reference. The task runs after the database has closed, on the thread that closes it. */
     public void closeThen(Runnable task) {
         afterClose = task;
         release();
     }
 
-    /** Has a later close leave behind what no flush has written: RocksDB would write it, as there is no WAL. */
+    /** Makes a later close discard unflushed writes. By default RocksDB flushes them, because there is no WAL. */
     public void forgetUnflushed() {
         withReference(() -> rocks.setDBOptions(
                 MutableDBOptions.builder().setAvoidFlushDuringShutdown(true).build()));
     }
 
-    /** Lets go of the opener's reference. */
+    /** Releases the opener's reference. */
     @Override
     public void close() {
         release();

@@ -15,47 +15,51 @@ import org.rocksdb.Options;
 import org.rocksdb.RocksObject;
 import org.rocksdb.TablePropertiesCollectorFactory;
 
-/** How the state database is set up. The Raft log is its write-ahead log, so it has none of its own. */
+/** The RocksDB options of the state database. It has no write-ahead log, because the Raft log serves as one. */
 final class DatabaseOptions implements AutoCloseable {
     private static final int BACKGROUND_JOBS = 2;
     private static final int OPEN_FILES = 512;
     private static final double BLOOM_BITS_PER_KEY = 10;
     /**
-     * For reads among millions of keys, smaller blocks, no compression, another cache or values in files of their own gain nothing. Files
-     * mapped into memory make them slower.
+     * The block size. With millions of keys, reads gain nothing from smaller blocks, no compression, another cache or
+     * separate blob files, and memory-mapped files make them slower.
      */
     private static final int BLOCK_BYTES = 8 << 10;
 
-    /** A table is merged early when this many of so many neighbouring rows are deletions, as at the head of a queue. */
+    /**
+     * A table is compacted early if half the rows in a window of this size are deletions, as at the head of a queue.
+     */
     private static final long DELETION_WINDOW_ROWS = 4096;
 
     private static final long DELETION_TRIGGER_ROWS = 2048;
 
     /**
-     * A flush comes every few seconds, and merging it rewrites much of what is there: so many wait for each other. A list reads
-     * each of them, old values of its keys included, so few wait where lists are read: 3 in place of 8 gave 1.56 times the lists.
+     * How many flushed tables accumulate before RocksDB merges them. A flush comes every few seconds and a merge
+     * rewrites much data, so the number is high. It is low for the current versions, because a range reads every
+     * unmerged table: 3 instead of 8 gave 1.56 times as many ranges a second.
      */
     private static final int FLUSHES_A_MERGE = 16;
 
     private static final int FLUSHES_A_MERGE_OF_CURRENT = 3;
 
     /**
-     * Flushes are small, and current keys come from everywhere, so a merge rewrites the level below: for 5,000,000 keys these levels have
-     * half as much rewritten as RocksDB's defaults. History comes in order; with such levels its compaction took a quarter longer.
+     * The size of the smallest level of the current versions. A flush is small but spans all keys, so a merge rewrites
+     * the whole level below. With 5,000,000 keys, these level sizes rewrite half as much as RocksDB's defaults. History
+     * is written in order, and its compaction took a quarter longer with them.
      */
     private static final long SMALLEST_LEVEL_OF_CURRENT_BYTES = 32 << 20;
 
-    /** How many times larger each next level is. */
+    /** The size ratio between neighbouring levels. */
     private static final double LEVEL_GROWTH_OF_CURRENT = 5;
 
     /**
-     * RocksDB writes each table of the last level once more as soon as no snapshot needs its sequence numbers. For history and its
-     * landmarks, whose rows never change, that would be all of them again, in bursts. What compaction takes away is merged by
-     * {@link Database#merge}. So this waits for the longest time there is, in seconds.
+     * The longest possible delay, in seconds, before RocksDB rewrites a table of the last level to drop its sequence
+     * numbers. Rows of history and landmarks never change, so that would rewrite all of them for nothing, in bursts.
+     * {@link Database#merge} frees the space of compacted history instead.
      */
     private static final String REWRITE_DELAY_OF_HISTORY = "4294967295";
 
-    /** Unmerged flushes from which writes are slowed down, and stopped. */
+    /** The numbers of unmerged flushes at which RocksDB slows writes down, and stops them. */
     private static final int SLOW_FROM_FLUSHES = 48;
 
     private static final int STOP_FROM_FLUSHES = 96;
@@ -90,10 +94,10 @@ final class DatabaseOptions implements AutoCloseable {
                 .setPinL0FilterAndIndexBlocksInCache(true)
                 .setFilterPolicy(own(new BloomFilter(BLOOM_BITS_PER_KEY, false)))
                 .setFormatVersion(5);
-        // Only Options can carry a collector; the copy takes it along.
+        // Only the class Options has a setter for collectors. ColumnFamilyOptions copied from it keep the collector.
         try (ColumnFamilyOptions given = isHistory(family) ? keptAsWritten() : new ColumnFamilyOptions();
                 Options options = new Options(dbOptions, given)) {
-            // Compaction deletes landmarks all over their family: each flush would have the whole of it rewritten.
+            // A compaction deletes landmarks all over their family, so the collector would rewrite it after each flush.
             if (family != Family.LANDMARKS) {
                 options.setTablePropertiesCollectorFactory(
                         List.of(own(TablePropertiesCollectorFactory.NewCompactOnDeletionCollectorFactory(
@@ -121,7 +125,7 @@ final class DatabaseOptions implements AutoCloseable {
         return family == Family.HISTORY || family == Family.LANDMARKS;
     }
 
-    /** The Java part of RocksDB has no method for this option, but it takes it by name, and answers null if there is none of that name. */
+    /** Sets the rewrite delay by name, because RocksDB's Java API has no setter for it. An unknown name gives null. */
     private static ColumnFamilyOptions keptAsWritten() {
         Properties named = new Properties();
         named.setProperty("bottommost_file_compaction_delay", REWRITE_DELAY_OF_HISTORY);
@@ -135,7 +139,7 @@ final class DatabaseOptions implements AutoCloseable {
         return object;
     }
 
-    /** For tables that are written outside the database; the caller closes them. */
+    /** Returns the options for SST files that are written outside the database. The caller closes them. */
     Options ofTables(Family family) {
         return new Options(dbOptions, families.get(family.ordinal()).getOptions());
     }

@@ -15,16 +15,18 @@ import org.rocksdb.Slice;
 /**
  * Lets scans jump over stretches of keys whose rows were all deleted.
  *
- * <p><b>Problem.</b> RocksDB keeps a marker for each deleted row until a compaction drops it, and a scan steps over every one of them. In a
- * queue, all items that were ever taken from it lie ahead of the first one that is left.
+ * <p><b>Problem.</b> RocksDB keeps a marker for each deleted row until a compaction drops it, and a scan steps over
+ * every one of them. In a queue, all items that were ever taken from it precede the first one that is left.
  *
- * <p><b>Rule.</b> A {@link Stretch} is a range of keys without any row. After each 1,024 deletions the writing thread looks for the nearest
- * rows before and after the key that it has just deleted. If there are enough markers in between, that range becomes a stretch. A put into
- * a stretch cuts it in two before the row becomes visible; once the row is deleted again, the halves are joined.
+ * <p><b>Rule.</b> A {@link Stretch} is a range of keys without any row. After each 1,024 deletions the writing thread
+ * looks for the nearest rows before and after the key that it has just deleted. If there are enough markers in between,
+ * that range becomes a stretch. A put into a stretch cuts it in two before the row becomes visible; once the row is
+ * deleted again, the halves are joined.
  *
- * <p><b>Why it is safe.</b> A snapshot still has the rows that were deleted after it was taken. So each stretch knows the write since which
- * it is empty, and only snapshots of that write or a later one may jump over it. For these it is empty: every later put has cut it, and
- * halves that are joined count as empty only since the deletion that joined them.
+ * <p><b>Why it is safe.</b> A snapshot still has the rows that were deleted after it was taken. So each stretch knows
+ * the write since which it is empty, and only snapshots of that write or a later one may jump over it. For these it is
+ * empty: every later put has cut it, and halves that are joined count as empty only since the deletion that joined
+ * them.
  *
  * <p><b>Example.</b> A queue had the items q1 to q5, and all but q5 were taken, the last one by write 90:
  *
@@ -38,20 +40,20 @@ import org.rocksdb.Slice;
  */
 final class DeletedStretches {
     private static final int DELETIONS_PER_LOOK = 1024;
-    /** A scan steps over fewer markers as fast as it jumps. */
+    /** The fewest tombstones that are worth a jump. A scan steps over fewer just as quickly. */
     private static final int MIN_MARKERS = 128;
 
     private static final int MAX_STRETCHES = 256;
-    /** After so many puts into a stretch it is being filled again, and its remains are dropped: they are not worth a jump. */
+    /** After this many puts into a stretch, its range is in use again and the remaining parts are dropped. */
     private static final int MAX_CUTS = 6;
 
     private static final byte[] FIRST_KEY = new byte[0];
 
     /**
-     * There is no row in {@code [from, to)}.
+     * A range {@code [from, to)} that contains no row.
      *
-     * @param write the write since which that is so; older snapshots may still have rows there
-     * @param cuts how many puts have cut it whose rows are still there
+     * @param write the write since which the range is empty; older snapshots may still have rows in it
+     * @param cuts how many rows that still exist have split the original stretch
      */
     record Stretch(byte[] from, byte[] to, long write, int cuts) {
         boolean holds(byte[] key) {
@@ -62,7 +64,7 @@ final class DeletedStretches {
     private final RocksDB rocks;
     private final ColumnFamilyHandle family;
     private int deletionsSinceLook;
-    /** In order, and none touches another. The writing thread replaces the whole list, scanning threads read it. */
+    /** The stretches in key order; no two touch. The writing thread replaces the list, and scanning threads read it. */
     private volatile List<Stretch> stretches = List.of();
 
     DeletedStretches(RocksDB rocks, ColumnFamilyHandle family) {
@@ -70,7 +72,7 @@ final class DeletedStretches {
         this.family = family;
     }
 
-    /** The stretch that holds the key, or else the next one after it, of those that a snapshot of this write may jump over. */
+    /** Returns the first stretch that contains or follows the key, and that a snapshot of this write may jump over. */
     @Nullable
     Stretch next(byte[] key, long asOfWrite) {
         List<Stretch> all = stretches;
@@ -82,7 +84,7 @@ final class DeletedStretches {
         return null;
     }
 
-    /** The index of the first stretch that ends after the key. */
+    /** Returns the index of the first stretch that ends after the key. */
     private static int firstEndingAfter(List<Stretch> all, byte[] key) {
         int low = 0;
         int high = all.size();
@@ -97,7 +99,7 @@ final class DeletedStretches {
         return low;
     }
 
-    /** To be called before any reader can see the row. */
+    /** Splits the stretch that contains the key. Must be called before any reader can see the new row. */
     void beforePut(byte[] key) {
         List<Stretch> all = stretches;
         int place = firstEndingAfter(all, key);
@@ -118,7 +120,9 @@ final class DeletedStretches {
         replace(place, place + 1, parts);
     }
 
-    /** @param write the number of the write that deleted the row; it is complete */
+    /**
+     * @param write the number of the completed write that deleted the row
+     */
     void afterDelete(byte[] key, long write) {
         join(key, write);
         if (++deletionsSinceLook >= DELETIONS_PER_LOOK) {
@@ -128,9 +132,9 @@ final class DeletedStretches {
     }
 
     /**
-     * All rows of {@code [from, to)} were deleted at once.
+     * Records that all rows of {@code [from, to)} were deleted at once.
      *
-     * @param write the number of the write that deleted them; it is complete
+     * @param write the number of the completed write that deleted them
      */
     void afterDeleteRange(byte[] from, byte[] to, long write) {
         List<Stretch> all = stretches;
@@ -150,8 +154,8 @@ final class DeletedStretches {
     }
 
     /**
-     * Joins the halves of a stretch if the row that had cut it was deleted, such as that of an item that was put back into a queue for a
-     * while.
+     * Joins the halves of a stretch when the row that split it is deleted, such as an item that was put back into a
+     * queue for a while.
      */
     private void join(byte[] key, long write) {
         List<Stretch> all = stretches;
@@ -202,7 +206,9 @@ final class DeletedStretches {
         }
     }
 
-    /** The last row up to the key, but after the stretch before that index. */
+    /**
+     * Returns the last row at or before the key, searching back no further than the stretch before index {@code place}.
+     */
     private byte @Nullable [] before(byte[] key, List<Stretch> all, int place) throws RocksDBException {
         try (ReadOptions how = new ReadOptions();
                 Slice bound = new Slice(place == 0 ? FIRST_KEY : all.get(place - 1).to);
@@ -212,7 +218,7 @@ final class DeletedStretches {
         }
     }
 
-    /** The first row from the key on, but before the stretch at that index. */
+    /** Returns the first row at or after the key, searching no further than the stretch at index {@code place}. */
     private byte @Nullable [] after(byte[] key, List<Stretch> all, int place) throws RocksDBException {
         if (place == all.size()) {
             try (RocksIterator rows = rocks.newIterator(family)) {
@@ -246,7 +252,7 @@ final class DeletedStretches {
         stretches = next;
     }
 
-    /** RocksDB has most likely dropped the markers of the oldest stretch by now. */
+    /** Returns the index of the oldest stretch, whose tombstones RocksDB has most likely dropped by now. */
     private static int oldest(List<Stretch> all) {
         int oldest = 0;
         for (int i = 1; i < all.size(); i++) {
@@ -255,7 +261,7 @@ final class DeletedStretches {
         return oldest;
     }
 
-    /** The smallest key after this one. */
+    /** Returns the smallest key that sorts after the given one. */
     private static byte[] successor(byte[] key) {
         return Arrays.copyOf(key, key.length + 1);
     }

@@ -4,7 +4,7 @@ import io.lockstep.node.storage.DeletedStretches.Stretch;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** A walk that goes around deleted stretches: up to the next one, and on behind it. */
+/** A cursor that jumps over deleted stretches. It reads up to the next stretch, and reopens after it. */
 final class DetourCursor implements Cursor {
     interface Opener {
         Cursor open(byte[] from, byte @Nullable [] to);

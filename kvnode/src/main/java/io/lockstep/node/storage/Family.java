@@ -2,20 +2,20 @@ package io.lockstep.node.storage;
 
 import java.nio.charset.StandardCharsets;
 
-/** The column families of the state database. All are created at once: their set is part of the format. */
+/** The column families of the state database. All are created together, and the set is part of the disk format. */
 public enum Family {
-    /** User key to the newest version. */
+    /** Maps a user key to its newest version. */
     CURRENT("current"),
-    /** Revision and user key to what changed, with the version that was replaced. */
+    /** Maps a revision and user key to the change, which includes the replaced version. */
     HISTORY("history"),
-    /** User key and revision, to nothing: from there one finds the old versions of a key in {@link #HISTORY}. */
+    /** An index into {@link #HISTORY} by user key and revision, for finding a key's old versions. Values are empty. */
     LANDMARKS("landmarks"),
-    /** Fence to the number of keys from it to the next: what this member counts with, no part of the replicated state. */
+    /** Maps the first key of each piece of the key space to the piece's number of keys. Local to this member. */
     KEY_COUNTS("key_counts"),
     LEASE("lease"),
     LEASE_KEY("lease_key"),
     AUTH("auth"),
-    /** Applied index, revisions, members, feature level. RocksDB insists on a family of this name. */
+    /** Holds the applied index, revisions, members and feature level. RocksDB requires a family with this name. */
     META("default");
 
     private final String diskName;

@@ -3,10 +3,10 @@ package io.lockstep.node.storage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/** A walk that ends with {@link WalkTooLongException} when its time is over. */
+/** A cursor that throws {@link WalkTooLongException} when it exceeds its time limit. */
 final class HurriedCursor implements Cursor {
     private static final long PATIENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
-    /** To ask for the time costs about as much as a step. */
+    /** Reading the clock costs about as much as a step, so it is read only once in this many steps. */
     private static final int STEPS_PER_LOOK = 8;
 
     private final Cursor walk;
@@ -14,7 +14,9 @@ final class HurriedCursor implements Cursor {
     private final long startNanos;
     private int steps;
 
-    /** @param startNanos when the walk began: to open it may have taken long already */
+    /**
+     * @param startNanos the time before the cursor was opened, because opening may be slow too
+     */
     HurriedCursor(Cursor walk, LongSupplier nanoTime, long startNanos) {
         this.walk = walk;
         this.nanoTime = nanoTime;

@@ -3,7 +3,7 @@ package io.lockstep.node.storage;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
 
-/** Rows to write at once, or not at all. One thread; written by {@link Database#write}. */
+/** Changes of rows that {@link Database#write} applies atomically. One thread uses an instance. */
 public final class Mutations implements AutoCloseable {
     private final Database database;
     private final WriteBatch batch = new WriteBatch();
@@ -28,7 +28,7 @@ public final class Mutations implements AutoCloseable {
         }
     }
 
-    /** Forgets the rows of {@code [from, to)}. */
+    /** Deletes the rows of {@code [from, to)}. */
     public void deleteRange(Family family, byte[] from, byte[] to) {
         try {
             batch.deleteRange(database.handle(family), from, to);
@@ -37,7 +37,7 @@ public final class Mutations implements AutoCloseable {
         }
     }
 
-    /** Starts over, once the rows are written. */
+    /** Empties the batch, so that it can be reused after a write. */
     public void clear() {
         batch.clear();
     }

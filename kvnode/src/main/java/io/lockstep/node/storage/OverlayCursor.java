@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import org.jspecify.annotations.Nullable;
 
-/** A walk over changed rows and the rows below them, as one; a changed row hides the one below. */
+/** A cursor that merges the changed rows of a batch with the stored rows. A changed row hides the stored one. */
 final class OverlayCursor implements Cursor {
     private final NavigableMap<byte[], byte[]> changed;
     private final byte @Nullable [] upperBound;
@@ -26,7 +26,7 @@ final class OverlayCursor implements Cursor {
         settle();
     }
 
-    /** Takes the smaller head of both sides, over deletions. */
+    /** Advances to the smaller of the next changed row and the next stored row, skipping deleted rows. */
     private void settle() {
         while (true) {
             Map.Entry<byte[], byte[]> top = next;

@@ -11,12 +11,13 @@ import org.rocksdb.LRUCache;
 import org.rocksdb.WALRecoveryMode;
 
 /**
- * How the Raft log's own RocksDB is set up. Package raft hands the result to JRaft, which owns and closes it.
+ * The options of the RocksDB that holds the Raft log. The package {@code raft} passes them to JRaft, which owns and
+ * closes them.
  *
- * <p>RocksDB's default recovery (point in time) silently drops every synchronised record behind a damaged one: lost
- * acknowledged writes. Here only a record that the end of the file cuts is forgiven, and the manifest tracks the log files,
- * so that a missing or shortened one is an error. What else a power cut can do to the last record, {@link RaftLogTail}
- * mends before the log is opened.
+ * <p>RocksDB's default recovery (point in time) silently drops all synced records after a damaged one, which loses
+ * acknowledged writes. These options tolerate only a record that is cut off by the end of the file. The manifest also
+ * tracks the WAL files, so a missing or shortened one is an error. {@link RaftLogTail} repairs other effects of a power
+ * cut on the last record before the log is opened.
  */
 public final class RaftLogOptions {
     private static final long MEMTABLE_BYTES = 16L << 20;
@@ -31,7 +32,7 @@ public final class RaftLogOptions {
     public static DBOptions dbOptions() {
         Database.loadLibrary();
         Properties settable = new Properties();
-        // The Java binding has no setter for this one.
+        // RocksDB's Java API has no setter for this option.
         settable.setProperty("track_and_verify_wals_in_manifest", "true");
         DBOptions options = DBOptions.getDBOptionsFromProps(settable);
         if (options == null) {
@@ -43,7 +44,7 @@ public final class RaftLogOptions {
                 .setMaxTotalWalSize(MAX_WAL_BYTES)
                 .setMaxOpenFiles(256)
                 .setMaxBackgroundJobs(2)
-                // A table that goes to disk in one piece holds up what is appended meanwhile.
+                // Sync tables gradually: syncing a whole table at once would delay concurrent appends.
                 .setBytesPerSync(BYTES_PER_SYNC)
                 .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
                 .setKeepLogFileNum(INFO_LOG_FILES)
@@ -51,7 +52,10 @@ public final class RaftLogOptions {
                 .setStatsDumpPeriodSec(0);
     }
 
-    /** Members append the same: of one size, all would fill up and be written at the same moment, and no quorum be without. */
+    /**
+     * Returns a random memtable size. All members append the same entries, so with equal sizes they would all flush at
+     * once, and every quorum would be slow.
+     */
     private static long memtableBytes() {
         return MEMTABLE_BYTES - ThreadLocalRandom.current().nextLong(MEMTABLE_BYTES / 3);
     }

@@ -26,37 +26,37 @@ import org.rocksdb.StringAppendOperator;
 /**
  * Removes the append that a power cut interrupted from the Raft log.
  *
- * <p>The disk may have stored any of that append's pages: the file ends early, or it has its full length with zeros or old
- * data in between. RocksDB takes the latter for damage and refuses to open the log, for good.
+ * <p>The disk may have stored any of that append's pages: the file ends early, or it has its full length with zeros or
+ * old data in between. RocksDB takes the latter for corruption and refuses to open the log.
  *
- * <p>Nobody was told that this append is stored. The log is appended to by one thread, which synchronises each write before
- * it reports the entries and before it makes the next write. So only the last write can be unsynchronised, and a damaged
- * write is that one if
+ * <p>The append was never acknowledged. One thread appends to the log, and synchronises each write before
+ * it reports the entries and before it makes the next write. So only the last write can be unsynchronised, and a
+ * damaged write is that last write if
  *
  * <ul>
  *   <li>it is in the newest file: RocksDB begins a new file between two writes, never inside one;
- *   <li>no later write began behind it: that one would have come after its synchronisation;
+ *   <li>no later write follows it, which would prove that it was synchronised;
  *   <li>the log without it still has every entry that {@code log.mark} proves to have been synchronised.
  * </ul>
  *
  * <p>In all other cases the file stays as it is, and the log must not be opened. After a power cut the mark may
- * be too low. What the state and the snapshot hold proves more, and is compared once the log is open. Only the removal of old
+ * be too low. So the log is also compared with the state and the snapshot once it is open. Only the removal of old
  * entries is written without synchronisation. It is repeated at each start, so it may be lost with the append.
  */
 public final class RaftLogTail {
     private static final Pattern WAL = Pattern.compile("\\d+\\.log");
     private static final Pattern DATA = Pattern.compile("\\d+\\.(log|sst)|CURRENT|IDENTITY|MANIFEST-.*|OPTIONS-.*");
-    // JRaft's names.
+    // The names that JRaft uses in the log's database.
     private static final byte[] CONFIGURATIONS = "Configuration".getBytes(StandardCharsets.US_ASCII);
     private static final byte[] FIRST_ENTRY = "meta/firstLogIndex".getBytes(StandardCharsets.US_ASCII);
 
     private RaftLogTail() {}
 
     /**
-     * What was found.
+     * The result of checking the log's tail.
      *
-     * @param removedBytes 0 if the log is whole
-     * @param damage why the log must not be opened; it was left as it is
+     * @param removedBytes the size of the removed append, or 0 if nothing was removed
+     * @param damage the reason why the log must not be opened, if any; the log was then left unchanged
      */
     public record Outcome(long removedBytes, Optional<String> damage) {
         private static final Outcome WHOLE = new Outcome(0, Optional.empty());
@@ -67,7 +67,7 @@ public final class RaftLogTail {
     }
 
     /**
-     * Must not run while the log is open anywhere.
+     * Removes an interrupted append from the end of the log. The log must not be open.
      *
      * @param synchronisedEntry the last entry that is known to have been synchronised
      */
@@ -112,10 +112,13 @@ public final class RaftLogTail {
         return Long.parseLong(name.substring(0, name.indexOf('.')));
     }
 
-    /** Asks a copy that ends before the damage: RocksDB loops for ever on some damaged files, in each of its recovery modes. */
+    /**
+     * Returns the last entry before the damage. It opens a truncated copy of the log, because on some damaged files
+     * RocksDB loops forever in every recovery mode.
+     */
     private static long lastEntryBefore(Path damaged, long wholeBytes) throws IOException {
         Path log = damaged.resolveSibling("before-damage");
-        delete(log); // of a start that was interrupted
+        delete(log); // an interrupted start may have left it
         Files.createDirectory(log);
         try {
             for (Path file : filesIn(damaged.resolveSibling(""))) {
@@ -167,7 +170,7 @@ public final class RaftLogTail {
                 RocksDB log = RocksDB.openReadOnly(options, directory.toString(), descriptors(family), families)) {
             try {
                 byte[] first = log.get(families.get(1), FIRST_ENTRY);
-                // A snapshot may have taken the place of all entries.
+                // The log may be empty because a snapshot has replaced all entries.
                 long beforeFirst = first == null ? 0 : ByteBuffer.wrap(first).getLong() - 1;
                 return Math.max(beforeFirst, lastEntry(log, families.get(0)));
             } finally {

@@ -2,11 +2,13 @@ package io.lockstep.node.storage;
 
 import org.jspecify.annotations.Nullable;
 
-/** Something to read rows from: a snapshot, the live database, or a batch laid over it. */
+/** A source of rows: a snapshot, the live database, or a batch overlaid on it. */
 public interface Reader {
-    /** The value, or null. The array is the caller's to read, never to change. */
+    /** Returns the value, or null if the row is absent. The caller must not modify the array. */
     byte @Nullable [] get(Family family, byte[] key);
 
-    /** Rows of {@code [from, to)} in unsigned order, standing on the first; a null {@code to} means to the end. */
+    /**
+     * Opens a cursor at the first row of {@code [from, to)}, in unsigned order. A null {@code to} means no upper bound.
+     */
     Cursor cursor(Family family, byte[] from, byte @Nullable [] to);
 }

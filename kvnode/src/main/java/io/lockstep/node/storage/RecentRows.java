@@ -8,28 +8,30 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rows of one family that were read or written lately, so that a key in use is not looked up in the database each time. Each key has one
- * place, which it shares with others; the last one there stays, until room is needed. Any thread reads, one writes, nobody waits.
+ * A lock-free cache of the recently read or written rows of one family. Each key hashes to one slot (a place), which
+ * holds the last row that was stored there. Any thread reads, and one thread writes.
  *
- * <p>Writes are numbered, and each place knows the last one that touched it. A row is good for a snapshot if that write is part of it: then
- * neither the snapshot nor the row lacks a change of the other.
+ * <p>Writes are numbered, and each slot remembers the last write that touched it. A cached row is valid for a snapshot
+ * that includes this write, because the row has not changed since.
  */
 final class RecentRows {
-    /** Many for each row that fits: two keys of one place drive each other out, and a look into the database takes 25 µs. */
+    /** Far more slots than rows fit: keys that share a slot evict each other, and a database lookup takes 25 µs. */
     private static final int PLACES = 1 << 19;
 
-    /** What a row costs beside its key and value: two objects, headers of arrays. */
+    /** The memory that a row needs in addition to its key and value: two objects and the array headers. */
     private static final int ROW_OVERHEAD_BYTES = 72;
 
-    /** Of a key that the database does not have. Compared by identity. */
+    /** The cached value of a key that is not in the database. Compared by identity. */
     private static final byte[] ABSENT = new byte[0];
 
-    /** @param value null: not kept, but the place was touched */
+    /**
+     * @param value the cached value, or null if the slot only remembers the write that last touched it
+     */
     private record Row(long write, byte[] key, byte @Nullable [] value) {
         private static final byte[] NO_KEY = new byte[0];
         static final Row NONE = new Row(0, NO_KEY, null);
 
-        /** Not even its key is held: it may be as large as a value. */
+        /** Returns the slot's content after eviction. The key is dropped too, because it may be as large as a value. */
         Row forgotten() {
             return new Row(write, NO_KEY, null);
         }
@@ -44,7 +46,7 @@ final class RecentRows {
     private final AtomicLong bytes = new AtomicLong();
     private final AtomicInteger nextToForget = new AtomicInteger();
 
-    /** The writer counts, whoever takes a snapshot reads. */
+    /** Incremented by the writing thread, and read by the threads that take snapshots. */
     private volatile long writes;
 
     RecentRows(long maxBytes) {
@@ -54,15 +56,15 @@ final class RecentRows {
         this.places = new AtomicReferenceArray<>(empty);
     }
 
-    /** How many writes there were: a snapshot that is taken now has them all. */
+    /** Returns the number of completed writes. A snapshot taken now includes all of them. */
     long writes() {
         return writes;
     }
 
     /**
-     * The row as it was after so many writes.
+     * Returns a row's value as of the given write.
      *
-     * @param database tells it of the same snapshot, if it is not here
+     * @param database reads the row from the snapshot of that write, on a cache miss
      */
     byte @Nullable [] get(byte[] key, long asOfWrite, Function<byte[], byte @Nullable []> database) {
         int place = placeOf(key);
@@ -79,12 +81,12 @@ final class RecentRows {
         return value;
     }
 
-    /** The writer's: tells of rows that it has just written. */
+    /** Begins to record the rows of a write that has just reached the database. Only the writing thread calls this. */
     Write newWrite() {
         return new Write(writes + 1);
     }
 
-    /** Once closed, snapshots are known to have it. */
+    /** The cache updates of one write. Closing it counts the write as completed. */
     final class Write implements AutoCloseable {
         private final long number;
 
@@ -92,22 +94,22 @@ final class RecentRows {
             this.number = number;
         }
 
-        /** @param value null: the row was deleted. The arrays must not change from here on */
+        /** Caches a written row; a null value means that it was deleted. The arrays must not be modified afterwards. */
         void put(byte[] key, byte @Nullable [] value) {
             int place = placeOf(key);
             Row row = new Row(number, key, value == null ? ABSENT : value);
             while (!replace(place, places.get(place), row)) {
-                // A reader has added what it read.
+                // A reader has just cached a row in this slot: try again.
             }
             makeRoom();
         }
 
-        /** Rows were deleted that nobody has listed: none that is kept here counts any more, and none that is being read. */
+        /** Invalidates all cached rows, and those that readers are about to cache. A range deletion needs this. */
         void forgetAll() {
             Row touched = new Row(number, Row.NO_KEY, null);
             for (int place = 0; place < PLACES; place++) {
                 while (!replace(place, places.get(place), touched)) {
-                    // A reader has added what it read.
+                    // A reader has just cached a row in this slot: try again.
                 }
             }
         }
@@ -129,7 +131,7 @@ final class RecentRows {
         return true;
     }
 
-    /** Forgets rows place by place while there are too many, going on where it stopped last time. */
+    /** Evicts rows in slot order until the cache fits its limit, continuing where the last eviction stopped. */
     private void makeRoom() {
         for (int tried = 0; tried < PLACES && bytes.get() > maxBytes; tried++) {
             int place = Math.floorMod(nextToForget.getAndIncrement(), PLACES);
@@ -140,7 +142,7 @@ final class RecentRows {
         }
     }
 
-    /** FNV-1a: binary numbers, as keys often are, would meet in few places by the hash of Arrays. */
+    /** Hashes with FNV-1a. Keys are often binary numbers, which {@code Arrays.hashCode} would map to few slots. */
     static int placeOf(byte[] key) {
         int hash = 0x811C9DC5;
         for (byte next : key) {

@@ -8,7 +8,7 @@ import org.rocksdb.RocksIterator;
 import org.rocksdb.Slice;
 import org.rocksdb.Status;
 
-/** A RocksDB iterator with its upper bound: without one a walk would wade through tombstones beyond its range. */
+/** A RocksDB iterator with an upper bound. Without the bound it would scan tombstones beyond its range. */
 final class RocksCursor implements Cursor {
     private final ReadOptions readOptions;
     private final @Nullable Slice upperBound;
@@ -65,7 +65,10 @@ final class RocksCursor implements Cursor {
         requireSound();
     }
 
-    /** An iterator that met a damaged block just becomes invalid: without this check rows would be missing in silence. */
+    /**
+     * Checks the iterator's status. On a damaged block an iterator just becomes invalid, which would silently lose
+     * rows.
+     */
     private void requireSound() {
         if (iterator.isValid()) {
             return;

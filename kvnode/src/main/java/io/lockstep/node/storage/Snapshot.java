@@ -4,14 +4,14 @@ import org.jspecify.annotations.Nullable;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.ReadTier;
 
-/** The database at one moment. Read by any thread; closed once, by the owner, after the last read. */
+/** The database at one moment. Any thread may read it. Its owner closes it once, after the last read. */
 public final class Snapshot implements Reader, AutoCloseable {
-    /** Stepped over in less than half a millisecond. */
+    /** The most tombstones that a hurried cursor skips, which takes less than half a millisecond. */
     private static final long HURRIED_DELETIONS = 4096;
 
     private final Database database;
     private final org.rocksdb.Snapshot snapshot;
-    /** For point reads; cursors need their own, for the bound. */
+    /** The options for point reads. Each cursor needs its own options, because they hold its upper bound. */
     private final ReadOptions pointOptions;
 
     private final long asOfWrite;
@@ -33,7 +33,7 @@ public final class Snapshot implements Reader, AutoCloseable {
         return database.cursor(family, from, to, () -> new ReadOptions().setSnapshot(snapshot), asOfWrite);
     }
 
-    /** The same, for those who must not be held up: a walk that would take long ends with {@link WalkTooLongException}. */
+    /** Returns a reader for threads that must not block. A slow scan throws {@link WalkTooLongException}. */
     public Reader hurried() {
         return new Reader() {
             @Override
@@ -57,7 +57,9 @@ public final class Snapshot implements Reader, AutoCloseable {
         };
     }
 
-    /** The same, for long walks over what few will ask for again: what others read stays in the cache. */
+    /**
+     * Returns a reader for long scans. It does not fill the block cache, so the blocks of other readers stay cached.
+     */
     public Reader uncached() {
         return new Reader() {
             @Override

@@ -16,10 +16,11 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.SstFileWriter;
 
 /**
- * More rows of one family than memory holds, in order of their keys. They are written to tables of their own, which
- * become part of the database as they are: neither the heap nor the memtables grow. One thread.
+ * Writes more rows of one family than fit into memory, in key order. The rows go to separate SST files that the
+ * database ingests, so neither the heap nor the memtables grow. One thread uses an instance.
  *
- * <p>Unlike a write, the tables are durable at once. After a crash they may hold rows that are newer than all others.
+ * <p>Unlike normal writes, ingested files are durable at once. After a crash they may be newer than the rest of the
+ * database.
  */
 public final class SortedRows implements AutoCloseable {
     private static final long TABLE_BYTES = 64 << 20;
@@ -40,7 +41,7 @@ public final class SortedRows implements AutoCloseable {
         this.options = database.tableOptions(family);
     }
 
-    /** Removes what a crash has left in a database that is not open yet. */
+    /** Removes the files that a crash left before they were ingested. The database must not be open yet. */
     static void removeLeftovers(Path directory) {
         try (DirectoryStream<Path> tables = Files.newDirectoryStream(directory, PREFIX + "*")) {
             for (Path table : tables) {
@@ -53,7 +54,7 @@ public final class SortedRows implements AutoCloseable {
         }
     }
 
-    /** @param key greater than the last one */
+    /** Adds a row. Its key must be greater than the previous one. */
     public void add(byte[] key, byte[] value) {
         try {
             SstFileWriter table = writer == null ? nextTable() : writer;
@@ -92,7 +93,7 @@ public final class SortedRows implements AutoCloseable {
                 "cannot write tables in " + database.directory() + ", is the disk full? " + e.getMessage(), e);
     }
 
-    /** Of all keys and values. */
+    /** Returns the total size of the keys and values added. */
     long sizeBytes() {
         return sizeBytes;
     }
@@ -110,7 +111,7 @@ public final class SortedRows implements AutoCloseable {
         }
     }
 
-    /** Removes what was not brought in. */
+    /** Deletes the files that were not ingested. */
     @Override
     public void close() {
         if (writer != null) {

@@ -1,6 +1,6 @@
 package io.lockstep.node.storage;
 
-/** The disk or the database below us failed; nothing above can repair that. */
+/** A failure of the disk or of RocksDB, from which the caller can't recover. */
 public final class StorageException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

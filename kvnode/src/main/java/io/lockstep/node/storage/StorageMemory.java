@@ -5,8 +5,8 @@ import org.rocksdb.LRUCache;
 import org.rocksdb.WriteBufferManager;
 
 /**
- * The memory that the databases of one node share: a block cache, and a budget for memtables that is charged to it, so
- * that the cache's size bounds both. During an install two databases are open and draw on the same.
+ * The memory that the databases of one node share: a block cache, and a memtable budget that is charged to the cache.
+ * So the cache size bounds both, even while a snapshot is installed and two databases are open.
  */
 public final class StorageMemory implements AutoCloseable {
     private final Cache cache;
@@ -32,7 +32,7 @@ public final class StorageMemory implements AutoCloseable {
         return memtableBytes;
     }
 
-    /** RocksDB counts its own references: databases still open keep what they use. */
+    /** Releases this object's references. RocksDB keeps the memory until the databases that use it are closed. */
     @Override
     public void close() {
         writeBuffers.close();

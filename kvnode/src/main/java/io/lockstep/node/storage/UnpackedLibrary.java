@@ -8,11 +8,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * RocksDB unpacks its native code into the temporary folder and removes it when the JVM ends in good order. A node that is
- * killed would leave its 17 MB there, each time. Once it is loaded nothing needs its name any more.
+ * Deletes RocksDB's unpacked native library once it is loaded. RocksDB itself deletes it from the temporary folder only
+ * when the JVM exits normally, so each killed node would leave 17 MB behind.
  */
 final class UnpackedLibrary {
-    /** The address, and more, come first. */
+    /** Matches the library's path at the end of a line of {@code /proc/self/maps}. */
     private static final Pattern MAPPED = Pattern.compile("(/\\S*/librocksdbjni\\d+\\.so)$");
 
     private UnpackedLibrary() {}
@@ -20,10 +20,10 @@ final class UnpackedLibrary {
     static void remove() {
         Path maps = Path.of("/proc/self/maps");
         if (!Files.isReadable(maps)) {
-            return; // not on Linux: there a mapped file may have to stay
+            return; // other systems than Linux may not allow deleting a mapped file
         }
         try (Stream<String> lines = Files.lines(maps)) {
-            for (String file : lines.filter(line -> line.contains("rocksdb")) // much quicker than the pattern
+            for (String file : lines.filter(line -> line.contains("rocksdb")) // much faster than the pattern
                     .map(MAPPED::matcher)
                     .filter(Matcher::find)
                     .map(match -> match.group(1))
@@ -32,7 +32,7 @@ final class UnpackedLibrary {
                 Files.deleteIfExists(Path.of(file));
             }
         } catch (IOException e) {
-            // Then it goes with the JVM.
+            // RocksDB still deletes the file when the JVM exits normally.
         }
     }
 }

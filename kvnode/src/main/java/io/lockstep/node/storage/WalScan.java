@@ -9,11 +9,11 @@ import java.nio.file.StandardOpenOption;
 import java.util.zip.CRC32C;
 
 /**
- * Reads one of RocksDB's write-ahead logs as far as it is whole.
+ * Reads one of RocksDB's write-ahead logs up to the first damage.
  *
- * <p>The file consists of blocks of 32 KiB. A write is one fragment, or several where it crosses a block's border. Each
- * fragment begins with its checksum, length, and place in the write (whole, first, middle, last). The first one also holds
- * the write's sequence number, which tells a real write from a copy of one in somebody's value.
+ * <p>The file consists of 32 KiB blocks. A write is one fragment, or several if it crosses a block boundary. Each
+ * fragment begins with its checksum, length and type (whole, first, middle, last). A write's first fragment also holds
+ * its sequence number, which distinguishes a real write from a copy of one inside a user's value.
  */
 final class WalScan {
     private static final int BLOCK_BYTES = 32 << 10;
@@ -27,11 +27,11 @@ final class WalScan {
     private static final int LAST = 4;
 
     /**
-     * What a file holds.
+     * The result of scanning a file.
      *
-     * @param wholeBytes up to here every write can be read
-     * @param bytes the length of the file; more than {@code wholeBytes} if a write is damaged or cut
-     * @param goesOnAfterDamage whether a later write began behind the damaged one
+     * @param wholeBytes the offset up to which all writes are intact
+     * @param bytes the length of the file; more than {@code wholeBytes} if a write is damaged or truncated
+     * @param goesOnAfterDamage whether a later write follows the damaged one
      */
     record Outcome(long wholeBytes, long bytes, boolean goesOnAfterDamage) {
         boolean isWhole() {
@@ -41,12 +41,12 @@ final class WalScan {
 
     private final ByteBuffer block = ByteBuffer.allocate(BLOCK_BYTES).order(ByteOrder.LITTLE_ENDIAN);
     private final long bytes;
-    /** Where the write begins that is being read; what was read before is whole. */
+    /** The offset of the write that is being read. Everything before it is intact. */
     private long writeStart;
 
     private boolean insideWrite;
     private boolean damaged;
-    /** Of the last write that began and can be read. */
+    /** The sequence number of the last write whose first fragment is intact. */
     private long lastSequence;
 
     private WalScan(long bytes) {
@@ -79,7 +79,7 @@ final class WalScan {
         block.flip();
     }
 
-    /** Returns where the first damaged fragment begins in the block, if one is. */
+    /** Reads the fragments of a block, and returns the offset of the first damaged one, or else the end of the last. */
     private int readFragments(long start) {
         int at = 0;
         while (at + HEADER_BYTES <= block.limit()) {
@@ -96,7 +96,8 @@ final class WalScan {
             insideWrite = type == FIRST || type == MIDDLE;
             at += HEADER_BYTES + lengthAt(at);
         }
-        // Fewer bytes than a header takes are filled up at the end of a block, but not at the end of the file.
+        // A remainder that is shorter than a header is padding at the end of a block, but damage at the end of the
+        // file.
         return block.limit() < BLOCK_BYTES && at < block.limit() ? damagedAt(start, at) : at;
     }
 
@@ -125,7 +126,7 @@ final class WalScan {
             return block.get(at + 6) == FIRST;
         }
         long sequence = block.getLong(at + HEADER_BYTES);
-        // A change takes more than a byte.
+        // Each change takes more than a byte, so the file's size bounds the growth of the sequence number.
         return sequence > lastSequence && (lastSequence == 0 || sequence < lastSequence + bytes);
     }
 

@@ -1,6 +1,6 @@
 package io.lockstep.node.storage;
 
-/** A walk that must not hold anybody up met too many deletions, a block that is not in memory, or the end of its time. */
+/** Thrown when a scan that must not block meets too many tombstones, needs the disk, or runs out of time. */
 public final class WalkTooLongException extends RuntimeException {
     private static final long serialVersionUID = 1;
 

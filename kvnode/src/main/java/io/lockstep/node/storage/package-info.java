@@ -1,6 +1,7 @@
 /**
- * The only user of RocksDB: a database with its column families, write batches, snapshots and checkpoints. Any thread may read. The caller
- * decides who writes: in {@code apply} that is the apply thread, and the thread that compacts.
+ * The only user of RocksDB: a database with its column families, write batches, snapshots and checkpoints. Any thread
+ * may read. The package does not restrict writers; in a node they are the apply thread and the thread that deletes
+ * compacted history.
  */
 @NullMarked
 package io.lockstep.node.storage;

@@ -10,20 +10,22 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * One piece of history, read for every watcher that can use it. Handed from the watch thread to the one that reads, and
- * back: meanwhile nobody else touches the watchers' place in an index.
+ * One read of history, shared by all watchers that can use it. The watch thread hands it to the reading thread and gets
+ * it back. Meanwhile no other thread touches the watchers' slots in an index.
  */
 final class CatchUp implements ChangeHistory.Wanted {
     private final long from;
     private final List<Watcher> watchers;
     private final RecentChanges meanwhile;
     private final WatcherIndex index = new WatcherIndex();
-    /** Those for whom a single revision holds more than memory. */
+    /** The watchers whose events of a single revision exceed the memory limit. */
     private final Set<Watcher> overwhelmed = new HashSet<>();
 
     /**
-     * @param watchers all of them need nothing before this revision
-     * @param meanwhile takes what happens until the answer is back
+     * Prepares a read.
+     *
+     * @param watchers watchers that need nothing before revision {@code from}
+     * @param meanwhile collects the changes that are applied while history is read
      */
     CatchUp(long from, List<Watcher> watchers, RecentChanges meanwhile) {
         this.from = from;
@@ -32,12 +34,14 @@ final class CatchUp implements ChangeHistory.Wanted {
     }
 
     /**
-     * @param compactRevision what is older is gone
-     * @param chunk empty and at the beginning: it was gone
+     * The result of a read.
+     *
+     * @param compactRevision the oldest revision at which a watcher can continue
+     * @param chunk the changes; empty and without progress if the first revision is compacted
      */
     record Found(CatchUp asked, long compactRevision, ChangeChunk chunk) {}
 
-    /** On the thread that reads. */
+    /** Reads the history. Runs on the reading thread. */
     Found read(ChangeHistory view, ChangeChunk.Limit limit) {
         watchers.forEach(index::add);
         try {
@@ -61,7 +65,7 @@ final class CatchUp implements ChangeHistory.Wanted {
         return wanted[0];
     }
 
-    /** Those who want what the key held before give way to the others. */
+    /** Gives up on the watchers of this key, beginning with those that want previous values, which cost more memory. */
     @Override
     public void leftOut(long revision, ByteString key) {
         boolean previous = of(revision, key) == Part.WITH_PREVIOUS;
@@ -80,7 +84,7 @@ final class CatchUp implements ChangeHistory.Wanted {
         });
     }
 
-    /** Nothing was read: all go on where they were. */
+    /** Returns an empty result, after which all watchers continue where they were. */
     Found nothing(long compactRevision) {
         return new Found(this, compactRevision, new ChangeChunk(from - 1, List.of()));
     }
@@ -89,7 +93,7 @@ final class CatchUp implements ChangeHistory.Wanted {
         return watchers;
     }
 
-    /** Watch thread only: whether the watcher lacks changes of the first revision, which are too many for memory. */
+    /** Returns whether the watcher's events of the first revision did not fit into memory. Watch thread only. */
     boolean isOverwhelmed(Watcher watcher) {
         return overwhelmed.contains(watcher);
     }
@@ -98,7 +102,7 @@ final class CatchUp implements ChangeHistory.Wanted {
         return from;
     }
 
-    /** Watch thread only. */
+    /** Returns the changes that were applied during the read. Watch thread only. */
     RecentChanges meanwhile() {
         return meanwhile;
     }

@@ -5,11 +5,11 @@ import io.lockstep.api.mvcc.Event;
 import java.util.List;
 
 /**
- * Puts events into answers. An answer ends between revisions, so that none is ever told in part (invariant I7); a single
- * revision that is too large for a message is cut only for a watcher that said it can put fragments together.
+ * Packs events into responses. A response ends between revisions, so a watcher never sees part of one (invariant I7). A
+ * revision that is too large for one message is split only for a watcher that accepts fragments.
  */
 final class Delivery {
-    /** What an event costs in an answer beside itself. */
+    /** The bytes that an event adds to a response in addition to its own size. */
     private static final int EVENT_OVERHEAD_BYTES = 8;
 
     private final WatchLimits limits;
@@ -19,10 +19,10 @@ final class Delivery {
     }
 
     /**
-     * Sends events in order, while the stream takes them.
+     * Sends events in order, as long as the stream is ready.
      *
-     * @param to for the header of the last answer: the watcher then knows all up to this revision
-     * @return the first revision that it does not know yet
+     * @param to the revision up to which the events are complete; it goes into the header of the last response
+     * @return the first revision that the watcher has not received
      */
     long send(Watcher watcher, List<WatchEvent> events, long to) {
         int from = 0;

@@ -7,12 +7,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ranges of keys, to be asked which of them hold a key. A search tree by start and end, in which each node also knows the
- * largest end below it, so that whole branches that end too early are left out; balanced by random priorities (a treap).
+ * An interval tree that finds the watched ranges that contain a key. It is a treap ordered by start and end. Each node
+ * also stores the largest end in its subtree, so a search skips subtrees that end before the key.
  */
 final class RangeTree {
     private static final Comparator<@Nullable ByteString> ENDS =
-            Comparator.nullsLast(WatchRange.ORDER); // no end is the largest end
+            Comparator.nullsLast(WatchRange.ORDER); // null means unbounded
 
     private static final class Node {
         final WatchRange range;
@@ -148,7 +148,7 @@ final class RangeTree {
         }
         visit(node.left, key, action);
         if (WatchRange.ORDER.compare(node.range.key(), key) > 0) {
-            return; // all on the right begin behind the key too
+            return; // the ranges in the right subtree also start after the key
         }
         if (node.range.contains(key)) {
             node.watchers.forEach(action);

@@ -5,18 +5,21 @@ import java.util.Deque;
 import java.util.function.Consumer;
 
 /**
- * What happens while history is read, for the watchers that it is read for: without it they would run after a busy store for
- * ever. Not kept beyond that: every garbage collection would move thousands of events that nobody needs. Watch thread only.
+ * Buffers the changes that are applied while history is read, so that watchers can catch up with a busy store. The
+ * buffer lives only as long as the read, or every garbage collection would copy thousands of useless events. Watch
+ * thread only.
  */
 final class RecentChanges {
     private final int maxChanges;
     private final long maxBytes;
     private final Deque<WatchEvent> events = new ArrayDeque<>();
     private long bytes;
-    /** Everything behind this revision is here. */
+    /** The buffer holds all changes after this revision. */
     private long after;
 
-    /** @param after the newest revision that came before */
+    /**
+     * @param after the newest revision before the buffer starts
+     */
     RecentChanges(int maxChanges, long maxBytes, long after) {
         this.maxChanges = maxChanges;
         this.maxBytes = maxBytes;
@@ -33,7 +36,7 @@ final class RecentChanges {
         }
     }
 
-    /** Begins anew: nothing at or before this revision is here. */
+    /** Empties the buffer, which then collects the changes after the given revision. */
     void restart(long revision) {
         events.clear();
         bytes = 0;

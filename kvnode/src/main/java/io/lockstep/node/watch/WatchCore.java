@@ -14,14 +14,14 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who is told what, in which order. A watcher is synced, and gets each batch as it comes; or unsynced, and history is read
- * for it from the first revision that it was not told of, until it has caught up. It becomes unsynced when its client does
- * not take what is sent, when a batch was let go because too many waited, and when a snapshot replaced the state: in each
- * case its own cursor says where it goes on, so nothing is lost, doubled or reordered (invariant I7). Only a compaction
- * beyond that cursor ends it, and says so.
+ * Decides which watcher gets which event, and in which order. A synced watcher gets each batch as it is applied. An
+ * unsynced watcher is served from history, starting at the first revision that it has not received, until it has caught
+ * up. A watcher becomes unsynced when its client stops reading, when a batch is dropped from the full queue, or when a
+ * snapshot replaces the state. In each case it resumes at its own next revision, so no event is lost, duplicated or
+ * reordered (invariant I7). If that revision is compacted, the watch is cancelled with the compact revision.
  *
- * <p>Nothing here knows threads or time: one thread calls, and what has to be read is asked for by {@link #nextCatchUp} and
- * brought by {@link #caughtUp}.
+ * <p>This class has no threads and no clock. One thread calls it, fetches the next read of history with
+ * {@link #nextCatchUp}, and returns the result to {@link #caughtUp}.
  */
 final class WatchCore {
     private static final long NO_WATCHER = -1;
@@ -31,29 +31,31 @@ final class WatchCore {
     private final Jitter jitter;
     private final Delivery delivery;
     private final WatcherIndex synced = new WatcherIndex();
-    /** Those that wait for their turn, first come, first served. */
+    /** The watchers that wait for a read of history, first come, first served. */
     private final Set<Watcher> unsynced = new LinkedHashSet<>();
-    /** Those that asked to be told how far they are. */
+    /** The watchers that asked for progress notifications. */
     private final Set<Watcher> progressing = new LinkedHashSet<>();
 
     private final List<Watcher> touched = new ArrayList<>();
-    /** Synced watchers were told of everything up to here. */
+    /** Synced watchers have received all events up to this revision. */
     private long syncedTo;
 
-    /** What was asked for and is not back yet. */
+    /** The read of history that is in flight, if any. */
     private @Nullable CatchUp reading;
 
     private int watchers;
     private long slowCount;
     private long eventCount;
 
-    /** Spreads what would otherwise come at the same time. */
+    /** Random delays that keep progress notifications from all being due at once. */
     interface Jitter {
-        /** From 0 up to the bound. */
+        /** Returns a number from 0 up to, but not including, the bound. */
         long below(long bound);
     }
 
-    /** @param revision of the newest view */
+    /**
+     * @param revision supplies the revision of the newest view
+     */
     WatchCore(WatchLimits limits, LongSupplier revision, Jitter jitter) {
         this.limits = limits;
         this.revision = revision;
@@ -69,7 +71,7 @@ final class WatchCore {
         return watchers - synced.size();
     }
 
-    /** How often a watcher fell behind because its client took nothing. */
+    /** Returns how often a watcher fell behind because its client did not read. */
     long slowCount() {
         return slowCount;
     }
@@ -114,7 +116,7 @@ final class WatchCore {
 
     private void add(Watcher watcher, long now) {
         if (watchers == 0 && now > syncedTo) {
-            // Nobody was told of anything, so nobody misses what came before.
+            // There are no other watchers, so nobody needs the revisions that are skipped here.
             goOnFrom(now);
         }
         watchers++;
@@ -126,7 +128,7 @@ final class WatchCore {
         place(watcher);
     }
 
-    /** Where its cursor says it belongs. */
+    /** Files the watcher as synced or unsynced, depending on its next revision. */
     private void place(Watcher watcher) {
         if (watcher.next > syncedTo) {
             watcher.state = Watcher.State.SYNCED;
@@ -172,7 +174,10 @@ final class WatchCore {
         }
     }
 
-    /** etcd's rule: one answer for the whole stream, only while all of it is up to date and none waits for the future. */
+    /**
+     * Answers a progress request as etcd does: once for the whole stream, and only if all its watchers are synced and
+     * none starts in the future.
+     */
     void progress(WatchStream stream) {
         if (stream.over || stream.watchers.isEmpty()) {
             return;
@@ -185,14 +190,17 @@ final class WatchCore {
         stream.send(WatchResponse.newBuilder().setWatchId(NO_WATCHER), syncedTo);
     }
 
-    /** Nor to one that is ahead of the others, by history that held more than the batches so far: it would hear of a step back. */
+    /**
+     * Returns whether a watcher may get a progress notification. A watcher that history has taken beyond the live
+     * batches may not, because its revision would go backwards.
+     */
     private boolean mayTellProgress(Watcher watcher) {
         return watcher.state == Watcher.State.SYNCED
                 && watcher.startRevision <= syncedTo
                 && watcher.next <= syncedTo + 1;
     }
 
-    /** Tells those that heard nothing for long. The clock is {@link System#nanoTime}'s. */
+    /** Sends progress notifications to idle watchers. The time comes from {@link System#nanoTime}. */
     void tick(long nowNanos) {
         for (Watcher watcher : progressing) {
             if (watcher.progressDueNanos == 0) {
@@ -211,7 +219,7 @@ final class WatchCore {
         return nowNanos + interval + jitter.below(interval / 10 + 1);
     }
 
-    /** One batch, in the order of the log. */
+    /** Delivers one batch to the synced watchers. Batches must arrive in log order. */
     void changes(AppliedChanges batch) {
         if (batch.to() <= syncedTo) {
             return;
@@ -260,13 +268,13 @@ final class WatchCore {
         return delivery.send(watcher, events, to);
     }
 
-    /** Batches were dropped, or never came because a snapshot replaced the state. From here on no watcher is synced. */
+    /** Makes all watchers unsynced, because batches were dropped or a snapshot replaced the state. */
     void lost() {
         demoteAll();
         goOnFrom(Math.max(syncedTo, revision.getAsLong()));
     }
 
-    /** What came up to this revision was not seen here, or does not matter. */
+    /** Continues live delivery after this revision, skipping the batches up to it. */
     private void goOnFrom(long seen) {
         syncedTo = seen;
         if (reading != null) {
@@ -285,7 +293,7 @@ final class WatchCore {
         }
     }
 
-    /** Its client takes events again. */
+    /** Resumes the blocked watchers of a stream whose client is reading again. */
     void ready(WatchStream stream) {
         for (Watcher watcher : stream.blocked) {
             watcher.state = Watcher.State.UNSYNCED;
@@ -294,7 +302,7 @@ final class WatchCore {
         stream.blocked.clear();
     }
 
-    /** What should be read next; null: nobody needs it now, or the last one is not back yet. */
+    /** Returns the next read of history, or null if no watcher needs one or a read is still in flight. */
     @Nullable
     CatchUp nextCatchUp() {
         if (reading != null) {
@@ -327,10 +335,10 @@ final class WatchCore {
         return reading;
     }
 
-    /** What was asked for by {@link #nextCatchUp}. */
+    /** Delivers the result of the read that {@link #nextCatchUp} returned. */
     void caughtUp(CatchUp.Found found) {
         if (found.asked() != reading) {
-            // Asked for by another core, which a bug has ended with all its watchers.
+            // The read belongs to an earlier core, which was discarded with its watchers after a bug.
             return;
         }
         reading = null;
@@ -345,7 +353,8 @@ final class WatchCore {
         }
         for (Watcher watcher : found.asked().watchers()) {
             if (watcher.state == Watcher.State.READING) {
-                // To start behind the revision is all that such a watcher can do, as after a compaction.
+                // If a revision is too large for a watcher, report it as compacted, so that the client restarts after
+                // it.
                 long oldest = found.asked().isOverwhelmed(watcher)
                         ? Math.max(found.asked().from() + 1, found.compactRevision())
                         : found.compactRevision();

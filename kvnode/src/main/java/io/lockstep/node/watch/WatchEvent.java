@@ -5,7 +5,7 @@ import io.lockstep.api.mvcc.KeyValue;
 import io.lockstep.node.mvcc.KeyChange;
 import org.jspecify.annotations.Nullable;
 
-/** A change in the words of the API, built once for all its watchers. Watch thread only. */
+/** A change as an event of the API, built once and shared by all its watchers. Watch thread only. */
 final class WatchEvent {
     private final KeyChange change;
     private @Nullable Event plain;

@@ -23,9 +23,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The threads around {@link WatchCore}. The apply thread leaves each batch in a queue and goes on: if that is full, the
- * batch is let go, and the watchers read it from disk. What clients ask for is bounded by the requests that a stream may
- * have in hand.
+ * Runs {@link WatchCore} on its threads. The apply thread queues each batch and never waits. If the queue is full, the
+ * batch is dropped and the watchers read it from disk. Clients' requests are bounded by the number that each stream may
+ * have in flight.
  */
 public final class WatchHub implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(WatchHub.class);
@@ -40,18 +40,23 @@ public final class WatchHub implements AutoCloseable {
     private final Set<WatchStream> streams = ConcurrentHashMap.newKeySet();
 
     private final Queue<AppliedChanges> batches = new ConcurrentLinkedQueue<>();
-    /** The apply thread adds, the watch thread takes off. */
+    /** The size of the queued batches. The apply thread adds to it, and the watch thread subtracts. */
     private final AtomicLong queuedBytes = new AtomicLong();
-    /** Set by the apply thread, cleared by the watch thread: at most one task to empty the queue waits. */
+    /** Whether a task that drains the queue is waiting. The apply thread sets it, and the watch thread clears it. */
     private final AtomicBoolean draining = new AtomicBoolean();
-    /** Set by the apply thread, cleared by the watch thread. */
+    /** Whether changes have bypassed the queue. The apply thread sets it, and the watch thread clears it. */
     private final AtomicBoolean lost = new AtomicBoolean();
-    /** Written by the watch thread before it reads the newest revision for a first watcher, read by the apply thread. */
+    /**
+     * Whether there may be watchers. The watch thread sets it before it reads the newest revision for the first
+     * watcher; the apply thread reads it.
+     */
     private volatile boolean watched;
-    /** Written by the watch thread, read by whoever asks for metrics. */
+    /** Written by the watch thread, and read by the threads that serve metrics. */
     private volatile WatchStats stats = WatchStats.NONE;
 
-    /** @param views the newest view, acquired; asked once a watcher is there */
+    /**
+     * @param views acquires the newest view; it is not called during construction
+     */
     public WatchHub(WatchLimits limits, Supplier<ReadView> views) {
         this.limits = limits;
         this.views = views;
@@ -75,7 +80,7 @@ public final class WatchHub implements AutoCloseable {
         }
     }
 
-    /** By the apply thread, after the batch is visible. */
+    /** Queues a batch for the watchers. The apply thread calls this after the batch has become visible. */
     public void onChanges(AppliedChanges changes) {
         if (!watched || changes.to() == changes.after()) {
             return;
@@ -90,7 +95,7 @@ public final class WatchHub implements AutoCloseable {
         startDraining();
     }
 
-    /** By the apply thread, after a snapshot's state is visible. */
+    /** Makes all watchers resume from history. The apply thread calls this after it has installed a snapshot. */
     public void onStateReplaced() {
         lost.set(true);
         startDraining();
@@ -113,7 +118,7 @@ public final class WatchHub implements AutoCloseable {
     private void drain(WatchCore to) {
         draining.set(false);
         if (lost.getAndSet(false)) {
-            // What waits is older than what was let go; it will be read from disk with that.
+            // Drop the queued batches too. The watchers read them from disk together with the lost ones.
             for (AppliedChanges waiting = batches.poll(); waiting != null; waiting = batches.poll()) {
                 queuedBytes.addAndGet(-sizeBytes(waiting));
             }
@@ -126,14 +131,16 @@ public final class WatchHub implements AutoCloseable {
         }
     }
 
-    /** Any thread. */
+    /** Opens a stream of watches. Any thread may call this. */
     public WatchStream open(WatchOutlet outlet) {
         WatchStream stream = new WatchStream(this, outlet);
         streams.add(stream);
         return stream;
     }
 
-    /** Has it done by the watch thread, in the order of the calls; complete when done, or when the hub is closed. */
+    /**
+     * Runs a task on the watch thread, in call order. The future completes when it has run, or if the hub is closed.
+     */
     CompletableFuture<?> submit(Consumer<WatchCore> task) {
         CompletableFuture<Void> done = new CompletableFuture<>();
         try {
@@ -163,7 +170,7 @@ public final class WatchHub implements AutoCloseable {
         }
     }
 
-    /** A bug: who knows what watchers missed. They are told that it ends here, and begin anew elsewhere. */
+    /** Fails all streams after a bug, because their watchers may have missed events. The clients then watch again. */
     private void stop(Throwable bug) {
         LOG.error("watching failed, all watches end", bug);
         core = newCore();
@@ -201,7 +208,9 @@ public final class WatchHub implements AutoCloseable {
         return stats;
     }
 
-    /** Ends all; streams are ended by who opened them. Before the state closes. */
+    /**
+     * Stops both threads. Must be called before the state closes. The streams are ended by the code that opened them.
+     */
     @Override
     public void close() {
         thread.shutdownNow();

@@ -4,15 +4,16 @@ import io.lockstep.node.mvcc.ChangeChunk;
 import java.time.Duration;
 
 /**
- * The bounds of watching.
+ * The limits of the watch subsystem.
  *
- * @param maxQueuedBytes changes that wait for the watch thread; beyond it they are let go, and all watchers go on from disk
- * @param history how much is read back at a time
- * @param maxRecentChanges changes kept in memory for watchers that are reading history
- * @param maxRecentBytes likewise
- * @param messageBytes an answer is closed at the next revision beyond this
- * @param fragmentBytes a larger answer is cut within a revision, if its watcher asked for that
- * @param progressInterval how long a watcher that asked for progress goes without any answer; up to a tenth is added
+ * @param maxQueuedBytes the size of the changes that may wait for the watch thread; beyond it they are dropped, and all
+ *     watchers resume from disk
+ * @param history how much history is read at once
+ * @param maxRecentChanges how many new changes are buffered for watchers that are reading history
+ * @param maxRecentBytes the size limit of that buffer
+ * @param messageBytes the size after which a response ends at the next revision boundary
+ * @param fragmentBytes the size at which a response is split within a revision, if its watcher accepts fragments
+ * @param progressInterval the idle time before a progress notification; up to a tenth is added at random
  */
 public record WatchLimits(
         long maxQueuedBytes,
@@ -22,7 +23,7 @@ public record WatchLimits(
         int messageBytes,
         int fragmentBytes,
         Duration progressInterval) {
-    /** Large enough to cost nothing, and small enough for thousands of clients that take none of them for a while. */
+    /** Large enough for little overhead, and small enough to buffer for thousands of clients that are not reading. */
     private static final int MESSAGE_BYTES = 64 << 10;
 
     public static WatchLimits of(int maxMessageBytes, Duration progressInterval) {

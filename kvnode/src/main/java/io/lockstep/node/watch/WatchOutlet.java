@@ -2,14 +2,16 @@ package io.lockstep.node.watch;
 
 import io.lockstep.api.WatchResponse;
 
-/** Where the answers of one stream go. Called by the watch thread; must not block. */
+/** Receives the responses of one stream. The watch thread calls it, so it must not block. */
 public interface WatchOutlet {
-    /** Whether events may be sent now. Once it was false, {@link WatchStream#onReady} says when that changes. */
+    /**
+     * Returns whether events may be sent now. After false, the outlet calls {@link WatchStream#onReady} once they may.
+     */
     boolean isReady();
 
-    /** @param revision for the answer's header */
+    /** Sends a response with the given revision in its header. */
     void send(WatchResponse.Builder answer, long revision);
 
-    /** The stream can't go on; no more answers. */
+    /** Ends the stream with an error. */
     void fail(Throwable failure);
 }

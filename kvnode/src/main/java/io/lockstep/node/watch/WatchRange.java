@@ -5,15 +5,15 @@ import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keys that a watcher is told of.
+ * The keys that a watcher watches.
  *
- * @param end exclusive; null: to the last key; of a single key: unused
+ * @param end the exclusive end; null for an unbounded range or a single key
  */
 record WatchRange(ByteString key, @Nullable ByteString end, boolean single) {
     static final Comparator<ByteString> ORDER = ByteString.unsignedLexicographicalComparator();
     private static final ByteString ZERO = ByteString.copyFrom(new byte[] {0});
 
-    /** By etcd's rules for watches: an empty key means the first one, unlike in a read. */
+    /** Applies etcd's rules for watches. Unlike in a read, an empty key means the smallest possible key. */
     static WatchRange of(ByteString key, ByteString rangeEnd) {
         ByteString start = key.isEmpty() ? ZERO : key;
         if (rangeEnd.isEmpty()) {

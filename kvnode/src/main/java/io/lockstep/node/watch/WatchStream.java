@@ -10,17 +10,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * One stream of watches of a client. The public methods hand over to the watch thread and return at once; their futures
- * complete when it has taken the request, answers included. Everything else belongs to that thread.
+ * One client stream with its watches. The public methods queue a task for the watch thread and return at once. Their
+ * futures complete when that thread has handled the request and sent any response. All other methods belong to the
+ * watch thread.
  */
 public final class WatchStream {
     private final WatchHub hub;
     private final WatchOutlet outlet;
-    /** Set by the event loop, cleared by the watch thread: at most one signal waits. */
+    /** Whether a ready signal is queued. The event loop sets it, and the watch thread clears it. */
     private final AtomicBoolean readySignalled = new AtomicBoolean();
 
     final Map<Long, Watcher> watchers = new HashMap<>();
-    /** Those that wait until the outlet takes events again. */
+    /** The watchers that wait until the outlet is ready again. */
     final Set<Watcher> blocked = new LinkedHashSet<>();
 
     private long nextId;
@@ -35,7 +36,7 @@ public final class WatchStream {
         return hub.submit(core -> core.create(this, request));
     }
 
-    /** Answers a watch that may not be created. */
+    /** Answers a create request with a cancellation that gives the reason. */
     public CompletableFuture<?> refuse(String reason) {
         return hub.submit(core -> core.refuse(this, reason));
     }
@@ -44,12 +45,12 @@ public final class WatchStream {
         return hub.submit(core -> core.cancel(this, watchId));
     }
 
-    /** Asks how far all watchers of the stream are; there is no answer while one of them lags. */
+    /** Requests a progress notification for the whole stream. None is sent if one of its watchers is behind. */
     public CompletableFuture<?> progress() {
         return hub.submit(core -> core.progress(this));
     }
 
-    /** The outlet takes events again. */
+    /** Signals that the outlet accepts events again. */
     public void onReady() {
         if (readySignalled.compareAndSet(false, true)) {
             hub.submit(core -> {
@@ -59,7 +60,7 @@ public final class WatchStream {
         }
     }
 
-    /** The client is gone. */
+    /** Removes the stream and its watchers, after the client has gone. */
     public void close() {
         hub.submit(core -> {
             core.close(this);
@@ -75,12 +76,13 @@ public final class WatchStream {
         try {
             outlet.send(answer, revision);
         } catch (RuntimeException | OutOfMemoryError e) {
-            // One stream's fault must not end the others; nor one too many of those that nobody reads.
+            // Fail only this stream. Even running out of memory, through responses that nobody reads, must not end the
+            // others.
             outlet.fail(e);
         }
     }
 
-    /** After a bug: nothing of this stream is touched again. */
+    /** Ends the stream after a bug in the core, and drops its watchers. */
     void fail(Throwable failure) {
         over = true;
         watchers.values().forEach(watcher -> watcher.state = Watcher.State.GONE);
@@ -89,7 +91,7 @@ public final class WatchStream {
         outlet.fail(failure);
     }
 
-    /** The id as asked for, or the smallest that was not given yet. */
+    /** Returns the id that the client asked for or, if it asked for 0, the next unused id. */
     long idFor(long asked) {
         if (asked != 0) {
             return asked;

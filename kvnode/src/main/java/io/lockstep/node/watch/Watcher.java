@@ -5,18 +5,18 @@ import io.lockstep.api.WatchCreateRequest.FilterType;
 import java.util.ArrayList;
 import java.util.List;
 
-/** One watch of a stream. What can change belongs to the watch thread. */
+/** One watch of a stream. Its mutable fields belong to the watch thread. */
 final class Watcher {
     enum State {
-        /** Told of each batch as it comes. */
+        /** The watcher gets each batch as it is applied. */
         SYNCED,
-        /** Behind; its next revision says where to go on reading. */
+        /** The watcher is behind, and waits for a read of history. */
         UNSYNCED,
-        /** Behind, and history is being read for it. */
+        /** The watcher is behind, and history is being read for it. */
         READING,
-        /** Behind, and its client takes nothing. */
+        /** The watcher is behind, and its client is not reading. */
         BLOCKED,
-        /** Cancelled, or its stream is over. */
+        /** The watcher was cancelled, or its stream has ended. */
         GONE
     }
 
@@ -25,7 +25,7 @@ final class Watcher {
     final WatchStream stream;
     final long id;
     final WatchRange range;
-    /** As the client asked for; 0: from then on. */
+    /** The start revision in the client's request; 0 means the next revision. */
     final long startRevision;
 
     final boolean previous;
@@ -35,13 +35,13 @@ final class Watcher {
     private final boolean deletes;
 
     State state = State.UNSYNCED;
-    /** The first revision that it was not told of yet; of a synced one it may be lower than it could be. */
+    /** The first revision that the watcher has not received. While it is synced, only its own events advance this. */
     long next;
-    /** When it is next told how far it is, if it asked for that. */
+    /** The time of the next progress notification, if the client asked for them; 0 if it is not scheduled yet. */
     long progressDueNanos;
-    /** Of the batch or the piece of history under way. */
+    /** The events collected from the current batch or chunk of history. */
     List<WatchEvent> pending = NONE;
-    /** Its place in the list of the index that it stands in. */
+    /** The watcher's position in its {@link WatcherList}. */
     int slot;
 
     Watcher(WatchStream stream, long id, WatchRange range, WatchCreateRequest request, long next) {
@@ -57,7 +57,7 @@ final class Watcher {
         this.next = next;
     }
 
-    /** True: the first of this round. */
+    /** Collects the event if the watcher wants it. Returns true if it is the first pending event. */
     boolean offer(WatchEvent event) {
         if (event.revision() < next || !(event.isDeletion() ? deletes : puts)) {
             return false;

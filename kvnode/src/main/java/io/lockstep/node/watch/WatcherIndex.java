@@ -5,7 +5,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** Which watchers to tell of a key: at the cost of those that are told, not of all there are. One thread at a time. */
+/** Finds the watchers of a key without visiting all the others. One thread uses it at a time. */
 final class WatcherIndex {
     private final Map<ByteString, WatcherList> byKey = new HashMap<>();
     private final RangeTree ranges = new RangeTree();

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Watchers of the same keys: each knows its place, so that one of very many is removed at no cost. */
+/** The watchers of one key or range. Each watcher knows its position, so removal takes constant time. */
 final class WatcherList {
     private final List<Watcher> watchers = new ArrayList<>(1);
 
