@@ -527,13 +527,6 @@
         <module>kvclient/spring-boot-starter/sample/boot-3.xml</module>
       </modules>
     </profile>
-    <!-- The same small service with four clients: docs/use/java-client.md. -->
-    <profile>
-      <id>comparison</id>
-      <modules>
-        <module>kvclient/comparison</module>
-      </modules>
-    </profile>
     <!-- ./kv builds what is committed, and was checked when it was: the linter takes two thirds of a compilation. -->
     <profile>
       <id>unchecked</id>
