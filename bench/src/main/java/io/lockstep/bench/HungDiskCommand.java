@@ -7,7 +7,7 @@ import io.lockstep.bench.failover.AbandonedLease;
 import io.lockstep.bench.failover.SteadyWriter;
 import io.lockstep.bench.load.Connections;
 import io.lockstep.bench.load.LoadSpec;
-import io.lockstep.jepsen.cluster.FreezableDisks;
+import io.lockstep.harness.cluster.FreezableDisks;
 import io.lockstep.text.TextTable;
 import java.io.IOException;
 import java.util.ArrayList;

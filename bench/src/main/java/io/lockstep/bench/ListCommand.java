@@ -12,7 +12,7 @@ import io.lockstep.api.mvcc.KeyValue;
 import io.lockstep.bench.load.Connections;
 import io.lockstep.bench.load.LoadFailedException;
 import io.lockstep.bench.load.LoadSpec;
-import io.lockstep.jepsen.cluster.ProcessUsage;
+import io.lockstep.harness.process.ProcessUsage;
 import io.lockstep.text.TextTable;
 import java.io.IOException;
 import java.util.Iterator;

@@ -7,7 +7,7 @@ import io.lockstep.api.MaintenanceGrpc;
 import io.lockstep.api.StatusRequest;
 import io.lockstep.api.StatusResponse;
 import io.lockstep.bench.compare.LocalCluster;
-import io.lockstep.jepsen.cluster.ProcessUsage;
+import io.lockstep.harness.process.ProcessUsage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

@@ -3,7 +3,7 @@ package io.lockstep.bench;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.lockstep.jepsen.cluster.UserNamespace;
+import io.lockstep.harness.process.UserNamespace;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;

@@ -1,10 +1,10 @@
 package io.lockstep.jepsen;
 
+import io.lockstep.harness.cluster.Capability;
+import io.lockstep.harness.process.UserNamespace;
+import io.lockstep.harness.server.EtcdServer;
 import io.lockstep.jepsen.check.CheckResult;
 import io.lockstep.jepsen.check.Verdict;
-import io.lockstep.jepsen.cluster.Capability;
-import io.lockstep.jepsen.cluster.EtcdServer;
-import io.lockstep.jepsen.cluster.UserNamespace;
 import io.lockstep.jepsen.matrix.Matrix;
 import io.lockstep.jepsen.matrix.MatrixRun;
 import io.lockstep.jepsen.run.BulkOptions;

@@ -1,6 +1,6 @@
 package io.lockstep.jepsen;
 
-import io.lockstep.jepsen.cluster.UserNamespace;
+import io.lockstep.harness.process.UserNamespace;
 import io.lockstep.jepsen.matrix.Cell;
 import io.lockstep.jepsen.matrix.Matrix;
 import io.lockstep.jepsen.matrix.MatrixRun;

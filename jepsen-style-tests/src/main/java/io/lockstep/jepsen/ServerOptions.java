@@ -1,8 +1,8 @@
 package io.lockstep.jepsen;
 
-import io.lockstep.jepsen.cluster.EtcdServer;
-import io.lockstep.jepsen.cluster.LockstepServer;
-import io.lockstep.jepsen.cluster.ServerKind;
+import io.lockstep.harness.server.EtcdServer;
+import io.lockstep.harness.server.LockstepServer;
+import io.lockstep.harness.server.ServerKind;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.lockstep.lab;
 
-import io.lockstep.jepsen.cluster.Pause;
+import io.lockstep.harness.process.Pause;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package io.lockstep.lab;
 
-import io.lockstep.jepsen.cluster.Capability;
-import io.lockstep.jepsen.cluster.KeptFiles;
-import io.lockstep.jepsen.cluster.LockstepServer;
+import io.lockstep.harness.cluster.Capability;
+import io.lockstep.harness.process.KeptFiles;
+import io.lockstep.harness.server.LockstepServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,7 +2,7 @@ package io.lockstep.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lockstep.jepsen.cluster.Capability;
+import io.lockstep.harness.cluster.Capability;
 import io.lockstep.jepsen.run.Machine;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -4,7 +4,7 @@ import io.lockstep.bench.load.Caller;
 import io.lockstep.bench.load.LoadGenerator;
 import io.lockstep.bench.load.LoadResult;
 import io.lockstep.bench.load.LoadSpec;
-import io.lockstep.jepsen.cluster.ProcessUsage;
+import io.lockstep.harness.process.ProcessUsage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

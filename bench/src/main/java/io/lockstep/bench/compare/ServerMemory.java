@@ -1,7 +1,7 @@
 package io.lockstep.bench.compare;
 
 import io.lockstep.bench.load.LoadFailedException;
-import io.lockstep.jepsen.cluster.ProcessUsage;
+import io.lockstep.harness.process.ProcessUsage;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

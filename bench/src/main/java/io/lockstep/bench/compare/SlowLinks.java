@@ -1,6 +1,6 @@
 package io.lockstep.bench.compare;
 
-import io.lockstep.jepsen.cluster.Relay;
+import io.lockstep.harness.network.Relay;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -1,7 +1,7 @@
 package io.lockstep.bench.micro;
 
 import io.lockstep.bench.load.LoadSpec.KeySpec;
-import io.lockstep.jepsen.cluster.RunFolder;
+import io.lockstep.harness.process.RunFolder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

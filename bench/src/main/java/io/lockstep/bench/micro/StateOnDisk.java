@@ -1,6 +1,6 @@
 package io.lockstep.bench.micro;
 
-import io.lockstep.jepsen.cluster.RunFolder;
+import io.lockstep.harness.process.RunFolder;
 import io.lockstep.node.apply.ApplyListener;
 import io.lockstep.node.apply.ReplicatedState;
 import io.lockstep.node.apply.StateConfig;

@@ -1,6 +1,6 @@
 package io.lockstep.jepsen.check;
 
-import io.lockstep.jepsen.history.Life;
+import io.lockstep.harness.cluster.Life;
 import io.lockstep.jepsen.history.Operation;
 import java.util.Comparator;
 import java.util.List;

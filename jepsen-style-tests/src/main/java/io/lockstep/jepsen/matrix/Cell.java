@@ -1,9 +1,9 @@
 package io.lockstep.jepsen.matrix;
 
+import io.lockstep.harness.server.ServerKind;
 import io.lockstep.jepsen.check.CheckResult;
 import io.lockstep.jepsen.check.Verdict;
 import io.lockstep.jepsen.client.Driver;
-import io.lockstep.jepsen.cluster.ServerKind;
 import io.lockstep.jepsen.nemesis.FaultKind;
 import io.lockstep.jepsen.run.TestOptions;
 import java.nio.file.Path;

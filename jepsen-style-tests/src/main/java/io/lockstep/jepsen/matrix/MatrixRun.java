@@ -1,7 +1,7 @@
 package io.lockstep.jepsen.matrix;
 
-import io.lockstep.jepsen.cluster.KeptFiles;
-import io.lockstep.jepsen.cluster.ServerKind;
+import io.lockstep.harness.process.KeptFiles;
+import io.lockstep.harness.server.ServerKind;
 import io.lockstep.jepsen.run.Outcomes;
 import io.lockstep.jepsen.run.TestRun;
 import java.io.IOException;

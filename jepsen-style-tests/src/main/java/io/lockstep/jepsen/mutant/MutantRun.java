@@ -1,12 +1,12 @@
 package io.lockstep.jepsen.mutant;
 
+import io.lockstep.harness.process.KeptFiles;
+import io.lockstep.harness.server.ClassArchive;
+import io.lockstep.harness.server.LockstepServer;
 import io.lockstep.jepsen.check.CheckResult;
 import io.lockstep.jepsen.check.Quantiles;
 import io.lockstep.jepsen.check.Verdict;
 import io.lockstep.jepsen.client.Driver;
-import io.lockstep.jepsen.cluster.ClassArchive;
-import io.lockstep.jepsen.cluster.KeptFiles;
-import io.lockstep.jepsen.cluster.LockstepServer;
 import io.lockstep.jepsen.history.Operation;
 import io.lockstep.jepsen.nemesis.FaultKind;
 import io.lockstep.jepsen.run.Outcomes;

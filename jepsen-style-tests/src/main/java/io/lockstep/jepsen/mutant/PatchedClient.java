@@ -1,7 +1,7 @@
 package io.lockstep.jepsen.mutant;
 
+import io.lockstep.harness.server.LockstepServer;
 import io.lockstep.jepsen.JepsenCommand;
-import io.lockstep.jepsen.cluster.LockstepServer;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -1,13 +1,13 @@
 package io.lockstep.jepsen.nemesis;
 
 import io.grpc.StatusRuntimeException;
+import io.lockstep.harness.cluster.Cluster;
+import io.lockstep.harness.cluster.NodeStatus;
+import io.lockstep.harness.disk.Syncs;
+import io.lockstep.harness.process.Pause;
+import io.lockstep.harness.server.ServerKind;
 import io.lockstep.jepsen.client.NodeClient;
-import io.lockstep.jepsen.client.NodeStatus;
 import io.lockstep.jepsen.client.Operator;
-import io.lockstep.jepsen.cluster.Cluster;
-import io.lockstep.jepsen.cluster.Pause;
-import io.lockstep.jepsen.cluster.ServerKind;
-import io.lockstep.jepsen.cluster.Syncs;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

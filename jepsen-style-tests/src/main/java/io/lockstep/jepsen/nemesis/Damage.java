@@ -1,9 +1,9 @@
 package io.lockstep.jepsen.nemesis;
 
 import io.grpc.StatusRuntimeException;
+import io.lockstep.harness.cluster.Cluster;
+import io.lockstep.harness.cluster.NodeStatus;
 import io.lockstep.jepsen.client.NodeClient;
-import io.lockstep.jepsen.client.NodeStatus;
-import io.lockstep.jepsen.cluster.Cluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

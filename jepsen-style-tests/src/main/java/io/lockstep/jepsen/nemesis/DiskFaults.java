@@ -1,9 +1,9 @@
 package io.lockstep.jepsen.nemesis;
 
 import io.grpc.StatusRuntimeException;
+import io.lockstep.harness.cluster.Cluster;
+import io.lockstep.harness.process.Pause;
 import io.lockstep.jepsen.client.Operator;
-import io.lockstep.jepsen.cluster.Cluster;
-import io.lockstep.jepsen.cluster.Pause;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

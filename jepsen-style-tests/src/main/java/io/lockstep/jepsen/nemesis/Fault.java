@@ -1,6 +1,6 @@
 package io.lockstep.jepsen.nemesis;
 
-import io.lockstep.jepsen.cluster.Pause;
+import io.lockstep.harness.process.Pause;
 import java.io.IOException;
 
 /** One fault at work, made for one step of a plan. Each method returns what shows that it had no effect, or an empty text. */

@@ -1,11 +1,11 @@
 package io.lockstep.jepsen.nemesis;
 
-import io.lockstep.jepsen.cluster.Cluster;
-import io.lockstep.jepsen.cluster.Gear;
-import io.lockstep.jepsen.cluster.Links.Trouble;
-import io.lockstep.jepsen.cluster.ServerKind;
-import io.lockstep.jepsen.cluster.Syncs;
-import io.lockstep.jepsen.cluster.Syncs.Point;
+import io.lockstep.harness.cluster.Cluster;
+import io.lockstep.harness.disk.Syncs;
+import io.lockstep.harness.disk.Syncs.Point;
+import io.lockstep.harness.network.Links.Trouble;
+import io.lockstep.harness.process.Gear;
+import io.lockstep.harness.server.ServerKind;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;

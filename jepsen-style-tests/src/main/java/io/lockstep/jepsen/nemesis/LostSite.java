@@ -1,8 +1,8 @@
 package io.lockstep.jepsen.nemesis;
 
+import io.lockstep.harness.cluster.Cluster;
+import io.lockstep.harness.process.Pause;
 import io.lockstep.jepsen.client.SiteOperator;
-import io.lockstep.jepsen.cluster.Cluster;
-import io.lockstep.jepsen.cluster.Pause;
 import io.lockstep.jepsen.history.Promotion;
 import io.lockstep.proto.site.SiteRecord;
 import io.lockstep.proto.site.SiteRecord.Role;

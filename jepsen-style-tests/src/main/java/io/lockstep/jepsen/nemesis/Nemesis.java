@@ -1,7 +1,7 @@
 package io.lockstep.jepsen.nemesis;
 
-import io.lockstep.jepsen.cluster.Cluster;
-import io.lockstep.jepsen.cluster.Pause;
+import io.lockstep.harness.cluster.Cluster;
+import io.lockstep.harness.process.Pause;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

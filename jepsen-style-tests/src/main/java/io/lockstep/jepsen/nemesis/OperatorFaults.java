@@ -1,7 +1,7 @@
 package io.lockstep.jepsen.nemesis;
 
-import io.lockstep.jepsen.cluster.Backup;
-import io.lockstep.jepsen.cluster.Cluster;
+import io.lockstep.harness.cluster.Backup;
+import io.lockstep.harness.cluster.Cluster;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;

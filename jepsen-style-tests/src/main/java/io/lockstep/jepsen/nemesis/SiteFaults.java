@@ -1,10 +1,10 @@
 package io.lockstep.jepsen.nemesis;
 
-import io.lockstep.jepsen.client.NodeStatus;
+import io.lockstep.harness.cluster.Cluster;
+import io.lockstep.harness.cluster.NodeStatus;
+import io.lockstep.harness.network.Cable;
+import io.lockstep.harness.process.Pause;
 import io.lockstep.jepsen.client.SiteOperator;
-import io.lockstep.jepsen.cluster.Cable;
-import io.lockstep.jepsen.cluster.Cluster;
-import io.lockstep.jepsen.cluster.Pause;
 import io.lockstep.proto.site.Site;
 import io.lockstep.proto.site.SiteRecord.Role;
 import io.lockstep.proto.site.SiteStatusResponse;

@@ -2,11 +2,11 @@ package io.lockstep.jepsen.nemesis;
 
 import io.lockstep.client.KvClient;
 import io.lockstep.client.SiteStatus;
+import io.lockstep.harness.cluster.Backup;
+import io.lockstep.harness.cluster.Cluster;
+import io.lockstep.harness.cluster.Gate;
 import io.lockstep.jepsen.client.NodeClient;
 import io.lockstep.jepsen.client.SiteOperator;
-import io.lockstep.jepsen.cluster.Backup;
-import io.lockstep.jepsen.cluster.Cluster;
-import io.lockstep.jepsen.cluster.Gate;
 import io.lockstep.proto.site.Site;
 import io.lockstep.proto.site.SiteRecord.Role;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package io.lockstep.jepsen.nemesis;
 
-import io.lockstep.jepsen.cluster.Cluster;
+import io.lockstep.harness.cluster.Cluster;
 import io.lockstep.node.raft.snapshot.SnapshotFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -2,9 +2,9 @@ package io.lockstep.jepsen.nemesis;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.lockstep.jepsen.cluster.Cluster;
-import io.lockstep.jepsen.cluster.OwnThread;
-import io.lockstep.jepsen.cluster.Pause;
+import io.lockstep.harness.cluster.Cluster;
+import io.lockstep.harness.process.OwnThread;
+import io.lockstep.harness.process.Pause;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;

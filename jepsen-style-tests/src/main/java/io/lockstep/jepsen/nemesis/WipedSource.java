@@ -1,12 +1,12 @@
 package io.lockstep.jepsen.nemesis;
 
+import io.lockstep.harness.cluster.Backup;
+import io.lockstep.harness.cluster.Cluster;
+import io.lockstep.harness.cluster.Gate;
 import io.lockstep.jepsen.client.CallException;
 import io.lockstep.jepsen.client.NodeClient;
 import io.lockstep.jepsen.client.Parallel;
 import io.lockstep.jepsen.client.SiteOperator;
-import io.lockstep.jepsen.cluster.Backup;
-import io.lockstep.jepsen.cluster.Cluster;
-import io.lockstep.jepsen.cluster.Gate;
 import io.lockstep.jepsen.history.Action;
 import io.lockstep.jepsen.workload.SitesWorkload;
 import java.io.IOException;

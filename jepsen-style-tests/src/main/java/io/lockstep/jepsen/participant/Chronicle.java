@@ -2,9 +2,9 @@ package io.lockstep.jepsen.participant;
 
 import io.grpc.Channel;
 import io.grpc.ManagedChannel;
+import io.lockstep.harness.process.Pause;
 import io.lockstep.jepsen.check.EventLog;
 import io.lockstep.jepsen.check.Promotions;
-import io.lockstep.jepsen.cluster.Pause;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -15,7 +15,7 @@ import io.lockstep.api.LeaseRevokeRequest;
 import io.lockstep.api.PutRequest;
 import io.lockstep.api.RequestOp;
 import io.lockstep.api.TxnRequest;
-import io.lockstep.jepsen.cluster.Pause;
+import io.lockstep.harness.process.Pause;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

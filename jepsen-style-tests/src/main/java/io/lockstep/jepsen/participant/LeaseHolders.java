@@ -2,7 +2,7 @@ package io.lockstep.jepsen.participant;
 
 import io.grpc.Channel;
 import io.grpc.ManagedChannel;
-import io.lockstep.jepsen.cluster.Pause;
+import io.lockstep.harness.process.Pause;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

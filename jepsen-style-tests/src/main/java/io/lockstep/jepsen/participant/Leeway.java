@@ -1,7 +1,7 @@
 package io.lockstep.jepsen.participant;
 
+import io.lockstep.harness.cluster.Compaction;
 import io.lockstep.jepsen.check.EventLog;
-import io.lockstep.jepsen.history.Compaction;
 import java.util.List;
 
 /**

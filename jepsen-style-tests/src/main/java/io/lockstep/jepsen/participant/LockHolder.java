@@ -16,7 +16,7 @@ import io.lockstep.api.TxnRequest;
 import io.lockstep.api.lock.LockGrpc;
 import io.lockstep.api.lock.LockRequest;
 import io.lockstep.api.lock.UnlockRequest;
-import io.lockstep.jepsen.cluster.Pause;
+import io.lockstep.harness.process.Pause;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;

@@ -1,6 +1,6 @@
 package io.lockstep.jepsen.participant;
 
-import io.lockstep.jepsen.recipe.ManagedUsers;
+import io.lockstep.jepsen.recipe.managed.ManagedUsers;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;

@@ -4,7 +4,7 @@ import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
-import io.lockstep.jepsen.cluster.Pause;
+import io.lockstep.harness.process.Pause;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

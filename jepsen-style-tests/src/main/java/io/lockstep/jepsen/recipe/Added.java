@@ -7,8 +7,8 @@ import io.lockstep.jepsen.history.Outcome;
  *
  * @param value that no other item has
  */
-record Added(String value, long sentNanos, long answeredNanos, Outcome outcome) {
-    boolean isAnswered() {
+public record Added(String value, long sentNanos, long answeredNanos, Outcome outcome) {
+    public boolean isAnswered() {
         return outcome == Outcome.OK;
     }
 }

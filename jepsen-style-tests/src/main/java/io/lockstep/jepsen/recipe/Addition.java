@@ -11,9 +11,9 @@ import java.util.function.LongSupplier;
  * @param amount above 0; 0: it only read the counter
  * @param total what the counter answered
  */
-record Addition(long amount, long sentNanos, long answeredNanos, Outcome outcome, long total) {
+public record Addition(long amount, long sentNanos, long answeredNanos, Outcome outcome, long total) {
     /** Makes a call that returns the total. */
-    static Addition of(int amount, LongSupplier call) {
+    public static Addition of(int amount, LongSupplier call) {
         long sentNanos = System.nanoTime();
         try {
             long total = call.getAsLong();

@@ -14,12 +14,12 @@ import java.util.List;
  * line, from the total before it to the total after it. These stretches never overlap, and what lies between them belongs to
  * additions whose outcome is unknown. {@link CounterChecker} judges the totals by time, so the last read is the sum.
  */
-final class AdditionChecker {
+public final class AdditionChecker {
     private static final String NAME = "additions";
 
     private AdditionChecker() {}
 
-    static List<CheckResult> check(List<Addition> additions) {
+    public static List<CheckResult> check(List<Addition> additions) {
         return List.of(checkStretches(additions), CounterChecker.check(calls(additions)));
     }
 

@@ -6,14 +6,14 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 
 /** The threads of a run's users. One thread owns it. */
-final class Crew {
+public final class Crew {
     private final List<Thread> threads = new ArrayList<>();
     /** Written by the users' threads, read by the owner. */
     private final List<String> surprises = new CopyOnWriteArrayList<>();
 
     private volatile boolean working = true; // the owner to the users' threads
 
-    void start(Runnable user) {
+    public void start(Runnable user) {
         Thread thread = new Thread(user, "recipe-user-" + threads.size());
         thread.setDaemon(true);
         thread.setUncaughtExceptionHandler(
@@ -22,17 +22,17 @@ final class Crew {
         thread.start();
     }
 
-    boolean isWorking() {
+    public boolean isWorking() {
         return working;
     }
 
     /** Asks all users to come to an end. */
-    void stop() {
+    public void stop() {
         working = false;
     }
 
     /** Stops the users, and waits for them. Returns whether all have ended. */
-    boolean join(long deadlineNanos) {
+    public boolean join(long deadlineNanos) {
         stop();
         for (Thread thread : threads) {
             try {
@@ -46,7 +46,7 @@ final class Crew {
     }
 
     /** The exceptions of which users died. */
-    List<String> surprises() {
+    public List<String> surprises() {
         return surprises;
     }
 }

@@ -1,7 +1,7 @@
 package io.lockstep.jepsen.recipe;
 
 /** The outcome of a write that only the holder of something may make. */
-enum Fenced {
+public enum Fenced {
     DONE,
     /** It certainly did not happen, usually because the writer had lost what it held. */
     REFUSED,

@@ -15,7 +15,7 @@ import java.util.Locale;
  * @param heldNanos when the holder last found it certainly held, by its own clock
  * @param marks what it wrote on the condition that it was still held
  */
-record Hold(
+public record Hold(
         String what,
         String holder,
         int share,
@@ -24,7 +24,7 @@ record Hold(
         long acquiredNanos,
         long heldNanos,
         List<Mark> marks) {
-    static final long UNKNOWN_REVISION = 0;
+    public static final long UNKNOWN_REVISION = 0;
 
     /**
      * A fenced write.
@@ -32,14 +32,14 @@ record Hold(
      * @param value that nobody else writes
      * @param answeredNanos when its outcome was known
      */
-    record Mark(String value, Fenced outcome, long answeredNanos) {}
+    public record Mark(String value, Fenced outcome, long answeredNanos) {}
 
-    Hold {
+    public Hold {
         marks = List.copyOf(marks);
     }
 
     /** The key of all marks for the same lock or semaphore. */
-    static String marksOf(String what) {
+    public static String marksOf(String what) {
         return what + ".marks";
     }
 

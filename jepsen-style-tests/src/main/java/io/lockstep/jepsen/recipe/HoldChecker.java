@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
  *   <li>By time, a hold lasts as long as its holder finds it held by its own clock.
  * </ul>
  */
-final class HoldChecker {
+public final class HoldChecker {
     private static final String NAME = "holds";
 
     private final Findings findings = new Findings();
@@ -32,7 +32,7 @@ final class HoldChecker {
     }
 
     /** @param driftNanos how much earlier than its holder thinks a lease may end, since clocks differ */
-    static CheckResult check(List<Hold> holds, EventLog log, long driftNanos) {
+    public static CheckResult check(List<Hold> holds, EventLog log, long driftNanos) {
         HoldChecker checker = new HoldChecker(log, driftNanos);
         Map<String, List<Hold>> byName = new TreeMap<>();
         holds.forEach(hold ->

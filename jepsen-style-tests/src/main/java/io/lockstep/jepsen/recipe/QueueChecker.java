@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
  * Judges a queue that is emptied in the end. Each item is finished exactly once, which the log shows; nobody gets an item while
  * another one certainly has it; and of two items that were added one after the other, the first is taken first.
  */
-final class QueueChecker {
+public final class QueueChecker {
     private static final String NAME = "queue";
 
     private final Findings findings = new Findings();
@@ -63,7 +63,7 @@ final class QueueChecker {
     }
 
     /** The values below a key prefix, by the rest of the key: what each end of an item leaves. */
-    static Map<String, List<String>> finished(EventLog log, String prefix) {
+    public static Map<String, List<String>> finished(EventLog log, String prefix) {
         Map<String, List<String>> takers = new HashMap<>();
         for (EventLog.Change change : log.changes()) {
             if (change.key().startsWith(prefix) && change.after() != null) {

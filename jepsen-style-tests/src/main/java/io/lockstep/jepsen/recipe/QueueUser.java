@@ -16,8 +16,8 @@ import java.util.Optional;
  * Adds items to a queue and takes as many. The end of each leaves a key, in the same transaction. It sometimes dies before it
  * has finished an item, or loses its lease without knowing and tries to finish the item all the same. One thread.
  */
-final class QueueUser implements Runnable {
-    static final String FINISHED = "finished/";
+public final class QueueUser implements Runnable {
+    public static final String FINISHED = "finished/";
 
     private static final String NAME = "work";
     private static final int MAX_ITEMS = 3;

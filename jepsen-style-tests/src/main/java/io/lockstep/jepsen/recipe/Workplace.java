@@ -5,7 +5,7 @@ import io.lockstep.client.Keyspace;
 import io.lockstep.client.KvClient;
 import io.lockstep.client.Lease;
 import io.lockstep.client.UnknownOutcome;
-import io.lockstep.jepsen.cluster.Pause;
+import io.lockstep.harness.process.Pause;
 import io.lockstep.jepsen.history.Outcome;
 import java.time.Duration;
 import java.util.SplittableRandom;
@@ -18,17 +18,17 @@ import java.util.function.BooleanSupplier;
  * @param name of the user: no other one has it
  * @param goOn false: the user comes to an end
  */
-record Workplace(
+public record Workplace(
         KvClient client, Keyspace keys, String prefix, String name, BooleanSupplier goOn, SplittableRandom random) {
-    static final Duration TTL = Duration.ofSeconds(3);
+    public static final Duration TTL = Duration.ofSeconds(3);
     /** How long a user waits for others. */
-    static final Duration PATIENCE = Duration.ofSeconds(4);
+    public static final Duration PATIENCE = Duration.ofSeconds(4);
 
     private static final int RETRY_MILLIS = 200;
     private static final int MAX_END_ATTEMPTS = 300;
 
     /** Repeats a task until the user comes to an end. One that fails before it has anything to tell is started again. */
-    void repeat(Runnable task) {
+    public void repeat(Runnable task) {
         while (goOn.getAsBoolean()) {
             try {
                 task.run();
@@ -38,15 +38,15 @@ record Workplace(
         }
     }
 
-    static Outcome outcomeOf(ClientException failure) {
+    public static Outcome outcomeOf(ClientException failure) {
         return failure instanceof UnknownOutcome ? Outcome.UNKNOWN : Outcome.FAIL;
     }
 
-    boolean oneIn(int many) {
+    public boolean oneIn(int many) {
         return random.nextInt(many) == 0;
     }
 
-    void pauseUpTo(int millis) {
+    public void pauseUpTo(int millis) {
         Pause.millis(random.nextInt(millis));
     }
 

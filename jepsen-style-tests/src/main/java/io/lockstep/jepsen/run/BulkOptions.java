@@ -1,6 +1,6 @@
 package io.lockstep.jepsen.run;
 
-import io.lockstep.jepsen.cluster.ServerKind;
+import io.lockstep.harness.server.ServerKind;
 import java.nio.file.Path;
 
 /**

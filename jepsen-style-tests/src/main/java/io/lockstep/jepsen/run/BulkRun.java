@@ -1,8 +1,8 @@
 package io.lockstep.jepsen.run;
 
 import io.grpc.StatusRuntimeException;
+import io.lockstep.harness.cluster.Cluster;
 import io.lockstep.jepsen.client.BulkClient;
-import io.lockstep.jepsen.cluster.Cluster;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

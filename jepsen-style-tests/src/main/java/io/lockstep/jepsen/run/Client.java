@@ -1,9 +1,9 @@
 package io.lockstep.jepsen.run;
 
+import io.lockstep.harness.process.Pause;
 import io.lockstep.jepsen.client.CallException;
 import io.lockstep.jepsen.client.Caller;
 import io.lockstep.jepsen.client.NodeClient;
-import io.lockstep.jepsen.cluster.Pause;
 import io.lockstep.jepsen.history.Action;
 import io.lockstep.jepsen.history.Consistency;
 import io.lockstep.jepsen.history.Operation;

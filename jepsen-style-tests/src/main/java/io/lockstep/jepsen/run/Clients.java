@@ -1,9 +1,9 @@
 package io.lockstep.jepsen.run;
 
+import io.lockstep.harness.cluster.Cluster;
 import io.lockstep.jepsen.client.JetcdCaller;
 import io.lockstep.jepsen.client.KvClientCaller;
 import io.lockstep.jepsen.client.SessionToken;
-import io.lockstep.jepsen.cluster.Cluster;
 import io.lockstep.jepsen.history.Recorder;
 import io.lockstep.jepsen.workload.Workload;
 import java.util.ArrayList;

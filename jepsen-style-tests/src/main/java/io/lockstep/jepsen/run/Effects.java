@@ -1,9 +1,9 @@
 package io.lockstep.jepsen.run;
 
+import io.lockstep.harness.cluster.Cluster;
 import io.lockstep.jepsen.check.AckChecker;
 import io.lockstep.jepsen.check.CheckResult;
 import io.lockstep.jepsen.check.Verdict;
-import io.lockstep.jepsen.cluster.Cluster;
 import io.lockstep.jepsen.history.Answer;
 import io.lockstep.jepsen.history.Consistency;
 import io.lockstep.jepsen.history.Operation;

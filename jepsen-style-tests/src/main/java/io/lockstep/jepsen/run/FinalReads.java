@@ -1,7 +1,7 @@
 package io.lockstep.jepsen.run;
 
+import io.lockstep.harness.cluster.Cluster;
 import io.lockstep.jepsen.client.NodeClient;
-import io.lockstep.jepsen.cluster.Cluster;
 import io.lockstep.jepsen.history.Action;
 import io.lockstep.jepsen.history.Outcome;
 import io.lockstep.jepsen.history.Recorder;

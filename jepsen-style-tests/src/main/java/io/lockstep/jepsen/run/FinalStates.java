@@ -1,13 +1,13 @@
 package io.lockstep.jepsen.run;
 
+import io.lockstep.harness.cluster.Cluster;
+import io.lockstep.harness.cluster.NodeStatus;
+import io.lockstep.harness.process.Pause;
 import io.lockstep.jepsen.check.Convergence;
 import io.lockstep.jepsen.check.EventLog;
 import io.lockstep.jepsen.client.LogReader;
 import io.lockstep.jepsen.client.NodeClient;
-import io.lockstep.jepsen.client.NodeStatus;
 import io.lockstep.jepsen.client.Parallel;
-import io.lockstep.jepsen.cluster.Cluster;
-import io.lockstep.jepsen.cluster.Pause;
 import io.lockstep.jepsen.nemesis.Nemesis;
 import io.lockstep.jepsen.participant.Chronicle;
 import java.time.Duration;

@@ -1,8 +1,8 @@
 package io.lockstep.jepsen.run;
 
-import io.lockstep.jepsen.client.NodeStatus;
-import io.lockstep.jepsen.cluster.Cluster;
-import io.lockstep.jepsen.cluster.Pause;
+import io.lockstep.harness.cluster.Cluster;
+import io.lockstep.harness.cluster.NodeStatus;
+import io.lockstep.harness.process.Pause;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.lockstep.jepsen.run;
 
+import io.lockstep.harness.cluster.Cluster;
 import io.lockstep.jepsen.client.Parallel;
-import io.lockstep.jepsen.cluster.Cluster;
 import io.lockstep.jepsen.nemesis.FaultKind;
 import io.lockstep.jepsen.nemesis.Nemesis;
 import io.lockstep.jepsen.participant.LeaseHolders;

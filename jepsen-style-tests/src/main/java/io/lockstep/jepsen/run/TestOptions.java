@@ -1,9 +1,9 @@
 package io.lockstep.jepsen.run;
 
+import io.lockstep.harness.process.Gear;
+import io.lockstep.harness.process.UserNamespace;
+import io.lockstep.harness.server.ServerKind;
 import io.lockstep.jepsen.client.Driver;
-import io.lockstep.jepsen.cluster.Gear;
-import io.lockstep.jepsen.cluster.ServerKind;
-import io.lockstep.jepsen.cluster.UserNamespace;
 import io.lockstep.jepsen.nemesis.FaultKind;
 import io.lockstep.jepsen.workload.Workloads;
 import java.nio.file.Path;

@@ -1,5 +1,9 @@
 package io.lockstep.jepsen.run;
 
+import io.lockstep.harness.cluster.Cluster;
+import io.lockstep.harness.cluster.Life;
+import io.lockstep.harness.process.Gear;
+import io.lockstep.harness.process.KeptFiles;
 import io.lockstep.jepsen.check.CheckResult;
 import io.lockstep.jepsen.check.Convergence;
 import io.lockstep.jepsen.check.EventLog;
@@ -7,10 +11,6 @@ import io.lockstep.jepsen.check.Evidence;
 import io.lockstep.jepsen.check.Promotions;
 import io.lockstep.jepsen.check.StalenessChecker;
 import io.lockstep.jepsen.check.Verdict;
-import io.lockstep.jepsen.cluster.Cluster;
-import io.lockstep.jepsen.cluster.Gear;
-import io.lockstep.jepsen.cluster.KeptFiles;
-import io.lockstep.jepsen.history.Life;
 import io.lockstep.jepsen.history.Operation;
 import io.lockstep.jepsen.history.Outcome;
 import io.lockstep.jepsen.history.Recorder;

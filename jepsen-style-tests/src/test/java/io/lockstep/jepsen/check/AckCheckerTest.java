@@ -2,12 +2,12 @@ package io.lockstep.jepsen.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lockstep.harness.cluster.Life;
 import io.lockstep.jepsen.history.Ack;
 import io.lockstep.jepsen.history.Action;
 import io.lockstep.jepsen.history.Answer;
 import io.lockstep.jepsen.history.Answer.Acknowledged;
 import io.lockstep.jepsen.history.Consistency;
-import io.lockstep.jepsen.history.Life;
 import io.lockstep.jepsen.history.Operation;
 import io.lockstep.jepsen.history.Outcome;
 import io.lockstep.jepsen.history.Version;

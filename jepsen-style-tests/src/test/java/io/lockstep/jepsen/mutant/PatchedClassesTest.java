@@ -3,7 +3,7 @@ package io.lockstep.jepsen.mutant;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
-import io.lockstep.jepsen.cluster.LockstepServer;
+import io.lockstep.harness.server.LockstepServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,8 +3,8 @@ package io.lockstep.jepsen.participant;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.lockstep.harness.cluster.Compaction;
 import io.lockstep.jepsen.check.EventLog;
-import io.lockstep.jepsen.history.Compaction;
 import io.lockstep.jepsen.history.Version;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -2,11 +2,11 @@ package io.lockstep.jepsen.participant;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lockstep.harness.cluster.Compaction;
 import io.lockstep.jepsen.check.CheckResult;
 import io.lockstep.jepsen.check.EventLog;
 import io.lockstep.jepsen.check.EventLog.Change;
 import io.lockstep.jepsen.check.Verdict;
-import io.lockstep.jepsen.history.Compaction;
 import io.lockstep.jepsen.history.Version;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,11 +1,11 @@
 package io.lockstep.jepsen.run;
 
+import io.lockstep.harness.cluster.Cluster;
+import io.lockstep.harness.process.RunFolder;
+import io.lockstep.harness.process.ServerProcess;
+import io.lockstep.harness.server.LockstepServer;
+import io.lockstep.harness.server.ServerKind;
 import io.lockstep.jepsen.client.NodeClient;
-import io.lockstep.jepsen.cluster.Cluster;
-import io.lockstep.jepsen.cluster.LockstepServer;
-import io.lockstep.jepsen.cluster.RunFolder;
-import io.lockstep.jepsen.cluster.ServerKind;
-import io.lockstep.jepsen.cluster.ServerProcess;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -3,12 +3,12 @@ package io.lockstep.jepsen.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.lockstep.harness.cluster.Life;
 import io.lockstep.jepsen.check.EventLog;
 import io.lockstep.jepsen.history.Ack;
 import io.lockstep.jepsen.history.Action;
 import io.lockstep.jepsen.history.Answer;
 import io.lockstep.jepsen.history.Consistency;
-import io.lockstep.jepsen.history.Life;
 import io.lockstep.jepsen.history.Operation;
 import io.lockstep.jepsen.history.Outcome;
 import io.lockstep.jepsen.history.Version;

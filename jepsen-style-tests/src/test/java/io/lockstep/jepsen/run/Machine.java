@@ -1,6 +1,6 @@
 package io.lockstep.jepsen.run;
 
-import io.lockstep.jepsen.cluster.Capability;
+import io.lockstep.harness.cluster.Capability;
 import java.util.List;
 import org.junit.jupiter.api.Assumptions;
 

@@ -6,15 +6,15 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.google.protobuf.ByteString;
 import io.lockstep.client.KvClient;
+import io.lockstep.harness.cluster.NodeStatus;
+import io.lockstep.harness.process.Pause;
 import io.lockstep.jepsen.check.Certificate;
 import io.lockstep.jepsen.check.CheckResult;
 import io.lockstep.jepsen.check.Evidence;
 import io.lockstep.jepsen.check.Verdict;
 import io.lockstep.jepsen.client.LogReader;
 import io.lockstep.jepsen.client.NodeClient;
-import io.lockstep.jepsen.client.NodeStatus;
 import io.lockstep.jepsen.client.Operator;
-import io.lockstep.jepsen.cluster.Pause;
 import io.lockstep.jepsen.history.Operation;
 import io.lockstep.jepsen.history.Recorder;
 import io.lockstep.jepsen.workload.Workload;

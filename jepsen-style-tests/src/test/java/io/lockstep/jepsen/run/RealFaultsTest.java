@@ -2,11 +2,11 @@ package io.lockstep.jepsen.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lockstep.harness.cluster.Capability;
+import io.lockstep.harness.server.EtcdServer;
+import io.lockstep.harness.server.LockstepServer;
+import io.lockstep.harness.server.ServerKind;
 import io.lockstep.jepsen.client.Driver;
-import io.lockstep.jepsen.cluster.Capability;
-import io.lockstep.jepsen.cluster.EtcdServer;
-import io.lockstep.jepsen.cluster.LockstepServer;
-import io.lockstep.jepsen.cluster.ServerKind;
 import io.lockstep.jepsen.matrix.Cell;
 import io.lockstep.jepsen.matrix.Matrix;
 import io.lockstep.jepsen.nemesis.FaultRecord;

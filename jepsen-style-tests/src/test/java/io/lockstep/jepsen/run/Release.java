@@ -1,6 +1,6 @@
 package io.lockstep.jepsen.run;
 
-import io.lockstep.jepsen.cluster.LockstepServer;
+import io.lockstep.harness.server.LockstepServer;
 import java.io.File;
 import java.io.IOException;
 import java.net.URL;

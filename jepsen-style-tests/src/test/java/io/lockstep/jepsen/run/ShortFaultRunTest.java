@@ -2,9 +2,9 @@ package io.lockstep.jepsen.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lockstep.harness.server.LockstepServer;
 import io.lockstep.jepsen.check.Verdict;
 import io.lockstep.jepsen.client.Driver;
-import io.lockstep.jepsen.cluster.LockstepServer;
 import io.lockstep.jepsen.nemesis.FaultKind;
 import io.lockstep.jepsen.nemesis.FaultRecord;
 import java.io.IOException;

@@ -2,8 +2,8 @@ package io.lockstep.jepsen.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lockstep.jepsen.cluster.Capability;
-import io.lockstep.jepsen.cluster.LockstepServer;
+import io.lockstep.harness.cluster.Capability;
+import io.lockstep.harness.server.LockstepServer;
 import io.lockstep.jepsen.matrix.Cell;
 import io.lockstep.jepsen.matrix.Matrix;
 import io.lockstep.jepsen.matrix.MatrixRun;

@@ -2,8 +2,8 @@ package io.lockstep.jepsen.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lockstep.harness.server.LockstepServer;
 import io.lockstep.jepsen.client.Driver;
-import io.lockstep.jepsen.cluster.LockstepServer;
 import io.lockstep.jepsen.nemesis.FaultKind;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,0 +1,83 @@
+package io.lockstep.harness.cluster;
+
+import io.lockstep.client.Endpoint;
+import io.lockstep.client.KvClient;
+import io.lockstep.node.Restore;
+import io.lockstep.node.StoppedMember;
+import io.lockstep.node.backup.BackupReader;
+import io.lockstep.node.config.HostPort;
+import io.lockstep.proto.backup.BackupManifest;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/**
+ * A node's backup, in the folder of its cluster's run until the next one replaces it. It is saved and restored in this JVM, by the code
+ * of {@code kv snapshot}.
+ */
+public record Backup(int node, Path file, BackupManifest manifest) {
+    /** Some entries change no revision, such as the grant of a lease. */
+    private static final Comparator<Backup> NEWEST =
+            Comparator.comparingLong(Backup::revision).thenComparingLong(backup -> backup.manifest.getAppliedIndex());
+
+    /** Saves the data directory of each node, all of which are down, and returns the backup with the highest revision. */
+    public static Backup newestOfStopped(Cluster cluster) throws IOException {
+        List<Backup> backups = new ArrayList<>();
+        for (int node : cluster.nodes()) {
+            Path file = fileOf(cluster, node);
+            try (StoppedMember member = StoppedMember.read(
+                            cluster.data(node), cluster.folder().path());
+                    OutputStream out = Files.newOutputStream(file)) {
+                member.writeTo(out);
+            }
+            backups.add(checked(node, file));
+        }
+        return Collections.max(backups, NEWEST);
+    }
+
+    public static Backup ofRunning(Cluster cluster, int node) throws IOException {
+        Path file = fileOf(cluster, node);
+        try (KvClient client =
+                        KvClient.builder().endpoints(cluster.clientTarget(node)).build();
+                OutputStream out = Files.newOutputStream(file)) {
+            client.maintenance().snapshot(Endpoint.parse(cluster.clientTarget(node)), out, remaining -> {});
+        }
+        return checked(node, file);
+    }
+
+    private static Path fileOf(Cluster cluster, int node) {
+        return cluster.folder().path().resolve(cluster.name(node) + ".db");
+    }
+
+    private static Backup checked(int node, Path file) throws IOException {
+        return new Backup(node, file, BackupReader.check(file, false).manifest());
+    }
+
+    public long revision() {
+        return manifest.getRevision();
+    }
+
+    /**
+     * Replaces the data of each node, all of which are down.
+     *
+     * @param source the client URLs of the site to follow; empty if the cluster is to lead
+     */
+    public void restore(Cluster cluster, List<String> source) throws IOException {
+        Map<String, HostPort> members = cluster.nodes().stream()
+                .collect(Collectors.toMap(cluster::name, each -> HostPort.parse("peer", cluster.peerUrl(each))));
+        List<HostPort> followed =
+                source.stream().map(url -> HostPort.parse("follow", url)).toList();
+        String token = "restored-" + System.nanoTime();
+        for (int each : cluster.nodes()) {
+            cluster.empty(each);
+            new Restore(cluster.name(each), cluster.data(each), members, token, 0, false, false, followed).from(file);
+        }
+    }
+}

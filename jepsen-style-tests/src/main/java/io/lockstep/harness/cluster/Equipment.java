@@ -1,0 +1,102 @@
+package io.lockstep.harness.cluster;
+
+import io.lockstep.harness.disk.Disk;
+import io.lockstep.harness.disk.FolderDisk;
+import io.lockstep.harness.disk.LoopDisk;
+import io.lockstep.harness.disk.Syncs;
+import io.lockstep.harness.network.Links;
+import io.lockstep.harness.process.Gear;
+import io.lockstep.harness.process.Preload;
+import io.lockstep.harness.process.RunFolder;
+import io.lockstep.harness.process.UserNamespace;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** What this cluster's members are started with, so that some faults are possible: the parts of its {@link Gear}. */
+public final class Equipment {
+    private final Set<Gear> gear;
+    private final RunFolder run;
+    private @Nullable Links links;
+    private @Nullable Clocks clocks;
+    private @Nullable Syncs syncs;
+
+    Equipment(Set<Gear> gear, RunFolder run) {
+        this.gear = gear;
+        this.run = run;
+    }
+
+    /** Before the first member starts, on hosts that are up. */
+    void install(int nodes) throws IOException {
+        if (gear.contains(Gear.LINKS)) {
+            links = new Links(run);
+            for (int node = 1; node <= nodes; node++) {
+                links.insert(node);
+            }
+        }
+        clocks = gear.contains(Gear.CLOCKS) ? new Clocks(run.path()) : null;
+        syncs = gear.contains(Gear.SYNCS) ? new Syncs(run.path()) : null;
+    }
+
+    /** @throws IOException if nobody can have this gear on this machine, or not without root */
+    static void require(Set<Gear> gear) throws IOException {
+        if (gear.contains(Gear.DISKS) && !UserNamespace.suffix().isEmpty()) {
+            throw new IOException("faults of disks need root: nobody else can mount them");
+        }
+        if (gear.containsAll(Set.of(Gear.STANDBY, Gear.RELAYS))) {
+            throw new IOException("two sites need hosts, and nobody may build them here: run it as root");
+        }
+        if (gear.containsAll(Set.of(Gear.LINKS, Gear.RELAYS))) {
+            throw new IOException("faults of packets need hosts, and nobody may build them here: run it as root");
+        }
+    }
+
+    /** A new disk for a member. */
+    Disk disk(String member) throws IOException {
+        Disk disk = gear.contains(Gear.DISKS)
+                ? new LoopDisk(run.path(), member)
+                : new FolderDisk(run.path().resolve(member));
+        disk.create();
+        return disk;
+    }
+
+    /** What a member needs in its environment. */
+    Map<String, String> environment(String member) throws IOException {
+        Map<String, String> environment = new HashMap<>();
+        if (gear.contains(Gear.STEP_STOPS)) {
+            environment.put("JDK_JAVA_OPTIONS", "-D" + StepStops.PROPERTY + "=" + StepStops.fileOf(run.path(), member));
+        }
+        List<Preload> libraries = new ArrayList<>();
+        if (clocks != null) {
+            libraries.add(clocks.library());
+        }
+        if (syncs != null) {
+            libraries.add(syncs.library());
+        }
+        environment.putAll(Preload.environment(libraries, member));
+        return environment;
+    }
+
+    public Links links() {
+        return had(links, Gear.LINKS);
+    }
+
+    public Clocks clocks() {
+        return had(clocks, Gear.CLOCKS);
+    }
+
+    public Syncs syncs() {
+        return had(syncs, Gear.SYNCS);
+    }
+
+    static <T> T had(@Nullable T part, Gear gear) {
+        if (part == null) {
+            throw new IllegalStateException("this cluster was started without " + gear);
+        }
+        return part;
+    }
+}

@@ -1,0 +1,60 @@
+package io.lockstep.harness.cluster;
+
+import io.lockstep.harness.disk.LoopDisk;
+import io.lockstep.harness.process.Gear;
+import io.lockstep.harness.process.RunFolder;
+import io.lockstep.harness.process.UserNamespace;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+
+/** File systems for members that a measurement starts by itself. They can hang for any program, also one written in Go. */
+public final class FreezableDisks implements AutoCloseable {
+    private final RunFolder run;
+    private final List<LoopDisk> disks = new ArrayList<>();
+
+    private FreezableDisks(RunFolder run) {
+        this.run = run;
+    }
+
+    /** @throws IOException with a line that says what this machine lacks */
+    public static FreezableDisks create(int count) throws IOException {
+        if (!UserNamespace.isRoot()) {
+            throw new IOException("a disk that hangs needs root: nobody else can mount one");
+        }
+        Cluster.requireTools(Set.of(Gear.DISKS));
+        FreezableDisks created = new FreezableDisks(RunFolder.claim());
+        try {
+            for (int number = 1; number <= count; number++) {
+                LoopDisk disk = new LoopDisk(created.run.path(), "n" + number);
+                disk.create();
+                created.disks.add(disk);
+            }
+            return created;
+        } catch (IOException | RuntimeException e) {
+            created.close();
+            throw e;
+        }
+    }
+
+    /** A folder on each disk, which does not exist yet. */
+    public List<Path> dataFolders() {
+        return disks.stream().map(LoopDisk::dataFolder).toList();
+    }
+
+    /** Every write to this disk, counted from 0, waits from now on. A process that waits for it can't even be killed. */
+    public void freeze(int disk) {
+        disks.get(disk).hang();
+    }
+
+    public void thaw(int disk) throws IOException {
+        disks.get(disk).thaw();
+    }
+
+    @Override
+    public void close() throws IOException {
+        run.remove();
+    }
+}

@@ -1,0 +1,234 @@
+package io.lockstep.harness.cluster;
+
+import io.lockstep.harness.disk.Disk;
+import io.lockstep.harness.process.Pause;
+import io.lockstep.harness.process.ProcessUsage;
+import io.lockstep.harness.process.ServerProcess;
+import io.lockstep.harness.process.Shell;
+import io.lockstep.harness.server.ServerKind;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One member under test: its server process, which is killed, paused and started many times in a run.
+ *
+ * <p>The lock orders the nemesis thread, the runner and the JVM's shutdown hook. The state of the process can be read without it.
+ */
+final class Member {
+    private static final Duration SIGNAL_EFFECT = Duration.ofSeconds(5);
+    /** A clean stop: the server writes what is left, and a leader hands over. */
+    private static final Duration STOP = Duration.ofSeconds(30);
+
+    private final ServerKind.Address address;
+    private final List<String> hostPrefix;
+    private final Map<String, String> environment;
+    private final Path log;
+    final Disk disk;
+
+    private List<String> command;
+    private volatile @Nullable ServerProcess server;
+    private boolean expectedDown = true;
+    private final List<String> surprises = new ArrayList<>();
+    private final List<Life> lives = new ArrayList<>();
+
+    /**
+     * What runs on a member.
+     *
+     * @param hostPrefix comes before a command to run it on the member's host
+     * @param environment in addition to ours
+     */
+    record Program(List<String> hostPrefix, List<String> command, Map<String, String> environment) {
+        Program {
+            hostPrefix = List.copyOf(hostPrefix);
+            command = List.copyOf(command);
+            environment = Map.copyOf(environment);
+        }
+    }
+
+    Member(ServerKind.Address address, Program program, Path log, Disk disk) {
+        this.address = address;
+        this.hostPrefix = program.hostPrefix();
+        this.command = program.command();
+        this.environment = program.environment();
+        this.log = log;
+        this.disk = disk;
+    }
+
+    ServerKind.Address address() {
+        return address;
+    }
+
+    Path log() {
+        return log;
+    }
+
+    /** Replaces the server's command from the next start on. */
+    synchronized void setCommand(List<String> next) {
+        command = List.copyOf(next);
+    }
+
+    /** Starts the process if it does not run. */
+    void start() throws IOException {
+        start(Map.of());
+    }
+
+    /** The same with other values for some flags, this time only. */
+    synchronized void start(Map<String, String> settings) throws IOException {
+        if (isAlive()) {
+            return;
+        }
+        noteSurprise();
+        List<String> full = new ArrayList<>(hostPrefix);
+        full.addAll(commandWith(settings));
+        ProcessBuilder builder = Shell.process(full);
+        builder.environment().remove("JAVA_TOOL_OPTIONS");
+        builder.environment().putAll(environment);
+        lives.add(Life.since(System.nanoTime()));
+        server = ServerProcess.start(builder, log);
+        expectedDown = false;
+    }
+
+    private List<String> commandWith(Map<String, String> settings) {
+        List<String> changed = new ArrayList<>(command);
+        settings.forEach((flag, value) -> {
+            int at = changed.indexOf(flag);
+            if (at < 0) {
+                changed.add(flag + "=" + value);
+            } else {
+                changed.set(at + 1, value);
+            }
+        });
+        return changed;
+    }
+
+    /** Sends SIGTERM, and waits for the end. Returns false if the process did not run, or does not end. */
+    synchronized boolean stop() {
+        return end(ProcessHandle::destroy, running -> running.stop(STOP));
+    }
+
+    /** Sends SIGKILL, and waits for the end. Returns false if the process did not run, or does not end. */
+    synchronized boolean kill() {
+        return end(ProcessHandle::destroyForcibly, ServerProcess::kill);
+    }
+
+    private boolean end(Consumer<ProcessHandle> signal, Predicate<ServerProcess> way) {
+        if (server == null || !server.isAlive()) {
+            return false;
+        }
+        expectedDown = true;
+        server.handle().descendants().forEach(signal); // a launcher may not replace itself by the server
+        return way.test(server);
+    }
+
+    /** If the process ends before its next start, that is no surprise. */
+    synchronized void excuse() {
+        noteSurprise();
+        expectedDown = true;
+    }
+
+    private void noteSurprise() {
+        if (server != null && !server.isAlive() && !expectedDown) {
+            surprises.add(address.name() + " ended by itself with code " + server.exitCode());
+        }
+    }
+
+    /** Ends of the process that nobody asked for. */
+    synchronized List<String> surprises() {
+        noteSurprise();
+        expectedDown |= server != null && !server.isAlive();
+        return List.copyOf(surprises);
+    }
+
+    boolean isAlive() {
+        return pid() != 0;
+    }
+
+    /** 0 if the process does not run. */
+    long pid() {
+        ServerProcess started = server;
+        return started != null && started.isAlive() ? started.handle().pid() : 0;
+    }
+
+    /** Of the process itself, without its children. */
+    ProcessUsage usage() {
+        ServerProcess started = server;
+        return started == null ? ProcessUsage.NONE : ProcessUsage.of(started.handle());
+    }
+
+    /** Its processes, one after the other, by the harness' clock; each from just before it was started. */
+    synchronized List<Life> lives() {
+        return List.copyOf(lives);
+    }
+
+    /** Notes that the member is being removed from the cluster, or may be, since this time. */
+    synchronized void leave(long sinceNanos) {
+        if (!lives.isEmpty()) {
+            Life last = lives.remove(lives.size() - 1);
+            lives.add(new Life(last.startedNanos(), Math.min(last.removedNanos(), sinceNanos)));
+        }
+    }
+
+    /** For the checkers a new life begins, although the process is the same. */
+    synchronized void hasJoined() {
+        lives.add(Life.since(System.nanoTime()));
+    }
+
+    /** Sends SIGSTOP, and waits until the kernel shows the process as stopped. */
+    synchronized boolean pause() {
+        return isAlive() && signal("STOP") && awaitStopped(true);
+    }
+
+    /** Sends SIGCONT, and waits until the process runs. */
+    synchronized boolean resume() {
+        return isAlive() && signal("CONT") && awaitStopped(false);
+    }
+
+    /** Of the process and its children. */
+    synchronized List<Long> pids() {
+        return Stream.ofNullable(server)
+                .flatMap(started -> Stream.concat(
+                        Stream.of(started.handle()), started.handle().descendants()))
+                .map(ProcessHandle::pid)
+                .toList();
+    }
+
+    private boolean signal(String name) {
+        // The shell's own kill: the program of that name is not installed everywhere.
+        List<String> signal = new ArrayList<>(List.of("sh", "-c", "kill -" + name + " \"$@\"", "kill"));
+        pids().forEach(pid -> signal.add(String.valueOf(pid)));
+        return Shell.attempt(signal.toArray(String[]::new)).ok();
+    }
+
+    private boolean awaitStopped(boolean stopped) {
+        long deadline = System.nanoTime() + SIGNAL_EFFECT.toNanos();
+        while (isStopped() != stopped) {
+            if (System.nanoTime() - deadline > 0) {
+                return false;
+            }
+            Pause.millis(5);
+        }
+        return true;
+    }
+
+    boolean isStopped() {
+        long pid = pid();
+        if (pid == 0) {
+            return false;
+        }
+        try {
+            String stat = Files.readString(Path.of("/proc/" + pid + "/stat"));
+            return stat.charAt(stat.lastIndexOf(')') + 2) == 'T';
+        } catch (IOException e) {
+            return false; // it has ended
+        }
+    }
+}

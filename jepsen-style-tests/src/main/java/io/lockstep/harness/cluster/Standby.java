@@ -1,0 +1,85 @@
+package io.lockstep.harness.cluster;
+
+import io.grpc.StatusRuntimeException;
+import io.lockstep.harness.network.Cable;
+import io.lockstep.harness.process.Pause;
+import io.lockstep.jepsen.history.Promotion;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+/** A second cluster that follows the first one, revision by revision, and the cable between the two. */
+public final class Standby implements AutoCloseable {
+    private static final int NODES = 3;
+    private static final String LOGS = "standby";
+    private static final int RETRY_MILLIS = 200;
+
+    private final Cluster source;
+    private final Cluster cluster;
+    private final Cable cable;
+    /** Written by the nemesis thread, read by others. */
+    private final List<Promotion> promotions = new CopyOnWriteArrayList<>();
+
+    private Standby(Cluster source, Cluster cluster, Cable cable) {
+        this.source = source;
+        this.cluster = cluster;
+        this.cable = cable;
+    }
+
+    /** @param source whose hosts are up */
+    static Standby start(Cluster source, Cluster.Spec spec) throws IOException {
+        Cluster cluster = Cluster.start(
+                new Cluster.Spec(spec.kind(), NODES, spec.logFolder().resolve(LOGS), Set.of()));
+        try {
+            return new Standby(
+                    source, cluster, Cable.between(source.folder(), source.size(), cluster.folder(), cluster.size()));
+        } catch (IOException | RuntimeException e) {
+            cluster.close();
+            throw e;
+        }
+    }
+
+    /** Its members. */
+    public Cluster cluster() {
+        return cluster;
+    }
+
+    public Cable cable() {
+        return cable;
+    }
+
+    /** Has it follow the first cluster, and waits until it has caught up. Returns what is missing, or an empty text. */
+    String follow(Duration patience) {
+        String missing = cluster.health().awaitReady(patience);
+        long deadline = System.nanoTime() + patience.toNanos();
+        while (missing.isEmpty()) {
+            try (var operator = cluster.siteOperator()) {
+                operator.follow(source.urls(), false);
+                return cluster.health().awaitReads(patience);
+            } catch (StatusRuntimeException e) {
+                boolean ended = cluster.nodes().stream().noneMatch(cluster::isAlive);
+                if (ended || System.nanoTime() - deadline > 0) {
+                    return "the standby does not follow: " + e.getMessage();
+                }
+                Pause.millis(RETRY_MILLIS);
+            }
+        }
+        return missing;
+    }
+
+    /** Notes a promotion that is over. */
+    public void promoted(Promotion promotion) {
+        promotions.add(promotion);
+    }
+
+    public List<Promotion> promotions() {
+        return List.copyOf(promotions);
+    }
+
+    @Override
+    public void close() {
+        cluster.close();
+    }
+}

@@ -1,0 +1,193 @@
+package io.lockstep.harness.network;
+
+import io.lockstep.harness.process.Pause;
+import io.lockstep.harness.process.RunFolder;
+import io.lockstep.harness.process.Shell;
+import java.io.File;
+import java.io.IOException;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.SocketChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * What happens to packets on the way between a node and the switch, both ways. The kernel here can't delay or damage them, so
+ * they go through a program that can: wirefilter of VDE, one for each node, with a virtual interface on either side.
+ */
+public final class Links {
+    private static final int PINGS = 80;
+    /** Damage is so rare that it takes more to see some. */
+    private static final int PINGS_FOR_DAMAGE = 300;
+
+    private static final long READY_MILLIS = 5_000;
+    private static final Pattern SEQUENCE = Pattern.compile("icmp_seq=(\\d+) ");
+    private static final Pattern MEAN = Pattern.compile("= [\\d.]+/([\\d.]+)/");
+
+    /** What can be the matter with a link. */
+    public enum Trouble {
+        DELAY("delay 40+15"),
+        LOSS("loss 12"),
+        DUPLICATION("dup 20"),
+        REORDERING("fifo 0", "delay 6+6"),
+        /**
+         * Some bits in a million bytes are turned over. Two in one packet can leave its TCP checksum right, and clients have no other: more
+         * noise, and they are told what no member has said.
+         */
+        CORRUPTION("noise 30");
+
+        private final List<String> commands;
+
+        Trouble(String... commands) {
+            this.commands = List.of(commands);
+        }
+    }
+
+    private static final List<String> WELL = List.of("delay 0", "loss 0", "dup 0", "noise 0", "fifo 1");
+
+    private final RunFolder run;
+
+    public Links(RunFolder run) {
+        this.run = run;
+    }
+
+    /** Puts the program between a node's port and the switch. */
+    public void insert(int node) throws IOException {
+        String space = run.namespace("sw");
+        String port = "v-n" + node;
+        String bridge = "br-n" + node;
+        String inner = "in-n" + node;
+        String outer = outer(node);
+        Shell.must("ip", "-n", space, "link", "add", bridge, "type", "bridge");
+        Shell.must("ip", "-n", space, "link", "set", bridge, "up");
+        Shell.must("ip", "-n", space, "tuntap", "add", inner, "mode", "tap");
+        Shell.must("ip", "-n", space, "tuntap", "add", outer, "mode", "tap");
+        Shell.must("ip", "-n", space, "link", "set", port, "master", bridge, "up");
+        Shell.must("ip", "-n", space, "link", "set", inner, "master", bridge, "up");
+        Shell.must("ip", "-n", space, "link", "set", outer, "master", "br0", "up");
+        Path hub = run.path().resolve("hub-n" + node);
+        run("vde_switch", "--hub", "--tap", inner, "--sock", hub.toString());
+        await(hub.resolve("ctl"));
+        run("wirefilter", "-v", hub + ":tap://" + outer, "-M", socket(node).toString());
+        await(socket(node));
+    }
+
+    /** The port of the switch behind which the link of a node lies. */
+    static String outer(int node) {
+        return "out-n" + node;
+    }
+
+    private Path socket(int node) {
+        return run.path().resolve("link-n" + node);
+    }
+
+    /** Its standard input stays open: wirefilter ends with that, and so with us. */
+    private void run(String... command) throws IOException {
+        File log = run.path().resolve("links.log").toFile();
+        var unused = Shell.process(Stream.concat(Stream.of("nsenter", run.inside("sw")), Stream.of(command))
+                        .toList())
+                .redirectErrorStream(true)
+                .redirectOutput(ProcessBuilder.Redirect.appendTo(log))
+                .start();
+    }
+
+    private static void await(Path path) throws IOException {
+        for (long waited = 0; !Files.exists(path); waited += 10) {
+            if (waited > READY_MILLIS) {
+                throw new IOException("no " + path + ": are vde-switch and vde-wirefilter installed?");
+            }
+            Pause.millis(10);
+        }
+    }
+
+    /** Returns what shows that nothing happens to packets, or an empty text. */
+    public String trouble(int node, Trouble trouble) throws IOException {
+        return trouble(node, trouble, node, run.address(node == 1 ? 2 : 1));
+    }
+
+    /**
+     * The same for a link that lies elsewhere.
+     *
+     * @param from the node that sees it on the way to {@code address}
+     */
+    String trouble(int link, Trouble trouble, int from, String address) throws IOException {
+        tell(link, trouble.commands);
+        String seen = Shell.attempt(
+                        "nsenter",
+                        run.inside("n" + from),
+                        "ping",
+                        "-n",
+                        "-c",
+                        String.valueOf(trouble == Trouble.CORRUPTION ? PINGS_FOR_DAMAGE : PINGS),
+                        "-i",
+                        "0.005",
+                        "-W",
+                        "1",
+                        "-s",
+                        "1000",
+                        address)
+                .output();
+        return shows(trouble, seen) ? "" : "no " + trouble.name().toLowerCase(Locale.ROOT) + " on n" + from;
+    }
+
+    private static boolean shows(Trouble trouble, String pings) {
+        return switch (trouble) {
+            case DELAY -> {
+                Matcher mean = MEAN.matcher(pings);
+                yield mean.find() && Double.parseDouble(mean.group(1)) > 40;
+            }
+            case LOSS -> !pings.contains(" 0% packet loss");
+            case DUPLICATION -> pings.contains("(DUP!)");
+            case REORDERING -> isReordered(pings);
+            case CORRUPTION -> pings.contains("wrong data byte") || !pings.contains(" 0% packet loss");
+        };
+    }
+
+    private static boolean isReordered(String pings) {
+        List<Integer> order = SEQUENCE.matcher(pings)
+                .results()
+                .map(match -> Integer.valueOf(match.group(1)))
+                .toList();
+        return !order.equals(order.stream().sorted().toList());
+    }
+
+    public void restore(int node) throws IOException {
+        tell(node, WELL);
+    }
+
+    private void tell(int node, List<String> commands) throws IOException {
+        try (SocketChannel channel = SocketChannel.open(StandardProtocolFamily.UNIX)) {
+            channel.connect(UnixDomainSocketAddress.of(socket(node)));
+            ByteBuffer answer = ByteBuffer.allocate(4_096);
+            for (String command : commands) {
+                awaitPrompt(channel, answer);
+                channel.write(StandardCharsets.US_ASCII.encode(command + "\n"));
+            }
+            String last = awaitPrompt(channel, answer);
+            if (!last.contains("Success")) {
+                throw new IOException("wirefilter refuses " + commands + ": " + last.strip());
+            }
+        }
+    }
+
+    private static String awaitPrompt(SocketChannel channel, ByteBuffer answer) throws IOException {
+        answer.clear();
+        while (true) {
+            if (channel.read(answer) < 0) {
+                throw new IOException("wirefilter has ended");
+            }
+            String text =
+                    StandardCharsets.US_ASCII.decode(answer.duplicate().flip()).toString();
+            if (text.endsWith("$ ")) {
+                return text;
+            }
+        }
+    }
+}

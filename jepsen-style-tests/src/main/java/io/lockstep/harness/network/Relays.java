@@ -1,0 +1,152 @@
+package io.lockstep.harness.network;
+
+import io.lockstep.harness.process.Pause;
+import io.lockstep.harness.process.RunFolder;
+import io.lockstep.harness.server.ServerKind;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Hosts where nobody may build any: members share this machine's loopback, each with an address of its own, and reach each other
+ * through relays, which hold back what is sent in a direction that is cut. To the members that looks like a link that loses all packets,
+ * except that open connections stay open, and that held bytes arrive in the end.
+ */
+public final class Relays implements Hosts {
+    /** Members talk to each other more often. */
+    private static final long LISTEN_MILLIS = 300;
+
+    private final RunFolder run;
+    private final int nodes;
+    private final IntFunction<List<Long>> processes;
+    private final List<Relay> relays = new ArrayList<>();
+    // Guarded by this: the nemesis thread cuts, the relays' threads ask.
+    private Set<Link> cut = Set.of();
+    private final Map<Link, Long> passed = new HashMap<>();
+
+    /** @param processes the pids of a node, which show who opened a connection */
+    public Relays(RunFolder run, int nodes, IntFunction<List<Long>> processes) {
+        this.run = run;
+        this.nodes = nodes;
+        this.processes = processes;
+    }
+
+    @Override
+    public void up() throws IOException {
+        for (int node = 1; node <= nodes; node++) {
+            int to = node;
+            relays.add(new Relay(
+                    new InetSocketAddress(peerHost(node), ServerKind.Address.PEER_PORT),
+                    new InetSocketAddress(run.loopback(node), ServerKind.Address.PEER_PORT),
+                    accepted -> openedBy(accepted).map(from -> gates(from, to))));
+        }
+    }
+
+    private String peerHost(int node) {
+        return run.loopback(100 + node);
+    }
+
+    private Relay.Gates gates(int from, int to) {
+        return new Relay.Gates(bytes -> awaitPassage(new Link(from, to)), bytes -> awaitPassage(new Link(to, from)));
+    }
+
+    private synchronized void awaitPassage(Link link) throws InterruptedException {
+        while (cut.contains(link)) {
+            wait();
+        }
+        passed.merge(link, 1L, Long::sum);
+    }
+
+    /** The node whose process holds the other end. */
+    private Optional<Integer> openedBy(Socket accepted) throws IOException {
+        String port = String.format(Locale.ROOT, ":%04X", accepted.getPort());
+        byte[] address = accepted.getLocalAddress().getAddress();
+        String relay = String.format(
+                Locale.ROOT,
+                "%02X%02X%02X%02X:%04X",
+                address[3],
+                address[2],
+                address[1],
+                address[0],
+                accepted.getLocalPort());
+        List<String> sockets = new ArrayList<>();
+        for (String table : List.of("/proc/net/tcp", "/proc/net/tcp6")) {
+            Files.readAllLines(Path.of(table)).stream()
+                    .map(line -> line.strip().split("\\s+"))
+                    .filter(fields -> fields[1].endsWith(port) && fields[2].endsWith(relay))
+                    .forEach(fields -> sockets.add("socket:[" + fields[9] + "]"));
+        }
+        return IntStream.rangeClosed(1, nodes)
+                .filter(node -> processes.apply(node).stream().anyMatch(process -> holds(process, sockets)))
+                .boxed()
+                .findFirst();
+    }
+
+    private static boolean holds(long process, List<String> sockets) {
+        try (Stream<Path> open = Files.list(Path.of("/proc/" + process + "/fd"))) {
+            return open.anyMatch(file -> {
+                try {
+                    return sockets.contains(Files.readSymbolicLink(file).toString());
+                } catch (IOException e) {
+                    return false; // closed meanwhile
+                }
+            });
+        } catch (IOException e) {
+            return false; // ended meanwhile
+        }
+    }
+
+    @Override
+    public ServerKind.Address address(int node) {
+        return new ServerKind.Address("n" + node, run.loopback(node), peerHost(node));
+    }
+
+    @Override
+    public List<String> runThere(int node) {
+        return List.of();
+    }
+
+    @Override
+    public synchronized void cut(Collection<Link> links) {
+        cut = Set.copyOf(links);
+        notifyAll();
+    }
+
+    private synchronized long passedOn(Link link) {
+        return passed.getOrDefault(link, 0L);
+    }
+
+    @Override
+    public List<Link> notCut(Collection<Link> links) {
+        Map<Link, Long> before = new HashMap<>();
+        links.forEach(link -> before.put(link, passedOn(link)));
+        Pause.millis(LISTEN_MILLIS);
+        return links.stream()
+                .filter(link -> passedOn(link) > before.getOrDefault(link, 0L))
+                .toList();
+    }
+
+    @Override
+    public synchronized boolean isWhole() {
+        return cut.isEmpty();
+    }
+
+    @Override
+    public void close() {
+        cut(List.of());
+        relays.forEach(Relay::close);
+    }
+}

@@ -1,0 +1,44 @@
+package io.lockstep.harness.process;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.stream.Stream;
+
+/**
+ * What processes have used: CPU time since they started, memory now.
+ *
+ * @param cpuSeconds of one core, user and system
+ * @param residentMiB resident memory
+ */
+public record ProcessUsage(double cpuSeconds, long residentMiB) {
+    public static final ProcessUsage NONE = new ProcessUsage(0, 0);
+
+    /** Of a process on this machine; zero where the kernel does not say (no /proc) and for a process that has ended. */
+    public static ProcessUsage of(ProcessHandle process) {
+        double cpuSeconds = process.info()
+                .totalCpuDuration()
+                .map(Duration::toMillis)
+                .map(millis -> millis / 1_000.0)
+                .orElse(0.0);
+        return new ProcessUsage(cpuSeconds, residentKiB(process.pid()) >> 10);
+    }
+
+    private static long residentKiB(long pid) {
+        Path status = Path.of("/proc", Long.toString(pid), "status");
+        try (Stream<String> lines = Files.lines(status, StandardCharsets.ISO_8859_1)) {
+            return lines.filter(line -> line.startsWith("VmRSS:"))
+                    .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", "")))
+                    .sum();
+        } catch (IOException | UncheckedIOException ended) {
+            return 0;
+        }
+    }
+
+    public ProcessUsage plus(ProcessUsage other) {
+        return new ProcessUsage(cpuSeconds + other.cpuSeconds, residentMiB + other.residentMiB);
+    }
+}

@@ -1,0 +1,231 @@
+package io.lockstep.harness.process;
+
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.WRITE;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.stream.Stream;
+
+/**
+ * What a run owns on this machine, under one number: a folder, an address range, namespaces and an interface. The folder is
+ * the claim: two runs never have the same. It names its owner, so that the next run can clear away what a killed one left.
+ */
+public final class RunFolder {
+    private static final Path ROOT = temporary().resolve("lockstep-jepsen" + UserNamespace.suffix());
+    /** 198.18.0.0/15 is set aside for tests between hosts: one /24 for each run. */
+    private static final int MAX_RUNS = 512;
+
+    private static final Duration UNOWNED_AFTER = Duration.ofMinutes(1);
+    /** Which word of /proc/PID/stat it is, from the state on. */
+    private static final int START_TIME = 19;
+
+    private final int number;
+    private final Path path;
+
+    private RunFolder(int number, Path path) {
+        this.number = number;
+        this.path = path;
+    }
+
+    /** Without links, since the kernel lists mounts that way, and {@link #remove} has to find them. */
+    private static Path temporary() {
+        Path folder = Path.of(System.getProperty("java.io.tmpdir"));
+        try {
+            return folder.toRealPath();
+        } catch (IOException missing) {
+            return folder.toAbsolutePath();
+        }
+    }
+
+    /** Clears away what dead runs left, then claims a free number. */
+    public static RunFolder claim() throws IOException {
+        Files.createDirectories(ROOT);
+        sweep();
+        SplittableRandom random = new SplittableRandom();
+        for (int attempt = 0; attempt < MAX_RUNS; attempt++) {
+            int number = random.nextInt(MAX_RUNS);
+            Path path = ROOT.resolve(String.valueOf(number));
+            try {
+                Files.createDirectory(path);
+            } catch (FileAlreadyExistsException taken) {
+                continue;
+            }
+            long self = ProcessHandle.current().pid();
+            Files.writeString(path.resolve("owner"), self + " " + startOf(self));
+            return new RunFolder(number, path);
+        }
+        throw new IOException("no free run number under " + ROOT + ": remove folders of runs that are over");
+    }
+
+    /**
+     * Removes what dead runs left. Only one run of this machine sweeps at a time: two would fail on each other's deletions, and
+     * the slower one could remove a folder that a third run has just claimed. A file lock excludes only other processes, so the
+     * method is also synchronized.
+     */
+    private static synchronized void sweep() throws IOException {
+        try (FileChannel lock = FileChannel.open(ROOT.resolve("sweep.lock"), CREATE, WRITE)) {
+            var unused = lock.lock(); // closing the channel releases it
+            List<Path> folders;
+            try (Stream<Path> list = Files.list(ROOT)) {
+                folders = list.filter(path -> path.getFileName().toString().matches("\\d+"))
+                        .toList();
+            }
+            for (Path folder : folders) {
+                if (isAbandoned(folder)) {
+                    new RunFolder(Integer.parseInt(folder.getFileName().toString()), folder).remove();
+                }
+            }
+        }
+    }
+
+    /** Whether the folder exists and its owner is dead. A living owner may create or remove it at any moment. */
+    static boolean isAbandoned(Path folder) throws IOException {
+        try {
+            String[] owner = ownerOf(folder).split(" ");
+            if (owner.length == 2) {
+                return !startOf(Long.parseLong(owner[0])).equals(owner[1]);
+            }
+            // The owner may be about to write the file, or may have just deleted it.
+            Instant changed = Files.getLastModifiedTime(folder).toInstant();
+            return changed.plus(UNOWNED_AFTER).isBefore(Instant.now());
+        } catch (NoSuchFileException removed) {
+            return false;
+        }
+    }
+
+    /** The owner's process id and start time; empty if the folder names no owner. */
+    private static String ownerOf(Path folder) throws IOException {
+        try {
+            return Files.readString(folder.resolve("owner"));
+        } catch (NoSuchFileException none) {
+            return "";
+        }
+    }
+
+    /**
+     * In ticks since the machine started, or "never" if there is no such process. Not {@link ProcessHandle.Info#startInstant()}: that
+     * is another one when the clock on the wall has been set.
+     */
+    private static String startOf(long pid) {
+        try {
+            String stat = Files.readString(Path.of("/proc/" + pid + "/stat"));
+            return stat.substring(stat.lastIndexOf(')') + 2).split(" ")[START_TIME];
+        } catch (IOException e) {
+            return "never";
+        }
+    }
+
+    public Path path() {
+        return path;
+    }
+
+    /** Name of the switch's namespace, or with a node's number of its host's. */
+    public String namespace(String host) {
+        return "lj-" + number + "-" + host;
+    }
+
+    /**
+     * What nsenter needs to run a command on that host. Not "ip netns exec": that gives a process its own copies of all mounts, and
+     * no disk, of no run, could be unmounted while it lives.
+     */
+    public String inside(String host) {
+        return "--net=/run/netns/" + namespace(host);
+    }
+
+    /** The interface in the root namespace through which clients reach the nodes. */
+    public String clientInterface() {
+        return "lj-" + number;
+    }
+
+    public String address(int host) {
+        return "198." + (18 + number / 256) + "." + number % 256 + "." + host;
+    }
+
+    /** The same where all hosts are this one. */
+    public String loopback(int host) {
+        return "127." + (18 + number / 256) + "." + number % 256 + "." + host;
+    }
+
+    /** Ends processes, unmounts, removes namespaces and files: everything that belongs to this number. */
+    public void remove() throws IOException {
+        ProcessHandle.allProcesses().filter(this::isOurs).forEach(ProcessHandle::destroyForcibly);
+        for (String namespace : namespaces()) {
+            for (String pid :
+                    Shell.attempt("ip", "netns", "pids", namespace).output().split("\\s+")) {
+                if (pid.matches("\\d+")) {
+                    Shell.attempt("kill", "-KILL", pid);
+                }
+            }
+        }
+        for (Path mount : mounts()) {
+            unmount(mount);
+        }
+        Shell.attempt("ip", "link", "del", clientInterface());
+        for (String namespace : namespaces()) {
+            Shell.attempt("ip", "netns", "del", namespace);
+        }
+        deleteTree(path);
+    }
+
+    /** Its data, or its socket, is in this folder. */
+    private boolean isOurs(ProcessHandle process) {
+        return Arrays.stream(process.info().arguments().orElse(new String[0]))
+                .anyMatch(argument -> argument.startsWith(path + "/"));
+    }
+
+    private List<String> namespaces() {
+        String prefix = namespace("");
+        return Shell.attempt("ip", "netns", "list")
+                .output()
+                .lines()
+                .map(line -> line.split(" ")[0])
+                .filter(name -> name.startsWith(prefix))
+                .toList();
+    }
+
+    private List<Path> mounts() throws IOException {
+        return Files.readAllLines(Path.of("/proc/mounts")).stream()
+                .map(line -> Path.of(line.split(" ")[1]))
+                .filter(mount -> mount.startsWith(path))
+                .toList();
+    }
+
+    /** A process that was just killed can hold its mount for a moment. */
+    public static void unmount(Path mount) {
+        long deadline = System.nanoTime() + Duration.ofSeconds(10).toNanos();
+        Shell.attempt("fsfreeze", "-u", mount.toString()); // most are not frozen; one that is can't be unmounted
+        Shell.Result result = Shell.attempt("umount", mount.toString());
+        while (!result.ok() && System.nanoTime() - deadline < 0) {
+            Pause.millis(50);
+            result = Shell.attempt("umount", mount.toString());
+        }
+        if (!result.ok()) {
+            throw new IllegalStateException("cannot unmount " + mount + ": " + result.output());
+        }
+    }
+
+    /** With all that is in it; nothing happens if it is not there. */
+    public static void deleteTree(Path root) throws IOException {
+        if (!Files.exists(root)) {
+            return;
+        }
+        List<Path> deepestFirst;
+        try (Stream<Path> walk = Files.walk(root)) {
+            deepestFirst = walk.sorted(Comparator.reverseOrder()).toList();
+        }
+        for (Path each : deepestFirst) {
+            Files.deleteIfExists(each);
+        }
+    }
+}

@@ -1,0 +1,64 @@
+package io.lockstep.jepsen.recipe.managed;
+
+import io.lockstep.client.DefiniteFailure;
+import io.lockstep.client.Op;
+import io.lockstep.client.QueueWorker;
+import io.lockstep.client.Txn;
+import io.lockstep.client.WorkQueue;
+import io.lockstep.client.WorkerOptions;
+import io.lockstep.jepsen.recipe.Fenced;
+import io.lockstep.jepsen.recipe.QueueUser;
+import io.lockstep.jepsen.recipe.Workplace;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** Does the {@link Job} of each item for a worker. Finishing an item leaves a key, in the same transaction. Any thread. */
+final class Handler implements QueueWorker.Handler {
+    static final String QUEUE = "jobs";
+    static final int ATTEMPTS = 3;
+
+    private static final int THREADS = 2;
+    private static final int WORK_MILLIS = 100;
+
+    private final Workplace place;
+    private final AtomicInteger runs = new AtomicInteger();
+    private final List<Attempt> attempts = new CopyOnWriteArrayList<>(); // the worker's threads to the owner
+
+    Handler(Workplace place) {
+        this.place = place;
+    }
+
+    /** @param delay after a failed attempt */
+    QueueWorker worker(Duration delay) {
+        WorkerOptions options =
+                WorkerOptions.DEFAULT.threads(THREADS).attempts(ATTEMPTS).delays(delay, delay);
+        return place.keys().queue(QUEUE).worker(options, this);
+    }
+
+    List<Attempt> attempts() {
+        return attempts;
+    }
+
+    @Override
+    public void handle(WorkQueue.Item item) throws InterruptedException {
+        String name = place.name() + "-" + runs.getAndIncrement();
+        Fenced finished = Fenced.REFUSED;
+        try {
+            Thread.sleep(ThreadLocalRandom.current().nextInt(WORK_MILLIS));
+            if (Job.of(item.value()).failsAt(item.attempt())) {
+                throw new IllegalStateException("this attempt fails on purpose");
+            }
+            finished = Fenced.UNKNOWN;
+            boolean done = item.done(Txn.of(Op.put(QueueUser.FINISHED + item.value(), name)));
+            finished = done ? Fenced.DONE : Fenced.REFUSED;
+        } catch (DefiniteFailure e) {
+            finished = Fenced.REFUSED;
+            throw e;
+        } finally {
+            attempts.add(new Attempt(item.value(), item.attempt(), name, finished));
+        }
+    }
+}

@@ -1,0 +1,105 @@
+package io.lockstep.jepsen.recipe.managed;
+
+import io.lockstep.jepsen.check.CheckResult;
+import io.lockstep.jepsen.check.Findings;
+import io.lockstep.jepsen.history.Outcome;
+import io.lockstep.jepsen.recipe.Added;
+import io.lockstep.jepsen.recipe.Fenced;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Judges workers that empty a queue in the end. Each item ends exactly once: it is finished, which the log shows, or it is a dead
+ * letter after exactly its attempts. No attempt is made twice. A handler may miss an attempt, since one also counts if the lease
+ * ended before the item reached the handler.
+ */
+final class WorkerChecker {
+    private static final String NAME = "worker";
+
+    private final Findings findings = new Findings();
+    private final ManagedHistory.OfQueue queue;
+    private final Map<String, List<String>> finished;
+
+    private WorkerChecker(ManagedHistory.OfQueue queue, Map<String, List<String>> finished) {
+        this.queue = queue;
+        this.finished = finished;
+    }
+
+    /** @param finished which attempts finished each item, by its value */
+    static CheckResult check(ManagedHistory.OfQueue queue, Map<String, List<String>> finished) {
+        WorkerChecker checker = new WorkerChecker(queue, finished);
+        checker.checkEnds();
+        checker.checkAttempts();
+        long whole = checker.checkDeadLetters();
+        return checker.findings.result(
+                NAME,
+                String.format(
+                        "%d attempts; %d items finished; %d dead letters, of which handlers saw %d at each attempt",
+                        queue.attempts().size(),
+                        finished.size(),
+                        queue.deadLetters().size(),
+                        whole));
+    }
+
+    private void checkEnds() {
+        List<String> ends = new ArrayList<>();
+        finished.forEach((value, attempts) -> attempts.forEach(attempt -> ends.add(value)));
+        queue.deadLetters().forEach(letter -> ends.add(letter.value()));
+        Set<String> known = queue.added().stream()
+                .filter(item -> item.outcome() != Outcome.FAIL)
+                .map(Added::value)
+                .collect(Collectors.toSet());
+        Set<String> ended = new HashSet<>();
+        for (String value : ends) {
+            if (!ended.add(value)) {
+                findings.violation("%s was finished, or became a dead letter, more than once", value);
+            }
+            if (!known.contains(value)) {
+                findings.violation("%s was in the queue, but nobody added it", value);
+            }
+        }
+        if (!queue.emptied()) {
+            findings.doubt("the workers did not empty the queue in time");
+            return;
+        }
+        queue.added().stream()
+                .filter(item -> item.isAnswered() && !ended.contains(item.value()))
+                .forEach(item -> findings.violation("lost: %s is neither finished nor a dead letter", item.value()));
+    }
+
+    private void checkAttempts() {
+        Set<String> made = new HashSet<>();
+        for (Attempt attempt : queue.attempts()) {
+            boolean isInLog = finished.getOrDefault(attempt.value(), List.of()).contains(attempt.name());
+            if (isInLog ? attempt.finished() == Fenced.REFUSED : attempt.finished() == Fenced.DONE) {
+                findings.violation("the log says otherwise: %s", attempt);
+            }
+            if (attempt.number() < 1 || attempt.number() > Handler.ATTEMPTS) {
+                findings.violation("an item has %d attempts: %s", Handler.ATTEMPTS, attempt);
+            }
+            if (!made.add(attempt.value() + " " + attempt.number())) {
+                findings.violation("an attempt was made twice: %s", attempt);
+            }
+        }
+    }
+
+    /** Returns how many of them reached a handler at each attempt. */
+    private long checkDeadLetters() {
+        Map<String, Long> runs =
+                queue.attempts().stream().collect(Collectors.groupingBy(Attempt::value, Collectors.counting()));
+        queue.deadLetters().stream()
+                .filter(letter -> letter.attempts() != Handler.ATTEMPTS)
+                .forEach(letter -> findings.violation("an item has %d attempts: %s", Handler.ATTEMPTS, letter));
+        long whole = queue.deadLetters().stream()
+                .filter(letter -> runs.getOrDefault(letter.value(), 0L) == Handler.ATTEMPTS)
+                .count();
+        if (whole == 0) {
+            findings.doubt("no dead letter reached a handler at each of its attempts");
+        }
+        return whole;
+    }
+}

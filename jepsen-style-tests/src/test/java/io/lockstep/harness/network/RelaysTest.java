@@ -1,0 +1,66 @@
+package io.lockstep.harness.network;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lockstep.harness.cluster.Cluster;
+import io.lockstep.harness.cluster.NodeStatus;
+import io.lockstep.harness.process.Gear;
+import io.lockstep.harness.process.Pause;
+import io.lockstep.harness.server.LockstepServer;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Needs no root, no namespace and no tool. */
+@Tag("cluster")
+@Tag("full")
+@Timeout(180)
+final class RelaysTest {
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+
+    @TempDir
+    Path logs;
+
+    @Test
+    void leaderThatIsCutOff_isFollowedByAnother_andComesBack() throws IOException {
+        Cluster.Spec spec = new Cluster.Spec(LockstepServer.onClassPath(List.of()), 3, logs, Set.of(Gear.RELAYS));
+        try (Cluster cluster = Cluster.start(spec)) {
+            assertThat(cluster.health().awaitReady(PATIENCE)).isEmpty();
+            int leader = cluster.health().leader().orElseThrow();
+
+            assertThat(cluster.cut(directionsOf(leader))).isEmpty();
+            Optional<Integer> next = Optional.empty();
+            for (long end = System.nanoTime() + PATIENCE.toNanos();
+                    next.isEmpty() && System.nanoTime() - end < 0;
+                    Pause.millis(50)) {
+                next = cluster.health().leader().filter(node -> node != leader);
+            }
+            assertThat(next).isPresent();
+            assertThat(cluster.health().status(leader).map(NodeStatus::term))
+                    .isNotEqualTo(cluster.health().status(next.get()).map(NodeStatus::term));
+
+            assertThat(cluster.healNetwork()).isEmpty();
+            assertThat(cluster.health().awaitReady(PATIENCE)).isEmpty();
+            assertThat(cluster.surprises()).isEmpty();
+        }
+    }
+
+    private static List<int[]> directionsOf(int node) {
+        List<int[]> directions = new ArrayList<>();
+        for (int other = 1; other <= 3; other++) {
+            if (other != node) {
+                directions.add(new int[] {node, other});
+                directions.add(new int[] {other, node});
+            }
+        }
+        return directions;
+    }
+}
