@@ -1,0 +1,73 @@
+package io.lockstep.manual;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Follows docs/use/tutorial.md with real processes. Only ports and timeouts differ from the page. */
+@Tag("cluster")
+@Timeout(540)
+final class TutorialTest {
+    @Test
+    void tutorial_typedInOrder_printsWhatThePageShows(@TempDir Path folder) throws Exception {
+        installLauncher(folder.resolve("kv"));
+        List<Step> steps = Step.of("tutorial.md");
+        assertThat(steps).hasSizeGreaterThan(20);
+        KvSession session = new KvSession(folder, Map.of());
+        try {
+            for (Step step : steps) {
+                switch (step.words().get(1)) {
+                    case "up" -> session.check(step, "--client-ports", freePorts(), "--wait", "180s");
+                    case "start" -> session.check(step, "--wait", "180s");
+                    default -> session.check(step);
+                }
+            }
+        } finally {
+            session.run(List.of("down", "--wipe"), "");
+        }
+    }
+
+    /** Makes {@code kv up} start its nodes from this JVM's class path, with options for a quick start. */
+    private static void installLauncher(Path launcher) throws IOException {
+        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+        String classPath = System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));
+        Files.writeString(
+                launcher,
+                "#!/bin/sh\nshift\nexec '" + java + "' $LOCKSTEP_JVM_OPTIONS -XX:+UseSerialGC -XX:TieredStopAtLevel=1"
+                        + " -Xmx256m -cp '" + classPath + "' io.lockstep.node.Main \"$@\"\n");
+        Files.setPosixFilePermissions(launcher, PosixFilePermissions.fromString("rwxr-xr-x"));
+        System.setProperty("kv.program", launcher.toAbsolutePath().toString());
+    }
+
+    /** Returns three client ports, each with a free peer port above it, below the kernel's ephemeral range. */
+    private static String freePorts() {
+        return Stream.generate(() -> ThreadLocalRandom.current().nextInt(3_500, 4_500) * 2)
+                .distinct()
+                .filter(port -> isFree(port) && isFree(port + 1))
+                .limit(3)
+                .map(String::valueOf)
+                .collect(Collectors.joining(","));
+    }
+
+    private static boolean isFree(int port) {
+        try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
+            return socket.isBound();
+        } catch (IOException inUse) {
+            return false;
+        }
+    }
+}
