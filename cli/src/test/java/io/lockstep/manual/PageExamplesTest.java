@@ -51,7 +51,8 @@ final class PageExamplesTest {
     /** Does what {@code curl -s URL -d BODY} does, since the tests may need nothing but the JDK. */
     private String post(Step curl, String endpoint) throws IOException, InterruptedException {
         assertThat(curl.words()).hasSize(5).startsWith("curl").contains("-d");
-        URI url = URI.create(curl.words().get(2).replace("127.0.0.1:2379", endpoint));
+        URI url = URI.create(curl.words().get(2).replace("http://127.0.0.1:2379", endpoint));
+        assertThat(url).hasHost("127.0.0.1");
         HttpRequest request = HttpRequest.newBuilder(url)
                 .header("Content-Type", "application/x-www-form-urlencoded")
                 .POST(HttpRequest.BodyPublishers.ofString(curl.words().get(4)))
