@@ -2,7 +2,7 @@ package io.lockstep.node.backup;
 
 import java.io.IOException;
 
-/** A file that is no whole backup; the message is one line for a person. */
+/** Reports a backup that is damaged, incomplete or missing. The message is one line for the operator. */
 public final class BackupException extends IOException {
     private static final long serialVersionUID = 1L;
 

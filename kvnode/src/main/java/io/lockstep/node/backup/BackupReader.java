@@ -19,17 +19,14 @@ import java.util.function.LongConsumer;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Reads a backup from a file, and believes nothing of it that no checksum covers. Every way in which a file can be wrong
- * ends in a {@link BackupException} with one line.
- */
+/** Reads a backup file and verifies all its checksums. Any defect in the file causes a {@link BackupException}. */
 public final class BackupReader {
     private static final int BUFFER_BYTES = 64 << 10;
 
     /**
-     * What a whole backup is.
+     * The description of a verified backup.
      *
-     * @param digest over all of it: the same for copies, and for nothing else
+     * @param digest the SHA-256 of the whole content, which identifies the backup and its copies
      */
     public record Backup(BackupManifest manifest, byte[] digest, long sizeBytes) {}
 
@@ -40,7 +37,9 @@ public final class BackupReader {
     private final LongConsumer progress;
     private long left;
 
-    /** @param progress gets the number of bytes that are left */
+    /**
+     * @param progress receives the number of bytes that are left to read
+     */
     private BackupReader(Path file, InputStream in, long contentBytes, LongConsumer progress) {
         this.progress = progress;
         this.file = file;
@@ -48,7 +47,7 @@ public final class BackupReader {
         this.left = contentBytes;
     }
 
-    /** Reads all of it and keeps nothing. */
+    /** Verifies the whole backup without unpacking it. */
     public static Backup check(Path file, boolean digestMayBeWrong) throws IOException {
         return check(file, digestMayBeWrong, ReadListener.NONE);
     }
@@ -57,7 +56,9 @@ public final class BackupReader {
         return read(file, null, digestMayBeWrong, listener);
     }
 
-    /** Reads all of it and puts its files into this directory, on disk on return; a file that is wrong may leave some there. */
+    /**
+     * Verifies the backup, unpacks its files into the directory, and syncs them. A failure may leave some files behind.
+     */
     public static Backup unpack(Path file, Path directory, boolean digestMayBeWrong, ReadListener listener)
             throws IOException {
         return read(file, directory, digestMayBeWrong, listener);

@@ -15,9 +15,9 @@ import java.util.Iterator;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/** A checkpoint as the bytes of a backup, piece by piece; {@link Layout} shows them. One thread at a time. */
+/** Streams a checkpoint as a backup in the format of {@link Layout}, piece by piece. One thread uses it at a time. */
 public final class BackupSource implements AutoCloseable {
-    /** With pieces of 32 KiB a backup beside 64 writers took twice as long, and the writers noticed more of it. */
+    /** With pieces of 32 KiB, a backup under the load of 64 writers took twice as long, and slowed them down more. */
     private static final int PIECE_BYTES = 128 << 10;
 
     private final Path directory;
@@ -32,7 +32,9 @@ public final class BackupSource implements AutoCloseable {
     private boolean paddingDone;
     private boolean digestGiven;
 
-    /** @param directory the files that the manifest names; stays the caller's */
+    /**
+     * @param directory contains the files that the manifest names; the caller remains responsible for deleting it
+     */
     public BackupSource(Path directory, BackupManifest manifest) {
         this.directory = directory;
         this.files = manifest.getFilesList().iterator();
@@ -54,12 +56,12 @@ public final class BackupSource implements AutoCloseable {
         return head.putInt((int) crc.getValue()).array();
     }
 
-    /** What comes after the piece that was given last, the digest not counted. */
+    /** Returns the number of bytes that {@link #next} has yet to return, not counting the digest. */
     public long remainingBytes() {
         return remainingBytes;
     }
 
-    /** The next piece; the last one is the digest; then null. */
+    /** Returns the next piece, or null at the end. The last piece is the digest. */
     public @Nullable ByteString next() throws IOException {
         if (remainingBytes == 0) {
             if (digestGiven) {
@@ -87,7 +89,7 @@ public final class BackupSource implements AutoCloseable {
         return UnsafeByteOperations.unsafeWrap(piece);
     }
 
-    /** A file that grows after it was measured ends where it did then. */
+    /** Limits a read to the file's size in the manifest, even if the file has grown since. */
     private int partBytes(int wanted) {
         return partIsFile ? (int) Math.min(wanted, leftOfFile) : wanted;
     }

@@ -17,16 +17,16 @@ import org.jspecify.annotations.Nullable;
  * Reads a bbolt file, which is etcd's database: named buckets, each a B+ tree of rows. One node is in memory at a time.
  *
  * <pre>
- * page            its number (8 bytes), kind (2), elements (2), further pages that it takes (4); little-endian like all numbers
- * pages 0 and 1   magic (4), version (4), page size (4), flags (4), root page (8), 16 other bytes, pages in use (8),
- *                 transaction (8), FNV-1a of all that (8). The whole one with the later transaction counts
- * branch element  offset of its key (4), length of the key (4), page of the child (8)
- * leaf element    flags (4), offset of its key (4), length of the key (4), length of the value that follows the key (4)
- * bucket          a row of the root tree. Its value: root page (8), 8 other bytes, and a leaf if the root page is 0
+ * page            its number (8 bytes), kind (2), elements (2), further pages that it takes (4); little-endian like all
+ * numbers pages 0 and 1   magic (4), version (4), page size (4), flags (4), root page (8), 16 other bytes, pages in use
+ * (8), transaction (8), FNV-1a of all that (8). The intact page with the later transaction counts branch element
+ * offset of its key (4), length of the key (4), page of the child (8) leaf element    flags (4), offset of its key (4),
+ * length of the key (4), length of the value that follows the key (4) bucket          a row of the root tree. Its
+ * value: root page (8), 8 other bytes, and a leaf if the root page is 0
  * </pre>
  *
- * Only the first two pages have a checksum, so every number is checked before it is used. A walk reads no more pages than the file has,
- * which ends any cycle.
+ * Only the first two pages have a checksum, so every number is checked before it is used. A walk reads no more pages
+ * than the file has, which ends any cycle.
  */
 final class BoltFile {
     private static final int MAGIC = 0xED0CDAED;
@@ -40,18 +40,18 @@ final class BoltFile {
 
     private static final int MIN_PAGE_BYTES = 512;
     private static final int MAX_PAGE_BYTES = 1 << 20;
-    /** A leaf of large values holds up to four, and etcd advises against requests of more than 10 MiB. */
+    /** A leaf holds up to four large values, and etcd advises against requests of more than 10 MiB. */
     private static final int MAX_NODE_BYTES = 128 << 20;
 
     private static final int MAX_DEPTH = 64;
-    /** etcd has ten. */
+    /** A generous limit: etcd's database has ten buckets. */
     private static final int MAX_BUCKETS = 100;
 
     private static final Comparator<ByteString> ORDER = ByteString.unsignedLexicographicalComparator();
 
     @FunctionalInterface
     interface Rows {
-        /** Key and value share the memory of their node: copy what you keep. */
+        /** Receives a row. Key and value point into their node's buffer, so copy them to keep them. */
         void accept(ByteString key, ByteString value) throws IOException;
     }
 
@@ -62,7 +62,9 @@ final class BoltFile {
     private final NavigableMap<ByteString, byte[]> buckets = new TreeMap<>(ORDER);
     private long readBytes;
 
-    /** @param file stays the caller's */
+    /**
+     * @param file the open file; the caller closes it
+     */
     BoltFile(Path path, FileChannel file) throws IOException {
         this.path = path;
         this.file = file;
@@ -79,7 +81,7 @@ final class BoltFile {
         new Walk(this::addBucket).tree(meta.getLong(HEADER_BYTES + 16), 0);
     }
 
-    /** Whether a file that begins with these bytes is meant to be of this kind. */
+    /** Returns whether the first bytes of a file have bbolt's magic number. */
     static boolean begins(byte[] head) {
         return head.length >= HEADER_BYTES + Integer.BYTES && littleEndian(head).getInt(HEADER_BYTES) == MAGIC;
     }
@@ -111,22 +113,22 @@ final class BoltFile {
         buckets.put(ByteString.copyFrom(name.toByteArray()), value.toByteArray());
     }
 
-    /** In the order of their bytes. */
+    /** Returns the names of the buckets, sorted by their bytes. */
     Set<ByteString> buckets() {
         return buckets.keySet();
     }
 
-    /** The size of the pages in use. */
+    /** Returns the total size of the pages in use. */
     long sizeBytes() {
         return pages * pageBytes;
     }
 
-    /** How much all walks have read so far. */
+    /** Returns the bytes that all walks have read so far. */
     long readBytes() {
         return readBytes;
     }
 
-    /** Passes on the rows of a bucket in the order of their keys. A bucket that is absent has none. */
+    /** Passes the rows of a bucket to the consumer, in key order. A missing bucket counts as empty. */
     void forEach(ByteString bucket, Rows rows) throws IOException {
         byte[] value = buckets.get(bucket);
         if (value == null) {
@@ -156,7 +158,7 @@ final class BoltFile {
             }
         }
 
-        /** Returns the children of a branch. Of a leaf, passes on the rows. */
+        /** Visits a page. For a branch it returns the children; for a leaf it passes on the rows and returns none. */
         private long[] visit(long page) throws IOException {
             ByteBuffer node = node(page);
             String name = "page " + page;

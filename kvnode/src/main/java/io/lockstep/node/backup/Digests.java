@@ -3,7 +3,7 @@ package io.lockstep.node.backup;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
-/** The digest that every JVM has. */
+/** Creates SHA-256 digests, which every JVM supports. */
 final class Digests {
     private Digests() {}
 

@@ -20,7 +20,7 @@ import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 
 /**
- * What the buckets of etcd's database mean, from etcd 3.4 to 3.7. A snapshot file is such a database, followed by its SHA-256.
+ * Reads the buckets of a database of etcd 3.4 to 3.7. A snapshot file is such a database, followed by its SHA-256.
  *
  * <pre>
  * key                   revision (8 bytes, big-endian), "_", place in the revision (8), "t" for a deletion: a KeyValue
@@ -37,18 +37,20 @@ public final class EtcdDatabase implements Closeable {
     private static final int REVISION_BYTES = 2 * Long.BYTES + 1;
     private static final int BUFFER_BYTES = 64 << 10;
 
-    /** Gets the changes of keys in the order in which they happened. */
+    /** Receives the changes of keys in the order in which they happened. */
     @FunctionalInterface
     public interface Changes {
         /**
-         * @param event its pair has the revision, also for a deletion
-         * @param place within the revision, from 0
-         * @throws IllegalArgumentException the change does not fit to those before it
+         * Receives one change.
+         *
+         * @param event the change; its pair has the revision as modRevision, even for a deletion
+         * @param place the position of the change within its revision, from 0
+         * @throws IllegalArgumentException if the change is inconsistent with the earlier ones
          */
         void accept(Event event, int place);
     }
 
-    /** The numbers that {@code etcdutl snapshot status} of etcd 3.5 prints. It counts the rows of all buckets. */
+    /** The numbers that {@code etcdutl snapshot status} of etcd 3.5 prints. {@code rows} counts all buckets. */
     public record Summary(int hash, long revision, long rows) {}
 
     private final FileChannel file;
@@ -93,12 +95,12 @@ public final class EtcdDatabase implements Closeable {
         }
     }
 
-    /** The index of the last entry of the log that the database contains. */
+    /** Returns the index of the last log entry that the database contains. */
     long appliedIndex() throws IOException {
         return number("meta", "consistent_index", 0);
     }
 
-    /** -1 before the first compaction. One that etcd has only begun counts, as it does for etcd's clients. */
+    /** Returns the compact revision, or -1 if there is none. An unfinished compaction counts, as for etcd's clients. */
     public long compactRevision() throws IOException {
         return Math.max(number("meta", "scheduledCompactRev", -1), number("meta", "finishedCompactRev", -1));
     }
@@ -147,7 +149,7 @@ public final class EtcdDatabase implements Closeable {
         return key.asReadOnlyByteBuffer().getLong();
     }
 
-    /** Passes on each lease with the TTL that it was granted. */
+    /** Passes each lease to the consumer, with the TTL that it was granted. */
     public void leases(Consumer<LeaseGrantRequest> leases) throws IOException {
         rows("lease", (key, value) -> {
             Fields lease = Fields.of(value);
@@ -164,7 +166,7 @@ public final class EtcdDatabase implements Closeable {
         });
     }
 
-    /** All users, with the hashes of their passwords, and all roles. */
+    /** Returns all roles and users, including the password hashes. */
     public SiteUsers users() throws IOException {
         ByteString enabled = value("auth", "authEnabled");
         SiteUsers.Builder all = SiteUsers.newBuilder().setEnabled(!enabled.isEmpty() && enabled.byteAt(0) != 0);
@@ -183,7 +185,7 @@ public final class EtcdDatabase implements Closeable {
         return members[0];
     }
 
-    /** Reads all rows. */
+    /** Reads the whole database to compute its summary. */
     public Summary summary(ReadListener listener) throws IOException {
         CRC32C hash = new CRC32C();
         long[] rows = new long[1];
@@ -218,7 +220,7 @@ public final class EtcdDatabase implements Closeable {
         return value.asReadOnlyByteBuffer().getLong();
     }
 
-    /** Empty if the row is absent. */
+    /** Returns the value of a row, or an empty string if the row is absent. */
     private ByteString value(String bucket, String name) throws IOException {
         ByteString[] found = {ByteString.EMPTY};
         rows(bucket, (key, value) -> {

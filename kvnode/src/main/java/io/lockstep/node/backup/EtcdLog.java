@@ -12,26 +12,26 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The entries of etcd's log that its database does not contain yet. etcd answers a write once the log has it, and commits the database
- * every 100 ms, so after a crash the newest writes are only here.
+ * Reads the entries of etcd's log that its database does not contain yet. etcd acknowledges a write once it is in the
+ * log, and commits the database only every 100 ms. So after a crash the newest writes exist only in the log.
  *
- * <p>The log only grows: an entry that a new leader overwrites stays in the file, and a later entry with the same or a lower index
- * cancels it. So a first pass finds those places, and a second one passes on the entries that stand.
+ * <p>The log is append-only. An entry that a new leader overwrites stays in the file, and a later entry with the same
+ * or a lower index cancels it. A first pass finds these overwrites, and a second pass replays the surviving entries.
  *
- * <p>All of them count, not only those up to the stored commit index. etcd does not wait for that number to reach the disk, so
- * acknowledged writes may lie behind it.
+ * <p>All surviving entries are replayed, even beyond the stored commit index. etcd does not wait for that index to
+ * reach the disk, so later entries may have been acknowledged.
  */
 final class EtcdLog {
     static final String ASK_ETCD = "start etcd on this directory, and restore a file from \"etcdctl snapshot save\"";
 
-    /** The number of the file, and the index of its first entry. */
+    /** The name of a log file: its sequence number, and the index of its first entry. */
     private static final Pattern NAME = Pattern.compile("[0-7][0-9a-f]{15}-[0-7][0-9a-f]{15}\\.wal");
 
     private static final int METADATA = 1;
     private static final int ENTRY = 2;
     private static final int STATE = 3;
     private static final int SNAPSHOT = 5;
-    /** A change of leader causes one at most. */
+    /** A generous limit: each change of leader causes at most one overwrite. */
     private static final int MAX_OVERWRITES = 100_000;
 
     @FunctionalInterface
@@ -39,13 +39,13 @@ final class EtcdLog {
         void accept(long index, ByteString request) throws IOException;
     }
 
-    /** The entry at this position cancels the earlier ones with this index or a higher one. */
+    /** Notes that the entry at this position of the log cancels all earlier entries from this index on. */
     private record Overwrite(long position, long index) {}
 
     private final Path directory;
     private final long appliedIndex;
     private final List<Path> files;
-    /** Both numbers rise from each to the next. */
+    /** The overwrites that matter, in ascending order of both position and index. */
     private final Deque<Overwrite> overwrites = new ArrayDeque<>();
 
     private long clusterId;
@@ -56,10 +56,10 @@ final class EtcdLog {
     private long snapshotTerm;
 
     /**
-     * Reads the log once.
+     * Makes the first pass over the log.
      *
      * @param appliedIndex the last entry that the database contains
-     * @throws BackupException the log is damaged, or does not reach from the database to its own commit index
+     * @throws BackupException if the log is damaged, or lacks entries between the database and its own commit index
      */
     EtcdLog(Path directory, long appliedIndex) throws IOException {
         this.directory = directory;
@@ -77,7 +77,7 @@ final class EtcdLog {
         }
     }
 
-    /** The files of a log, in their order. */
+    /** Returns the files of a log in order. */
     static List<Path> filesIn(Path directory) throws IOException {
         if (!Files.isDirectory(directory)) {
             return List.of();
@@ -90,7 +90,7 @@ final class EtcdLog {
         }
     }
 
-    /** A running etcd holds a lock on the file that it writes. */
+    /** Returns whether the file is locked. A running etcd locks the log file that it is writing. */
     static boolean isLocked(Path file) throws IOException {
         try (FileChannel channel = FileChannel.open(file)) {
             return channel.tryLock(0, Long.MAX_VALUE, true) == null;
@@ -150,7 +150,7 @@ final class EtcdLog {
         return clusterId;
     }
 
-    /** Passes on the requests that follow the database, in their order. */
+    /** Passes the requests that the database lacks to the consumer, in log order. */
     void replay(Requests requests) throws IOException {
         EtcdSegments.read(files, new Replay(requests));
     }
@@ -178,13 +178,15 @@ final class EtcdLog {
                 throw missing("lacks the entries " + (reached + 1) + " to " + (index - 1));
             }
             reached = index;
-            // The other types change the members, and a new leader's first entry is empty.
+            // Skip membership changes, which have other types, and the empty first entry of a new leader.
             if (entry.number(1) == 0 && !entry.bytes(4).isEmpty()) {
                 requests.accept(index, entry.bytes(4));
             }
         }
 
-        /** A snapshot from a later leader cancels entries too. */
+        /**
+         * Returns whether the next entry survives. An overwrite cancels it, and so does a snapshot from a later leader.
+         */
         private boolean stands(long index, long term) {
             if (!ahead.isEmpty() && ahead.getFirst().position() == position) {
                 ahead.removeFirst();

@@ -16,13 +16,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Turns a request in etcd's log into the command with the same effect. Both wrap the messages of the API. */
+/** Converts a request in etcd's log to the equivalent Lockstep command. Both contain messages of the public API. */
 final class EtcdRequests {
     private static final int ID = 1;
     private static final int OF_API_V2 = 2;
     private static final int HEADER = 100;
 
-    /** For each field of etcd's request that changes data, the field of our command. */
+    /** Maps the field numbers of etcd's requests that change data to the field numbers of {@link Command}. */
     private static final Map<Integer, Integer> COMMANDS = Map.ofEntries(
             Map.entry(4, Command.PUT_FIELD_NUMBER),
             Map.entry(5, Command.DELETE_RANGE_FIELD_NUMBER),
@@ -43,11 +43,13 @@ final class EtcdRequests {
             Map.entry(1203, Command.ROLE_GRANT_PERMISSION_FIELD_NUMBER),
             Map.entry(1204, Command.ROLE_REVOKE_PERMISSION_FIELD_NUMBER));
 
-    /** Reads, log-ins, the remaining time of leases, and the versions and addresses of members. */
+    /**
+     * The fields that a restore ignores: reads, logins, lease checkpoints, and the versions and addresses of members.
+     */
     private static final Set<Integer> WITHOUT_EFFECT =
             Set.of(ID, HEADER, 3, 11, 1012, 1013, 1102, 1106, 1107, 1202, 1300, 1301, 1302, 9900);
 
-    /** etcd's default. */
+    /** The default cost of etcd's password hashes. */
     private static final int BCRYPT_COST = 10;
 
     private static final int SALT_BYTES = 16;
@@ -55,9 +57,11 @@ final class EtcdRequests {
     private EtcdRequests() {}
 
     /**
-     * @param place names the entry among those of all clusters
-     * @return empty if the request changes nothing that is restored
-     * @throws IllegalArgumentException this software does not know the request
+     * Converts one request.
+     *
+     * @param place identifies the log entry uniquely across all clusters
+     * @return the command, or empty if the request changes nothing that is restored
+     * @throws IllegalArgumentException if the request is of an unknown type
      */
     static Optional<Command> command(ByteString bytes, String place) throws InvalidProtocolBufferException {
         Fields request = Fields.of(bytes);
@@ -85,7 +89,7 @@ final class EtcdRequests {
             return Optional.empty();
         }
         hashPassword(command, place);
-        // etcd checks the permission for these before they enter the log, if at all.
+        // These commands skip the permission check, because etcd makes it before they enter the log, if at all.
         return Optional.of(
                 command.setByCluster(command.hasCompaction() || command.hasLeaseGrant() || command.hasAlarm())
                         .build());
@@ -103,7 +107,10 @@ final class EtcdRequests {
         }
     }
 
-    /** The log of etcd 3.4 has the password itself. The salt follows from the place, so that all founders get the same hash. */
+    /**
+     * Returns the password hash. etcd 3.4 logs the plain password, which is hashed here. The salt is derived from the
+     * log position, so that all restored members compute the same hash.
+     */
     private static String hash(String password, String hashInBase64, String place) {
         if (password.isEmpty() || !hashInBase64.isEmpty()) {
             return new String(Base64.getDecoder().decode(hashInBase64), StandardCharsets.US_ASCII);

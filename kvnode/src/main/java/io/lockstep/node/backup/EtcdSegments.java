@@ -23,13 +23,14 @@ import org.jspecify.annotations.Nullable;
  * record  1: kind, 2: CRC-32C of the data of all records up to this one, in all files, 3: data
  * </pre>
  *
- * A file begins with a record that has only the checksum so far. The last file ends in zeros. A crash may leave a record there of which
- * some sectors were never written. Nobody was told of it, so it is dropped, but only if nothing follows it.
+ * Each file begins with a record that holds only the running checksum. The last file ends in zeros. A crash may leave a
+ * record there of which some sectors were never written. That record was never acknowledged, so it is dropped if
+ * nothing follows it.
  */
 final class EtcdSegments {
     private static final int CHECKSUM_KIND = 4;
     private static final int SECTOR_BYTES = 512;
-    /** etcd gives a file this size when it creates it. Only the last record makes it grow. */
+    /** The size that etcd preallocates for a log file. Only the file's last record can make it larger. */
     private static final long ALLOCATED_BYTES = 64_000_000;
 
     private static final int MAX_RECORD_BYTES = 128 << 20;
@@ -49,7 +50,9 @@ final class EtcdSegments {
         this.records = records;
     }
 
-    /** @param files consecutive, up to the last one of the log */
+    /**
+     * @param files consecutive files that end with the newest one of the log
+     */
     static void read(List<Path> files, Records records) throws IOException {
         EtcdSegments reader = new EtcdSegments(records);
         for (int i = 0; i < files.size(); i++) {
@@ -103,7 +106,10 @@ final class EtcdSegments {
         }
     }
 
-    /** Whether a record that ends behind a full file was being written. If the file still ends in zeros, its length is damaged. */
+    /**
+     * Returns whether a record that extends past the end of a full file may be an interrupted write. If the file still
+     * ends in zeros, the record's length is damaged instead.
+     */
     private static boolean mayBeTorn(InputStream in, long at, long size) throws IOException {
         if (size > ALLOCATED_BYTES) {
             return true;
@@ -135,7 +141,9 @@ final class EtcdSegments {
         }
     }
 
-    /** Java's CRC can't start from a given value. So it gets the four bytes that lead there, found by running it backwards. */
+    /**
+     * Sets the CRC to a value. Java's CRC has no setter, so this runs it backwards to find four bytes that lead there.
+     */
     private void seed(int value) {
         int state = ~value;
         for (int bit = 0; bit < Integer.SIZE; bit++) {

@@ -15,13 +15,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The data of an etcd: a snapshot file, or the data directory of a stopped member, which has a database and a log. Nothing is written
- * there. Whatever is wrong or missing ends in a {@link BackupException} with one line.
+ * Reads the data of an etcd without changing it: a snapshot file, or the data directory of a stopped member with its
+ * database and log. Damaged or missing data causes a {@link BackupException}.
  */
 public final class EtcdStore implements Closeable {
     private static final int HEAD_BYTES = 32;
 
-    /** How to treat the SHA-256 of a file. A database from a data directory has none. */
+    /** How to treat the SHA-256 at the end of a file. A database that was copied from a data directory has none. */
     public enum Digest {
         REQUIRED,
         CHECKED_IF_PRESENT,
@@ -37,7 +37,7 @@ public final class EtcdStore implements Closeable {
         this.database = database;
     }
 
-    /** Whether the file or directory is meant to be etcd's, whole or not. */
+    /** Returns whether the file or directory looks like etcd's data, intact or not. */
     public static boolean isAt(Path path) throws IOException {
         if (Files.isDirectory(path)) {
             Path member = memberIn(path);
@@ -54,7 +54,7 @@ public final class EtcdStore implements Closeable {
         }
     }
 
-    /** The operator may name the data directory, or the directory "member" in it. */
+    /** Returns etcd's directory "member". The operator may name either it or the data directory that contains it. */
     private static Path memberIn(Path directory) {
         return Files.isDirectory(directory.resolve("member")) ? directory.resolve("member") : directory;
     }
@@ -95,7 +95,10 @@ public final class EtcdStore implements Closeable {
         return EtcdDatabase.open(newest(file));
     }
 
-    /** A member may have stopped between receiving the leader's database and putting it in place. Its name is its index. */
+    /**
+     * Returns the newest database. A member may have stopped after it received the leader's database and before it
+     * installed it. A received database is named after its index.
+     */
     private static Path newest(Path file) throws IOException {
         try (EtcdDatabase own = EtcdDatabase.open(file);
                 Stream<Path> all = Files.list(file.resolveSibling(""))) {
@@ -139,15 +142,15 @@ public final class EtcdStore implements Closeable {
         return database;
     }
 
-    /** 0 for a file, which does not name its cluster. */
+    /** Returns etcd's cluster id, or 0 for a snapshot file, which does not contain it. */
     public long clusterId() {
         return log == null ? 0 : log.clusterId();
     }
 
     /**
-     * Passes on what the log adds to the database.
+     * Passes the commands that are only in the log to the consumer.
      *
-     * @param commands throws an {@link IllegalArgumentException} if it can't execute one as etcd did
+     * @param commands executes each command; it throws {@link IllegalArgumentException} if it can't do so as etcd did
      */
     public void replay(Consumer<Command> commands) throws IOException {
         if (log == null) {

@@ -3,7 +3,7 @@ package io.lockstep.node.backup;
 import java.nio.charset.StandardCharsets;
 
 /**
- * How a backup lies in its file:
+ * The format of a backup file:
  *
  * <pre>
  * "LOCKSTEP BACKUP\n"                      16 bytes
@@ -16,7 +16,7 @@ import java.nio.charset.StandardCharsets;
  * SHA-256 of all of the above              32 bytes
  * </pre>
  *
- * The last two lines are what etcd's tools look for in a saved stream.
+ * etcd's tools expect the padding and the SHA-256 at the end of a saved snapshot.
  */
 final class Layout {
     static final byte[] MAGIC = "LOCKSTEP BACKUP\n".getBytes(StandardCharsets.US_ASCII);
@@ -25,7 +25,7 @@ final class Layout {
     static final int DIGEST_BYTES = 32;
     static final int BLOCK_BYTES = 512;
 
-    /** No manifest is nearly as long; a damaged length must not ask for all memory. */
+    /** Far above any real manifest. It keeps a damaged length from exhausting the memory. */
     static final int MAX_MANIFEST_BYTES = 16 << 20;
 
     private Layout() {}

@@ -1,15 +1,17 @@
 package io.lockstep.node.backup;
 
-/** Hears how the reading of a backup proceeds. The reading thread calls it. */
+/** Receives progress and warnings while a backup is read. It is called on the reading thread. */
 public interface ReadListener {
     ReadListener NONE = new ReadListener() {};
 
     /**
-     * @param step what happens now: "checking the file"
-     * @param totalBytes 0 if the step has no measure
+     * Reports the progress of a step.
+     *
+     * @param step a description of the current step, such as "checking the file"
+     * @param totalBytes the size of the step, or 0 if it is unknown
      */
     default void progress(String step, long doneBytes, long totalBytes) {}
 
-    /** Reports in one line what the operator must know about the data, although it can be used. */
+    /** Reports a one-line warning for the operator about data that is still usable. */
     default void warning(String line) {}
 }

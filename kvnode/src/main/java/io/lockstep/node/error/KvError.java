@@ -1,8 +1,8 @@
 package io.lockstep.node.error;
 
 /**
- * Every error that a client may see, with its gRPC code and the exact text. Clients of etcd tell errors apart by their
- * text, so a text is API: it is etcd's (level 3.5.30) wherever etcd has the error.
+ * Every error that a client may see, with its gRPC code and exact text. Clients of etcd tell errors apart by their
+ * text, so the texts are API. Where etcd 3.5.30 has the same error, the text is etcd's.
  */
 public enum KvError {
     KEY_NOT_PROVIDED(Code.INVALID_ARGUMENT, "etcdserver: key is not provided"),
@@ -28,7 +28,7 @@ public enum KvError {
             Code.INVALID_ARGUMENT,
             "lockstep: the comparisons of a transaction look at more than 1000000 keys or 1 GiB: compare smaller"
                     + " ranges"),
-    /** The one that does not say that nothing happened. */
+    /** Unlike the errors around it, this one means that the transaction took effect. */
     ANSWER_LOST(
             Code.UNKNOWN,
             "lockstep: the transaction was carried out, but its answer takes more memory or time than there is: read"
@@ -51,7 +51,7 @@ public enum KvError {
     COMPACTED(Code.OUT_OF_RANGE, "etcdserver: mvcc: required revision has been compacted"),
     FUTURE_REVISION(Code.OUT_OF_RANGE, "etcdserver: mvcc: required revision is a future revision"),
     NO_SPACE(Code.RESOURCE_EXHAUSTED, "etcdserver: mvcc: database space exceeded"),
-    /** On the wire etcd sends this one as Unknown; its client library turns it into ResourceExhausted. */
+    /** etcd sends this error with the code Unknown; its client library turns that into ResourceExhausted. */
     TOO_MANY_REQUESTS(Code.UNKNOWN, "etcdserver: too many requests"),
     LEASE_NOT_FOUND(Code.NOT_FOUND, "etcdserver: requested lease not found"),
     LEASE_EXISTS(Code.FAILED_PRECONDITION, "etcdserver: lease already exists"),
@@ -59,25 +59,25 @@ public enum KvError {
     LEASE_FULL(
             Code.RESOURCE_EXHAUSTED,
             "lockstep: the lease carries as much as one may (maxKeysPerLease): spread the keys over several leases"),
-    /** The errors of locks and elections have no codes in etcd. */
+    /** etcd sends the errors of locks and elections with the code Unknown. */
     SESSION_EXPIRED(Code.UNKNOWN, "mutex: session is expired"),
     NOBODY_ELECTED(Code.UNKNOWN, "election: no leader"),
     NOT_ELECTED(Code.UNKNOWN, "election: not leader"),
     LEADER_KEY_MISSING(Code.UNKNOWN, "\"leader\" field must be provided"),
-    /** As grpc-go words it. */
+    /** The text that grpc-go sends for an unknown service. */
     SERVICE_UNKNOWN(Code.NOT_FOUND, "unknown service"),
     MEMBER_NOT_FOUND(Code.NOT_FOUND, "etcdserver: member not found"),
     MEMBER_EXISTS(Code.FAILED_PRECONDITION, "etcdserver: member ID already exist"),
     PEER_URL_EXISTS(Code.FAILED_PRECONDITION, "etcdserver: Peer URLs already exists"),
     MEMBER_URLS_INVALID(Code.INVALID_ARGUMENT, "etcdserver: given member URLs are invalid"),
-    /** On the wire etcd sends this one as Unknown; its client library turns it into FailedPrecondition. */
+    /** etcd sends this error with the code Unknown; its client library turns that into FailedPrecondition. */
     NOT_ENOUGH_STARTED(Code.UNKNOWN, "etcdserver: re-configuration failed due to not enough started members"),
     NOT_A_LEARNER(Code.FAILED_PRECONDITION, "etcdserver: can only promote a learner member"),
     LEARNER_NOT_READY(
             Code.FAILED_PRECONDITION, "etcdserver: can only promote a learner member which is in sync with leader"),
     TOO_MANY_LEARNERS(Code.FAILED_PRECONDITION, "etcdserver: too many learner members in cluster"),
     UNHEALTHY(Code.UNAVAILABLE, "etcdserver: unhealthy cluster"),
-    /** Passes by itself, so it has the code that clients and scripts retry. */
+    /** This condition is temporary, so the error has the code that clients and scripts retry. */
     MEMBER_CHANGE_UNFINISHED(
             Code.UNAVAILABLE,
             "lockstep: voters change one at a time, and one is still joining or leaving:"
@@ -97,14 +97,14 @@ public enum KvError {
             Code.FAILED_PRECONDITION,
             "lockstep: the request needs newer software on every member: update the members that lack it, then try"
                     + " again"),
-    /** etcd's clients up to 3.5 try their next endpoint only after this code. */
+    /** The form for etcd's clients up to 3.5, which try their next endpoint only after the code Unavailable. */
     LEARNER_NOT_SUPPORTED(Code.UNAVAILABLE, "etcdserver: rpc not supported for learner"),
-    /** Those of 3.6 and later recognise the refusal only by this one. */
+    /** The form for etcd's clients from 3.6 on, which recognise the error only with the code FailedPrecondition. */
     LEARNER_NOT_SUPPORTED_SINCE_3_6(Code.FAILED_PRECONDITION, "etcdserver: rpc not supported for learner"),
-    /** With the endpoints of the other site. */
+    /** The message adds the endpoints of the leading site. */
     SITE_FOLLOWS(Code.UNAVAILABLE, "lockstep: this site follows another one and takes no writes: send them there"),
     SITE_SUPERSEDED(Code.UNAVAILABLE, "lockstep: another site has taken over from this one: use that one"),
-    /** With the endpoints of the standby. */
+    /** The message adds the endpoints of the standby. */
     SITE_UNCONFIRMED(
             Code.UNAVAILABLE,
             "lockstep: this site may have been replaced, as a standby has not confirmed it within --site-lease"),
@@ -112,11 +112,11 @@ public enum KvError {
             Code.UNAVAILABLE,
             "lockstep: the site that this one follows does not answer: read with stale consistency, or promote this"
                     + " site"),
-    /** With what is wrong. */
+    /** The message adds the reason for the refusal. */
     SITE_REFUSED(Code.FAILED_PRECONDITION, "lockstep: refused as the sites stand"),
-    /** With what is missing. */
+    /** The message adds what the site is still missing. */
     SITE_NOT_READY(Code.UNAVAILABLE, "lockstep: the site that takes over is not ready"),
-    /** With what has changed. */
+    /** The message adds what has changed about the sites. */
     SITE_CHANGED(Code.FAILED_PRECONDITION, "lockstep: not possible as the sites stand: see kv site status"),
     NOT_NEXT_REVISION(
             Code.FAILED_PRECONDITION, "lockstep: the changes of the source do not follow the newest revision here"),
@@ -183,7 +183,9 @@ public enum KvError {
             Code.INVALID_ARGUMENT,
             "lockstep: an alarm is NOSPACE or CORRUPT, and what is done with it GET, ACTIVATE or DEACTIVATE");
 
-    /** gRPC's codes, by gRPC's numbers; kept apart from grpc so that replicated code needs no transport. */
+    /**
+     * gRPC's status codes with their numbers. They are repeated here so that replicated code does not depend on gRPC.
+     */
     public enum Code {
         CANCELLED(1),
         UNKNOWN(2),
@@ -225,7 +227,7 @@ public enum KvError {
         return text;
     }
 
-    /** What the message of a {@link KvException} with this error says beyond its text: what exactly was wrong. Empty: nothing. */
+    /** Returns the detail that a {@link KvException}'s message adds to this error's text, or an empty string. */
     public String detailIn(String message) {
         return message.length() == text.length() ? "" : message.substring((text + ": ").length());
     }

@@ -3,9 +3,9 @@ package io.lockstep.node.error;
 import java.util.concurrent.CompletionException;
 
 /**
- * A call that did not succeed, by what the caller may conclude from it. Three kinds, never mixed: a {@link Rejected}
- * write was refused by every member alike; a {@link Failed} one did not happen and may be tried again; of an {@link
- * Unknown} one nobody can say, and nothing inside ever tries it again.
+ * A call that did not succeed. The subclass tells the caller what it may conclude. A {@link Rejected} write was refused
+ * by every member alike. A {@link Failed} one did not happen, and may be retried. The outcome of an {@link Unknown} one
+ * is open, so the server never retries it.
  */
 public abstract sealed class KvException extends RuntimeException {
     private static final long serialVersionUID = 1L;
@@ -21,13 +21,13 @@ public abstract sealed class KvException extends RuntimeException {
         return error;
     }
 
-    /** What ended a future, out of the wrapping that it has in those which depend on it. */
+    /** Unwraps the {@link CompletionException}s that dependent futures put around a failure. */
     public static Throwable causeOf(Throwable failure) {
         Throwable cause = failure.getCause();
         return failure instanceof CompletionException && cause != null ? causeOf(cause) : failure;
     }
 
-    /** Refused for good: the same request would be refused again in the same state. */
+    /** The request was refused, and would be refused again in the same state. */
     public static final class Rejected extends KvException {
         private static final long serialVersionUID = 1L;
 
@@ -35,13 +35,13 @@ public abstract sealed class KvException extends RuntimeException {
             super(error, error.text());
         }
 
-        /** With more than the error's own text: what exactly was wrong. */
+        /** Appends a detail to the error's text that says what exactly was wrong. */
         public Rejected(KvError error, String detail) {
             super(error, error.text() + ": " + detail);
         }
     }
 
-    /** Definitely did not happen: a retry is safe. */
+    /** The request definitely had no effect, so a retry is safe. */
     public static final class Failed extends KvException {
         private static final long serialVersionUID = 1L;
 
@@ -49,13 +49,13 @@ public abstract sealed class KvException extends RuntimeException {
             super(error, error.text());
         }
 
-        /** With more than the error's own text: what exactly was wrong. */
+        /** Appends a detail to the error's text that says what exactly was wrong. */
         public Failed(KvError error, String detail) {
             super(error, error.text() + ": " + detail);
         }
     }
 
-    /** May or may not have happened, or may yet happen. */
+    /** The request may or may not have taken effect, and may still do so. */
     public static final class Unknown extends KvException {
         private static final long serialVersionUID = 1L;
 

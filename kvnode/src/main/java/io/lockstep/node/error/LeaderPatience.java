@@ -3,14 +3,15 @@ package io.lockstep.node.error;
 import java.time.Duration;
 
 /**
- * Decides how long a call that finds no leader waits for one before it is refused with {@link KvError#NO_LEADER}. The same rule holds
- * for writes and for linearizable reads.
+ * Decides how long a write or linearizable read waits for a leader before it fails with {@link KvError#NO_LEADER}. This
+ * class is internal to the server, and not an API for new programs.
  *
- * <p>A call waits for half of its own time (from its arrival to its deadline), so that its client can still ask another member, and for at
- * most 5 s plus two election timeouts, which is how long etcd waits. It always waits for one and a half election timeouts from the moment
- * the leader was lost, as an election takes about that long, unless its deadline comes first.
+ * <p>A call waits for half the time from its arrival to its deadline, so that its client can still try another member.
+ * It waits at most 5 s plus two election timeouts, as in etcd. Unless its deadline comes first, it waits at least one
+ * and a half election timeouts, both from its arrival and from the loss of the leader, because an election takes about
+ * that long.
  *
- * <p>Pure: reads no clock. One thread uses it, or all under one lock.
+ * <p>The class reads no clock and is not thread-safe.
  */
 public final class LeaderPatience {
     private final long minNanos;
@@ -18,14 +19,14 @@ public final class LeaderPatience {
     private boolean known;
     private long lostAtNanos;
 
-    /** Starts without a leader. */
+    /** Creates an instance that knows no leader yet. */
     public LeaderPatience(Duration electionTimeout, long nowNanos) {
         this.minNanos = electionTimeout.multipliedBy(3).dividedBy(2).toNanos();
         this.maxNanos = electionTimeout.multipliedBy(2).plusSeconds(5).toNanos();
         this.lostAtNanos = nowNanos;
     }
 
-    /** Notes whether a leader is known now. */
+    /** Records whether a leader is known now. */
     public void observe(boolean leaderKnown, long nowNanos) {
         if (known && !leaderKnown) {
             lostAtNanos = nowNanos;
@@ -33,7 +34,9 @@ public final class LeaderPatience {
         known = leaderKnown;
     }
 
-    /** Whether a call with these times is to be refused now; never while a leader is known. */
+    /**
+     * Returns whether a call with this arrival time and deadline must fail now. Always false while a leader is known.
+     */
     public boolean isOver(long arrivedNanos, long deadlineNanos, long nowNanos) {
         long waitsNanos = Math.min((deadlineNanos - arrivedNanos) / 2, maxNanos);
         boolean hasWaited =

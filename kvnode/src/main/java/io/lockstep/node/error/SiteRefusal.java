@@ -4,13 +4,14 @@ import io.lockstep.proto.site.SiteRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a client gets that asks a site for what only the leading one does: the reason, and the addresses of that one. Nothing has happened, so
- * the client may send the same request there.
+ * Builds the error for a request that only the leading site may serve. The error gives the reason and the leading
+ * site's addresses; the request had no effect, so the client may send it there. This class is internal to the server,
+ * and not an API for new programs.
  */
 public final class SiteRefusal {
     private SiteRefusal() {}
 
-    /** @return null: this site leads */
+    /** Returns the error for a site with this record, or null if the site leads. */
     public static KvException.@Nullable Failed of(SiteRecord site) {
         return switch (site.getRole()) {
             case FOLLOWS -> with(KvError.SITE_FOLLOWS, addresses(site));
@@ -31,7 +32,7 @@ public final class SiteRefusal {
         }
     }
 
-    /** Of the other site, for people and for clients that go there: {@code http://a1:2379, http://a2:2379}. */
+    /** Returns the other site's addresses in the form that clients parse: {@code http://a1:2379, http://a2:2379}. */
     public static String addresses(SiteRecord site) {
         return String.join(", ", site.getSource().getEndpointsList());
     }

@@ -1,5 +1,6 @@
 /**
- * The closed set of errors, with the gRPC code and the exact text that clients match. Imports nothing.
+ * The closed set of errors, with the gRPC codes and the exact texts that clients match. Any package and any thread may
+ * use it, and it depends on no other package of the server.
  */
 @NullMarked
 package io.lockstep.node.error;

@@ -13,7 +13,7 @@ import io.netty.util.concurrent.GlobalEventExecutor;
 import java.util.Iterator;
 import java.util.concurrent.TimeUnit;
 
-/** The event loops as a port sees them that accepts connections: those beyond the limit are closed before any handler sees them. */
+/** The worker group of a listening port. It closes connections beyond the {@link FileLimit} before any handler runs. */
 final class AcceptingLoops extends AbstractEventExecutorGroup implements EventLoopGroup {
     private final EventLoopGroup loops;
     private final FileLimit files;

@@ -4,14 +4,16 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
 
-/** Makes threads that don't keep the process alive. Those of a pool are numbered. */
+/** Creates daemon threads, which don't keep the process alive. The threads of a pool are numbered. */
 public final class DaemonThreads implements ThreadFactory {
     private final String prefix;
 
-    /** Counted by the threads that give tasks to the pool. */
+    /** The number of threads created. Any thread that submits a task to the pool may increment it. */
     private final AtomicInteger count = new AtomicInteger();
 
-    /** @param prefix of the threads' names, before the number */
+    /**
+     * @param prefix the part of each thread's name before its number
+     */
     public DaemonThreads(String prefix) {
         this.prefix = prefix;
     }

@@ -27,11 +27,14 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Some threads that serve connections, in and out: epoll where there is epoll, else the JDK's selectors. */
+/** A group of threads that serve incoming and outgoing connections, with epoll if available and NIO otherwise. */
 public final class EventLoops implements AutoCloseable {
     private static final long CLOSE_TIMEOUT_MILLIS = 2_000;
 
-    /** Of the files that the process may open, clients leave a quarter, and other members, whom clients must not shut out, a sixteenth. */
+    /**
+     * Client connections must leave a quarter of the process's file descriptors free. Peer connections need only leave
+     * a sixteenth, so that clients can't lock out other members.
+     */
     private static final int FILES_BEYOND_CLIENTS = 4;
 
     private static final int FILES_BEYOND_PEERS = 16;
@@ -49,18 +52,23 @@ public final class EventLoops implements AutoCloseable {
         this.group = group(threads, new DefaultThreadFactory(name, true));
     }
 
-    /** The groups that both netty 4.1 and 4.2 have: tests of an application run a node with the application's version. */
+    /**
+     * Uses the classes that both netty 4.1 and 4.2 have, because an embedded node runs with its application's netty.
+     */
     @SuppressWarnings("deprecation")
     private EventLoopGroup group(int threads, ThreadFactory factory) {
         return epoll ? new EpollEventLoopGroup(threads, factory) : new NioEventLoopGroup(threads, factory);
     }
 
-    /** Connections that were closed as soon as they came, since the process has too many files open. */
+    /** Returns how many connections were closed on arrival because the process had too many open files. */
     public long refusedConnections() {
         return files.refused();
     }
 
-    /** For clients: the log, the state and the peers need the other half, and few threads take much at each time that they wake up. */
+    /**
+     * Creates the loops for clients, with one thread for every two cores. The log, the state and the peers need the
+     * other cores, and fewer threads do more work on each wake-up.
+     */
     public static EventLoops forClients() {
         return new EventLoops(
                 Math.max(1, Runtime.getRuntime().availableProcessors() / 2), "lockstep-client", FILES_BEYOND_CLIENTS);
@@ -74,7 +82,7 @@ public final class EventLoops implements AutoCloseable {
                 .withChildOption(ChannelOption.TCP_NODELAY, true);
     }
 
-    /** A server on these loops, at a TCP address or a {@link UnixDomainSocketAddress}. */
+    /** Returns a builder for a server on these loops, at a TCP address or a {@link UnixDomainSocketAddress}. */
     public NettyServerBuilder server(SocketAddress address, ServerCredentials credentials) {
         if (!(address instanceof UnixDomainSocketAddress unix)) {
             NettyServerBuilder builder = NettyServerBuilder.forAddress(address, credentials);
@@ -86,7 +94,7 @@ public final class EventLoops implements AutoCloseable {
                 .bossEventLoopGroup(group)
                 .workerEventLoopGroup(new AcceptingLoops(group, files))
                 .channelType(epoll ? EpollServerDomainSocketChannel.class : NioServerDomainSocketChannel.class)
-                // gRPC sets this option of TCP, and netty would warn of it with each connection.
+                // Unset this TCP option. gRPC sets it, and netty would warn about it for every Unix socket connection.
                 .withChildOption(ChannelOption.SO_KEEPALIVE, null);
     }
 
@@ -96,22 +104,22 @@ public final class EventLoops implements AutoCloseable {
                 .withOption(ChannelOption.TCP_NODELAY, true)
                 .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, connectTimeoutMillis);
         if (epoll) {
-            // The kernel gives up on a peer that acknowledges nothing, long before TCP's own patience ends.
+            // Drop a connection whose peer acknowledges nothing, long before TCP's default timeout.
             builder.withOption(EpollChannelOption.TCP_USER_TIMEOUT, connectTimeoutMillis * 5);
         }
     }
 
-    /** Always the same one. */
+    /** Returns the first event loop, which is the same on every call. */
     public ScheduledExecutorService first() {
         return group.iterator().next();
     }
 
-    /** One after the other. */
+    /** Returns an executor that uses the event loops in turn. */
     public ScheduledExecutorService any() {
         return group;
     }
 
-    /** The one that the calling thread is; null: it is none. */
+    /** Returns the event loop of the calling thread, or null if the thread is not one of these loops. */
     public @Nullable Executor here() {
         for (EventExecutor loop : group) {
             if (loop.inEventLoop()) {
@@ -121,12 +129,14 @@ public final class EventLoops implements AutoCloseable {
         return null;
     }
 
-    /** What a stopped process looks like from outside, until the latch is down; a close must not wait for it. */
+    /**
+     * Blocks all loops until the latch opens, to simulate a frozen process. Open the latch before closing the loops.
+     */
     public void hold(CountDownLatch until) {
         group.forEach(loop -> hold(loop, until));
     }
 
-    /** The same for any other thread. */
+    /** Blocks an executor's thread until the latch opens. */
     public static void hold(Executor thread, CountDownLatch until) {
         thread.execute(() -> {
             try {
@@ -137,7 +147,7 @@ public final class EventLoops implements AutoCloseable {
         });
     }
 
-    /** Once nothing is served by them any more. */
+    /** Stops the threads. Close the servers and channels that use them first. */
     @Override
     public void close() {
         group.shutdownGracefully(0, CLOSE_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)

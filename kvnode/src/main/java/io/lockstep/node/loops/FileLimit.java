@@ -10,10 +10,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps connections from taking the files that a process may have open: a node that can't open its next log file ends. A part of the files is
- * reserved for the node's own, and a connection that would take one of those is closed as soon as it is accepted.
+ * Keeps connections from using up the process's file descriptors, because a node that can't open its next log file
+ * stops. Some descriptors are reserved for the node's own files, and a connection that would need one of them is closed
+ * as soon as it is accepted.
  *
- * <p>Counting open files costs time, so they are counted four times a second at most, and each connection accepted in between counts as one more.
+ * <p>Counting open files is slow, so it happens at most four times a second. Each connection accepted in between counts
+ * as one more file.
  */
 final class FileLimit {
     private static final Logger LOG = LoggerFactory.getLogger(FileLimit.class);
@@ -27,16 +29,18 @@ final class FileLimit {
     private final long reserved;
     private final AtomicLong refused = new AtomicLong();
 
-    /** Guarded by this: any event loop accepts. */
+    /** The descriptors left for connections. Guarded by this, because any event loop may accept a connection. */
     private long free;
 
     private long countedNanos;
     private long loggedNanos;
 
     /**
-     * @param connections whose they are, for the log
-     * @param reservedShare the node's own files are one part of so many
-     * @param nowNanos of {@link System#nanoTime}
+     * Creates a limit.
+     *
+     * @param connections the name of these connections in log messages
+     * @param reservedShare the divisor for the reserve: 4 reserves a quarter of all descriptors
+     * @param nowNanos the current {@link System#nanoTime}
      */
     FileLimit(String connections, int reservedShare, LongSupplier openFiles, long maxFiles, long nowNanos) {
         this.connections = connections;
@@ -47,7 +51,7 @@ final class FileLimit {
         this.loggedNanos = nowNanos - LOG_INTERVAL_NANOS;
     }
 
-    /** Of this process; where the system does not tell, there is no limit. */
+    /** Returns the limit of this process. If the operating system does not report one, connections are unlimited. */
     static FileLimit ofProcess(String connections, int reservedShare) {
         OperatingSystemMXBean system = ManagementFactory.getOperatingSystemMXBean();
         return system instanceof UnixOperatingSystemMXBean unix
@@ -60,7 +64,7 @@ final class FileLimit {
                 : new FileLimit(connections, reservedShare, () -> 0, Long.MAX_VALUE, System.nanoTime());
     }
 
-    /** Whether one more connection may stay. */
+    /** Returns whether a new connection may stay open, and counts it. */
     boolean admit(long nowNanos) {
         synchronized (this) {
             if (nowNanos - countedNanos >= COUNT_INTERVAL_NANOS) {

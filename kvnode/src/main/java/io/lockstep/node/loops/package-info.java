@@ -1,8 +1,8 @@
 /**
- * The event loops that serve connections, and the factory of other threads. A node has two groups of event loops: one
- * for consensus between members, one for clients and for questions to other members on their behalf. A common group
- * would be faster, by a quarter for a single client, but then many new clients would delay heartbeats, and the leader
- * would be replaced.
+ * The event loops that serve connections, and the factory for other threads. A node has two groups of event loops: one
+ * for consensus between members, and one for clients and the calls to other members on their behalf. A shared group
+ * would be a quarter faster for a single client, but a flood of new clients would then delay heartbeats and cause an
+ * election.
  */
 @NullMarked
 package io.lockstep.node.loops;

@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Makes the steps of {@link MemberPlan}, one at a time, while this member leads. */
+/** Executes the steps of {@link MemberPlan}, one at a time, while this member leads. */
 public final class MemberKeeper implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MemberKeeper.class);
     private static final long LOOK_MILLIS = 50;
@@ -28,21 +28,21 @@ public final class MemberKeeper implements AutoCloseable {
      * first is in progress.
      */
     private static final long STEP_SECONDS = 20;
-    /** The time until a member that still has nothing is offered a snapshot again. */
+    /** The time after which a member that has still received nothing is offered a snapshot again. */
     private static final long OFFER_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    /** What the keeper needs of the node. Any thread; does not block. */
+    /** What the keeper needs from the node. Any thread may call these methods, and they must not block. */
     public interface Cluster {
         long self();
 
         boolean leads();
 
-        /** The member list that is applied here. */
+        /** Returns the member list as this node has applied it. */
         List<MemberRecord> list();
 
         PeerAddress addressOf(MemberRecord member);
 
-        /** Empty unless this member leads. */
+        /** Returns Raft's configuration, or empty if this member does not lead. */
         Optional<RaftMembers> configuration();
 
         boolean reaches(long memberId);
@@ -64,7 +64,7 @@ public final class MemberKeeper implements AutoCloseable {
 
     private final Cluster cluster;
     private final ScheduledExecutorService thread;
-    /** Only that thread uses this and the next field. */
+    /** When each new member was last offered a snapshot. Only the keeper's thread uses this field and the next one. */
     private final Map<Long, Long> offeredNanos = new HashMap<>();
 
     private CompletableFuture<?> underway = CompletableFuture.completedFuture(null);
@@ -126,7 +126,7 @@ public final class MemberKeeper implements AutoCloseable {
             if (change.change() != MemberChange.ADD_LEARNER || !cluster.hasNothing(change.memberId())) {
                 return cluster.change(change.change(), change.address());
             }
-            // A new member can't start with the first entry, so there must be a snapshot before the leader sends
+            // A new member can't start from the first log entry, so a snapshot must exist before the leader sends it
             // anything.
             offeredNanos.put(change.memberId(), System.nanoTime());
             return cluster.offerSnapshot().thenCompose(done -> cluster.change(change.change(), change.address()));

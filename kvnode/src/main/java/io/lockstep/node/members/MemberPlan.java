@@ -16,20 +16,20 @@ import java.util.function.LongPredicate;
  * leader is lost.
  *
  * <ul>
- *   <li>A member that will vote first gets the log as a learner, and its vote once it has caught up. Until then it does
+ *   <li>A new voter first receives the log as a learner, and gets its vote once it has caught up. Until then it does
  *       not count for the majority.
- *   <li>It gets nothing before its process has asked to join and was accepted ({@code claimed_by}).
+ *   <li>A new member receives nothing until its node has asked to join and was accepted ({@code claimed_by}).
  *   <li>One voter changes at a time. The leader is not removed before another member leads, and no voter before a
  *       majority of the others is reachable.
- *   <li>A member that leaves stays in the list until Raft's configuration is without it, because its vote may be needed
+ *   <li>A member that leaves stays in the list until it has left Raft's configuration, because its vote may be needed
  *       for that.
  * </ul>
  */
 final class MemberPlan {
     /**
-     * What the leader knows about the others.
+     * What the leader knows about the other members.
      *
-     * @param reaches whether consensus can talk to a member
+     * @param reaches whether Raft can reach a member
      * @param caughtUp whether a member has all but the last few entries
      */
     record Sight(long self, LongPredicate reaches, LongPredicate caughtUp) {}
@@ -74,7 +74,7 @@ final class MemberPlan {
         return AdvanceMember.newBuilder().setMemberId(member.getMemberId()).setIncarnation(member.getIncarnation());
     }
 
-    /** Removes a member that is in the configuration and not in the list. */
+    /** Returns the step that removes a member of Raft's configuration that the list has dropped, if there is one. */
     private Optional<MemberStep> removal() {
         for (PeerAddress learner : raft.learners()) {
             if (staying(learner).isEmpty()) {
@@ -102,7 +102,7 @@ final class MemberPlan {
     }
 
     /**
-     * Whether the other voters that are reachable are a majority. Otherwise the member stays for now, because they need
+     * Returns whether a majority of the other voters is reachable. If not, the leaving member stays, because they need
      * its vote.
      */
     private boolean isMajorityWithout(PeerAddress leaving) {
@@ -114,7 +114,7 @@ final class MemberPlan {
         return alive > (raft.voters().size() - 1) / 2;
     }
 
-    /** A member that can take over leadership from the one that leaves. */
+    /** Returns a member that can take over leadership from the leaving one. */
     private Optional<Long> heir(PeerAddress leaving) {
         return list.stream()
                 .filter(member -> member.getStage() == MemberRecord.Stage.SETTLED)

@@ -6,17 +6,17 @@ import io.lockstep.proto.log.AdvanceMember;
 
 /** One step that brings Raft's configuration closer to the member list. */
 public sealed interface MemberStep {
-    /** The two agree, or a member is not reachable or has not caught up yet. */
+    /** There is nothing to do: list and configuration agree, or a member is unreachable or still catching up. */
     record Nothing() implements MemberStep {}
 
-    /** A command that reports a finished step. */
+    /** Proposes a command that records a finished step in the member list. */
     record Report(AdvanceMember step) implements MemberStep {}
 
     record Change(MemberChange change, PeerAddress address, long memberId) implements MemberStep {}
 
-    /** Makes a learner a voter. These are two changes, because JRaft refuses them in one. */
+    /** Makes a learner a voter. This takes two configuration changes, because JRaft refuses to do it in one. */
     record Promote(PeerAddress address, long memberId) implements MemberStep {}
 
-    /** The leader itself leaves, so another member must lead first. */
+    /** Transfers leadership, because the leader itself is being removed. */
     record HandOver(long toMemberId) implements MemberStep {}
 }

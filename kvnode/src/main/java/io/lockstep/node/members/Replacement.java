@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * operator would remove that member and add another one. But an operator also sees whether the old member is really
  * gone, and remembers the second step if the first is followed by a crash.
  *
- * <p><b>Rule.</b> The node asks again and again, and each answer makes at most one step:
+ * <p><b>Rule.</b> The node repeats its request, and each request causes at most one step:
  *
  * <ol>
  *   <li>The reply names the old member. The node stores that, and repeats it in all later requests.
@@ -44,33 +44,35 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Replacement {
     /**
-     * What to do about one request.
+     * The reaction to one request.
      *
-     * @param command proposed before the reply is sent; null if there is none
+     * @param command a command to propose before the reply is sent, or null
      */
     public record Step(JoinReply reply, @Nullable Command command) {}
 
     /**
-     * What the asked member knows, after a majority has confirmed that it is up to date.
+     * The state of the member that received the request, after a majority has confirmed that it is up to date.
      *
      * @param gone the ids of removed members
-     * @param reaches whether this member can talk to another one; true for itself
+     * @param reaches whether this member can reach a given member; true for itself
      */
     public record Sight(List<MemberRecord> members, Set<Long> gone, LongPredicate reaches, int levelInUse) {}
 
-    /** Since when a member has been unreachable whenever the node with this nonce asked. */
+    /** The time since which a member has been unreachable at every request of the node with this nonce. */
     private record Absence(long nonce, long sinceNanos) {}
 
     private final long absenceNanos;
-    /** By member id; at most one for each listed member. */
+    /** The unreachable members that a node has asked to replace, by member id. */
     private final Map<Long, Absence> absences = new HashMap<>();
 
-    /** @param absence how long a member must be unreachable: a node that has just started reaches nobody yet */
+    /**
+     * @param absence how long a member must be unreachable, since a node that has just started reaches nobody yet
+     */
     public Replacement(Duration absence) {
         this.absenceNanos = absence.toNanos();
     }
 
-    /** The member at this peer URL that is not leaving. The scheme does not matter, since it names the same port. */
+    /** Returns the member with this peer URL, unless it is leaving. The URL's scheme is ignored. */
     public static Optional<MemberRecord> memberAt(List<MemberRecord> members, String peerUrl) {
         return members.stream()
                 .filter(member -> member.getStage() != MemberRecord.Stage.LEAVING)
@@ -83,7 +85,7 @@ public final class Replacement {
         return url.substring(url.indexOf("://") + 1);
     }
 
-    /** Returns the next step; empty if there is nothing to replace, so that the request is an ordinary one to join. */
+    /** Returns the next step, or empty if there is nothing to replace and the request is an ordinary join. */
     public Optional<Step> next(JoinRequest request, Sight sight, long nowNanos) {
         absences.keySet()
                 .removeIf(id -> sight.gone().contains(id) || sight.reaches().test(id));
@@ -155,7 +157,10 @@ public final class Replacement {
         return nowNanos - known.sinceNanos() >= absenceNanos;
     }
 
-    /** Members that are joining or leaving count as voters, but not as reachable: they may or may not have a vote. */
+    /**
+     * Returns whether a majority of the other voters is reachable. Joining and leaving members may or may not have a
+     * vote, so they count as unreachable voters.
+     */
     private static boolean isMajorityWithout(long id, Sight sight) {
         List<MemberRecord> others = sight.members().stream()
                 .filter(member -> member.getMemberId() != id && !member.getLearner())
@@ -172,11 +177,11 @@ public final class Replacement {
                 .setMemberId(successorOf(request.getLost().getMemberId()))
                 .addPeerUrls(request.getPeerUrl())
                 .setLearner(request.getLost().getLearner())
-                .setMaxLearners(Integer.MAX_VALUE); // it only takes the place of another one
+                .setMaxLearners(Integer.MAX_VALUE); // the new member only replaces an old one
         return later("a new member is being added", Command.newBuilder().setAddMember(add));
     }
 
-    /** Never 0. Members of all releases must compute the same. */
+    /** Returns the id of a lost member's replacement. It is never 0, and all releases must compute the same id. */
     private static long successorOf(long memberId) {
         return Hashing.sha256().hashLong(memberId).asLong() | 1;
     }

@@ -13,15 +13,18 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Compacts history without being asked: etcd's {@code --auto-compaction-mode}. {@link Retention} says when, and up to which revision. */
+/**
+ * Compacts history automatically, like etcd's {@code --auto-compaction-mode}. {@link Retention} decides when, and up to
+ * which revision.
+ */
 public final class AutoCompaction {
     private static final Logger LOG = LoggerFactory.getLogger(AutoCompaction.class);
     private static final long PROPOSAL_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    /** What it needs to know of the node: whether it leads, and its newest revision. */
+    /** Tells whether this node leads, and what its newest revision is. */
     public record Sight(BooleanSupplier leads, LongSupplier revision) {}
 
-    /** Proposes a compaction up to a revision; fails if it is rejected. */
+    /** Proposes a compaction up to a revision. The future fails if the command is rejected. */
     @FunctionalInterface
     public interface Compacting {
         CompletableFuture<?> compact(long revision, long deadlineNanos);
@@ -30,9 +33,14 @@ public final class AutoCompaction {
     private final Retention retention;
     private final Sight sight;
     private final Compacting compacting;
-    /** Set by the clock's thread, cleared by the thread that completes the proposal. */
+    /**
+     * Whether a proposal is in flight. The clock thread sets it, and the thread that completes the proposal clears it.
+     */
     private final AtomicBoolean inFlight = new AtomicBoolean();
-    /** Set by the thread that completes the proposal, before it clears inFlight; read by the clock's thread after that. 0: nothing new. */
+    /**
+     * The revision of a compaction that has just succeeded, or 0. The thread that completes the proposal sets it before
+     * it clears {@link #inFlight}; the clock thread reads it afterwards.
+     */
     private volatile long doneTo;
 
     private AutoCompaction(Retention retention, Sight sight, Compacting compacting) {
@@ -41,12 +49,12 @@ public final class AutoCompaction {
         this.compacting = compacting;
     }
 
-    /** Empty if the rule is to compact only when a client asks. */
+    /** Returns the automatic compaction for this setting, or empty if the setting turns it off. */
     public static Optional<AutoCompaction> of(CompactionRule rule, Sight sight, Compacting compacting) {
         return Retention.of(rule).map(retention -> new AutoCompaction(retention, sight, compacting));
     }
 
-    /** The node's clock, every few milliseconds. */
+    /** Proposes a compaction if one is due. The node's clock calls this every few milliseconds. */
     public void onTick(long nowNanos) {
         if (inFlight.get()) {
             return;

@@ -5,8 +5,8 @@ import io.lockstep.node.error.KvException;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Pauses long background work, so that it takes a quarter of a core. The work calls this regularly. After 20 s there are no more pauses,
- * since the view that it reads is not kept forever.
+ * Throttles long background work to a quarter of a core; the work must call it regularly. The pauses end after 20 s,
+ * because the view that the work reads expires eventually.
  */
 final class Breaks implements Runnable {
     private static final long WORK_NANOS = TimeUnit.MILLISECONDS.toNanos(5);

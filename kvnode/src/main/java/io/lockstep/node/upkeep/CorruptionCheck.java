@@ -17,33 +17,35 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Compares the states of all members: the same log must give the same hash. The leader compares regularly, and soon after a member has
- * started; a member that has started notifies the leader until it is asked. All members hash the same revision and the same history. A
- * member that has compacted in the meantime can't, and is asked again later. A member that differs from a majority gets the alarm CORRUPT:
- * then no command changes keys any more, and that member answers no reads.
+ * Compares the states of all members, since the same log must give the same hash. The leader compares periodically, and
+ * soon after a member has started. A starting member notifies the leader until it has been asked for its hash. All
+ * members hash the same range of revisions; a member that has compacted meanwhile is asked again later. A member that
+ * differs from a majority gets the alarm CORRUPT. From then on no command changes keys, and that member serves no
+ * reads.
  *
- * <p>A hash reads the whole state. So it is computed on a thread of its own, one at a time, with pauses for other work.
+ * <p>Hashing reads the whole state, so it runs on its own thread, one hash at a time, with pauses for other work.
  */
 public final class CorruptionCheck {
     private static final Logger LOG = LoggerFactory.getLogger(CorruptionCheck.class);
-    /** A hash may take as long as a view may be held, after waiting for another hash. */
+    /** Long enough to wait for another hash, and then to hash for as long as a view may be held. */
     private static final Duration ANSWER_TIMEOUT = Duration.ofMinutes(3);
 
-    /** Members often start together. One comparison is enough for all, and it should not slow down their start. */
+    /**
+     * The delay of a comparison after a start. Members often start together, and one comparison then covers them all.
+     */
     private static final long START_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-    /** A leader that has just started as well compares without a notification. */
+    /** The extra delay before a member notifies the leader, which compares anyway if it has just started too. */
     private static final long TELL_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final int MAX_TRIES = 5;
 
-    /** @param compactRevision a hash covers the history from there on, so only hashes with the same one can be compared */
+    /** The revisions to hash. Only hashes with the same compact revision cover the same history. */
     public record Question(long revision, long compactRevision) {}
 
-    /** What the check needs from the node. Any thread; must not block. */
+    /** What the check needs from the node. Any thread may call these methods, and they must not block. */
     public interface Cluster {
-        /** Whether a leader is known, and whether this member is it. */
         boolean hasLeader();
 
         boolean leads();
@@ -57,13 +59,16 @@ public final class CorruptionCheck {
         /** Completes once the view contains everything that was acknowledged before the call. */
         CompletableFuture<?> caughtUp();
 
-        /** Empty if that member can't compare. */
+        /** Asks another member for its hash. The result is empty if that member can't hash these revisions. */
         CompletableFuture<Optional<Integer>> ask(long member, Question question, Duration timeout);
 
-        /** Notifies the leader, which is another member, once this one has caught up: see {@link CorruptionCheck#onStarted}. May fail silently. */
+        /**
+         * Waits until this member has caught up, then makes the leader call {@link CorruptionCheck#onStarted}. May fail
+         * silently.
+         */
         void tellLeader();
 
-        /** Raises the alarm CORRUPT. */
+        /** Raises the alarm CORRUPT for a member. */
         CompletableFuture<?> accuse(long member);
     }
 
@@ -73,7 +78,9 @@ public final class CorruptionCheck {
         INCOMPLETE
     }
 
-    /** @param away the member was not reached. It notifies the leader when it has started again, and is compared then */
+    /**
+     * @param away whether the member was unreachable. It is compared when it restarts and notifies the leader
+     */
     private record Answer(Optional<Integer> hash, boolean away) {
         static CompletableFuture<Answer> of(CompletableFuture<Optional<Integer>> hash) {
             return hash.thenApply(known -> new Answer(known, false))
@@ -86,16 +93,18 @@ public final class CorruptionCheck {
     private final long intervalNanos;
     private final Executor thread;
 
-    /** When to compare next, or to notify the leader. Guarded by this, like the next three. */
+    /** The time of the next comparison or notification. Guarded by this, like the next three fields. */
     private long nextNanos;
 
-    /** Whether a comparison besides the regular ones is needed. */
+    /** Whether an extra comparison is needed, in addition to the periodic ones. */
     private boolean wanted = true;
 
     private boolean underWay;
     private int tries;
 
-    /** @param interval between two regular comparisons; zero: compare only after a member has started */
+    /**
+     * @param interval the time between periodic comparisons; zero means to compare only after a member has started
+     */
     public CorruptionCheck(Cluster cluster, Duration interval, Executor thread) {
         this.cluster = cluster;
         this.intervalNanos = interval.toNanos();
@@ -103,7 +112,7 @@ public final class CorruptionCheck {
         this.nextNanos = System.nanoTime() + START_NANOS;
     }
 
-    /** The node's clock, every few milliseconds. */
+    /** Starts a comparison if one is due. The node's clock calls this every few milliseconds. */
     public void onTick(long nowNanos) {
         if (isDue(nowNanos)) {
             var unused = check().whenComplete(this::ended);
@@ -129,7 +138,7 @@ public final class CorruptionCheck {
         return false;
     }
 
-    /** Another member has started, and believes that this one leads. */
+    /** Schedules a comparison, because another member has started and has notified this one as its leader. */
     public synchronized void onStarted() {
         if (!wanted) {
             wanted = true;
@@ -199,7 +208,7 @@ public final class CorruptionCheck {
                 .thenApply(raised -> Outcome.COMPARED);
     }
 
-    /** This member's hash for the question; empty if it can't compare. Any thread. */
+    /** Computes this member's hash, which is empty if it can't hash these revisions. Any thread may call this. */
     public CompletableFuture<Optional<Integer>> answer(Question question) {
         asked();
         try {
@@ -209,7 +218,7 @@ public final class CorruptionCheck {
         }
     }
 
-    /** The leader is comparing this member. So it need not be notified now, and if this member leads next, the next comparison can wait. */
+    /** Postpones this member's next notification or comparison, because the leader is comparing it right now. */
     private synchronized void asked() {
         if (!cluster.leads()) {
             nextNanos = System.nanoTime() + ANSWER_TIMEOUT.toNanos();

@@ -7,17 +7,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 
-/** Finds the members with a wrong state, by the hashes that all gave for the same revision. Pure. */
+/** Finds the members with a wrong state, from the hashes that they computed for the same revision. */
 final class HashVote {
-    /** Returned instead of a member if the hashes differ and no majority agrees. */
+    /** Returned instead of a member id if the hashes differ and no majority agrees. */
     static final long NOBODY_KNOWS = 0;
 
     private HashVote() {}
 
     /**
-     * @param hashes by member, without members that could not be compared
-     * @param members how many the cluster has
-     * @return the members that differ from a majority; empty if all hashes are equal
+     * Returns the members that differ from a majority, or an empty list if all hashes are equal.
+     *
+     * @param hashes the hashes by member id, without the members that could not be compared
+     * @param members the number of members in the cluster
      */
     static List<Long> corrupt(SortedMap<Long, Integer> hashes, int members) {
         Map<Integer, List<Long>> byHash = new LinkedHashMap<>();

@@ -12,12 +12,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Rejects writes when the state has reached its quota, or when the disk is nearly full. RocksDB stops the node when it finds no space, so
- * the alarm is raised while there is still some.
+ * Rejects writes when the state has reached its quota or the disk is nearly full. RocksDB stops the node when the disk
+ * is full, so the alarm is raised while some space is left.
  *
- * <p>Sizes are looked up twice a second, not for every write. What this member has admitted since then is added, so that no burst slips
- * through. A lookup raises the alarm too, without a write: what comes through other members or from another site fills the state, and
- * the log and foreign files fill the disk.
+ * <p>Sizes are measured twice a second, not for every write. The writes that this member has admitted since then are
+ * added, so that no burst slips through. A measurement can also raise the alarm without a write, because other members
+ * and sites fill the state too, and the log and unrelated files fill the disk.
  */
 public final class SpaceGuard {
     private static final Logger LOG = LoggerFactory.getLogger(SpaceGuard.class);
@@ -25,12 +25,14 @@ public final class SpaceGuard {
     private static final long RAISE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     /**
-     * @param quotaBytes the largest size of the state; 0: no limit
-     * @param minFreeBytes what must stay free on its disk; 0: no limit
+     * The limits on space; 0 turns a limit off.
+     *
+     * @param quotaBytes the largest allowed size of the state
+     * @param minFreeBytes the space that must stay free on its disk
      */
     public record Limits(long quotaBytes, long minFreeBytes) {}
 
-    /** The sizes to look up. Called on the thread for lookups; may access the disk. */
+    /** Measures the sizes. Both suppliers run on the measuring thread, and may access the disk. */
     public record Gauges(LongSupplier stateBytes, LongSupplier freeBytes) {}
 
     /** Proposes a command that raises this member's alarm. */
@@ -44,22 +46,29 @@ public final class SpaceGuard {
     private final BooleanSupplier raised;
     private final Raiser raiser;
     private final Executor thread;
-    /** Added to by every thread that admits writes, read by these and by the thread that looks sizes up. */
+    /** The cost of all admitted writes. Threads that admit writes add to it; they and the measuring thread read it. */
     private final LongAdder admittedBytes = new LongAdder();
-    /** Set by the clock's thread, cleared by the thread that looks sizes up: at most one lookup waits or runs. */
+    /** Whether a measurement is queued or running. The clock thread sets it, and the measuring thread clears it. */
     private final AtomicBoolean looking = new AtomicBoolean();
-    /** The size of the state at the last lookup, minus what had been admitted by then. Written by lookups, read by threads that admit writes. */
+    /**
+     * The last measured size of the state, minus the bytes admitted by then. The measuring thread writes it, and the
+     * threads that admit writes read it.
+     */
     private volatile long baseBytes;
 
     private volatile long freeBytes = Long.MAX_VALUE;
-    /** Clock's thread only. */
+    /** The start of the last measurement. Only the clock thread uses it. */
     private long lookedNanos;
-    /** The proposal in flight; all writes that are rejected meanwhile wait for it. Guarded by this. */
+    /**
+     * The proposal that raises the alarm. Writes that are rejected while it is in flight wait for it. Guarded by this.
+     */
     private @Nullable CompletableFuture<?> raising;
 
     /**
-     * @param raised whether this member's alarm is already raised
-     * @param thread for lookups, one at a time
+     * Creates a guard that has not measured anything yet.
+     *
+     * @param raised tells whether this member's alarm is already raised
+     * @param thread runs the measurements, one at a time
      */
     public SpaceGuard(Limits limits, Gauges gauges, BooleanSupplier raised, Raiser raiser, Executor thread) {
         this.limits = limits;
@@ -74,12 +83,12 @@ public final class SpaceGuard {
         return limits.quotaBytes();
     }
 
-    /** As last looked up. */
+    /** Returns the free disk space at the last measurement. */
     public long freeBytes() {
         return freeBytes;
     }
 
-    /** Admits the write and counts its cost, if there is space for it. Any thread. */
+    /** Returns whether there is space for a write, and if so counts its cost. Any thread may call this. */
     public boolean hasRoomFor(long costBytes) {
         if (isDiskFull()) {
             return false;
@@ -91,7 +100,10 @@ public final class SpaceGuard {
         return true;
     }
 
-    /** Whether a deletion may use this much of the disk. It may take half of what must stay free for writes. Any thread. */
+    /**
+     * Returns whether a deletion may use this much disk space. It may use half of the reserve. Any thread may call
+     * this.
+     */
     public boolean isDiskFreeFor(long bytes) {
         return freeBytes - bytes >= limits.minFreeBytes() / 2;
     }
@@ -104,7 +116,7 @@ public final class SpaceGuard {
         return freeBytes < limits.minFreeBytes();
     }
 
-    /** Completes once the alarm is raised, or could not be by the deadline; never with an error. Any thread. */
+    /** Raises the alarm NOSPACE. The future completes normally even if the proposal fails. Any thread may call this. */
     public CompletableFuture<Void> raiseAlarm(long deadlineNanos) {
         if (raised.getAsBoolean()) {
             return CompletableFuture.completedFuture(null);
@@ -126,7 +138,7 @@ public final class SpaceGuard {
         return proposal.handle((done, failure) -> null);
     }
 
-    /** The node's clock, every few milliseconds. */
+    /** Starts a measurement if one is due. The node's clock calls this every few milliseconds. */
     public void onTick(long nowNanos) {
         if (nowNanos - lookedNanos >= LOOK_NANOS && looking.compareAndSet(false, true)) {
             lookedNanos = nowNanos;
@@ -140,7 +152,7 @@ public final class SpaceGuard {
         }
     }
 
-    /** Looks up the sizes. */
+    /** Measures the sizes, and raises the alarm if a limit is reached. */
     public void look() {
         long admittedBefore = admittedBytes.sum();
         long stateBytes = gauges.stateBytes().getAsLong();

@@ -9,15 +9,15 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 
 /**
- * Says why something failed. The message of an exception is often not enough: that of a missing file is only its path,
- * and that of a wrapper leaves out its cause.
+ * Describes why something failed. An exception's message is often not enough: for a missing file it is only the path,
+ * and a wrapper's message may omit the cause.
  */
 public final class Reason {
     private static final int MAX_CAUSES = 8;
 
     private Reason() {}
 
-    /** The failure's message, followed by those of its causes that add something. */
+    /** Returns the failure's message, followed by the messages of its causes that add information. */
     public static String of(Throwable failure) {
         StringBuilder text = new StringBuilder();
         Throwable next = failure;

@@ -1,2 +1,2 @@
-/** How the server and the commands put a failure into words. Not part of the API. Any thread. */
+/** Turns exceptions into messages, for the server and the commands. Not part of the API. Any thread may call it. */
 package io.lockstep.proto.failure;

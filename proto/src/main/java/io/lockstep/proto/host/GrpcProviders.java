@@ -6,9 +6,9 @@ import io.grpc.internal.DnsNameResolverProvider;
 import io.grpc.internal.PickFirstLoadBalancerProvider;
 
 /**
- * gRPC finds its name resolvers and load balancers through service files, and several of its jars have files of the same
- * name. A fat jar keeps only one of each unless its build merges them. Then no channel connects, or only by luck of the
- * jars' order.
+ * gRPC finds its name resolvers and load balancers through service files, and several of its jars have files of the
+ * same name. A fat jar keeps only one of each unless its build merges them. Whether a channel can connect then depends
+ * on the order of the jars.
  */
 public final class GrpcProviders {
     private GrpcProviders() {}

@@ -3,11 +3,13 @@ package io.lockstep.proto.host;
 import io.grpc.ManagedChannelBuilder;
 import java.util.function.BiFunction;
 
-/** Channels to any host. gRPC itself refuses names with an underscore, such as Docker Compose's {@code app_etcd_1}. */
+/** Builds channels to any host, even if gRPC refuses its name for an underscore, as in Compose's {@code app_etcd_1}. */
 public final class HostChannels {
     private HostChannels() {}
 
-    /** @param forAddress the transport's own method of that name */
+    /**
+     * @param forAddress the transport's factory method, such as {@code NettyChannelBuilder::forAddress}
+     */
     @SuppressWarnings("deprecation") // The other way to set a resolver changes all channels of the JVM.
     public static <B extends ManagedChannelBuilder<B>> B to(
             String host, int port, BiFunction<String, Integer, B> forAddress) {

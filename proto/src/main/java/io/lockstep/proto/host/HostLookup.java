@@ -49,7 +49,10 @@ final class HostLookup extends NameResolver {
         this.channel = channel;
     }
 
-    /** Without the port: gRPC can't split such a name from it, and would ask for a certificate that names both. */
+    /**
+     * Returns the host without the port. gRPC can't split a name with an underscore from its port, and would expect
+     * both in the certificate.
+     */
     @Override
     public String getServiceAuthority() {
         return host;

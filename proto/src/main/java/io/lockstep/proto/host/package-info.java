@@ -1,2 +1,2 @@
-/** How to reach a host by its name: for the server and the client, whose modules share only this one. */
+/** Opens gRPC channels to any host name. The server and the client both use it, on any thread. */
 package io.lockstep.proto.host;

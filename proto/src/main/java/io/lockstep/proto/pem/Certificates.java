@@ -15,11 +15,11 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Files of certificates, and of revoked ones. Each exception has a one-line message that names the file. */
+/** Reads certificates and revocation lists. Every exception has a one-line message that names the file. */
 public final class Certificates {
     private Certificates() {}
 
-    /** All that the file holds, in its order; at least one. */
+    /** Returns the certificates of a PEM file in order, and fails if there is none. */
     public static List<X509Certificate> read(Path file) throws IOException {
         List<X509Certificate> certificates = new ArrayList<>();
         for (Pem.Block block : Pem.read(file)) {
@@ -42,7 +42,7 @@ public final class Certificates {
         }
     }
 
-    /** The serial numbers in a file of revocation lists: one or more as PEM, or one as DER. */
+    /** Returns the revoked serial numbers in a file, which holds revocation lists as PEM or a single one as DER. */
     public static Set<BigInteger> revoked(Path file) throws IOException {
         byte[] content = Pem.bytes(file);
         List<byte[]> lists = Pem.blocks(file, content).stream()

@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What one side of a TLS connection proves itself with.
+ * The private key and certificates with which one side of a TLS connection authenticates itself.
  *
- * @param chain the key's certificate, and after each certificate that of its issuer
+ * @param chain the key's certificate first, and each certificate followed by that of its issuer
  */
 public record CertifiedKey(PrivateKey key, List<X509Certificate> chain) {
     /** @throws IOException with a one-line message that names the file and what is wrong with it */
@@ -19,13 +19,16 @@ public record CertifiedKey(PrivateKey key, List<X509Certificate> chain) {
         List<X509Certificate> chain = ordered(Certificates.read(certificateFile));
         PrivateKey key = PrivateKeys.read(keyFile);
         if (!PublicKeys.isPair(key, chain.get(0).getPublicKey())) {
-            // Also what a look between two writes sees, one file new and the other not yet.
+            // This also happens during a renewal, when only one of the two files has been replaced.
             throw new IOException("\"" + keyFile + "\" is not the key of \"" + certificateFile + "\"");
         }
         return new CertifiedKey(key, chain);
     }
 
-    /** Go takes the certificates after the first in any order, twice, or unrelated to it. The JDK takes only a chain. */
+    /**
+     * Builds the chain of the first certificate. Go accepts unordered, duplicate and unrelated certificates after the
+     * first one, but the JDK accepts only a proper chain.
+     */
     private static List<X509Certificate> ordered(List<X509Certificate> all) {
         List<X509Certificate> chain = new ArrayList<>();
         Optional<X509Certificate> next = Optional.of(all.get(0));
@@ -40,7 +43,7 @@ public record CertifiedKey(PrivateKey key, List<X509Certificate> chain) {
         return List.copyOf(chain);
     }
 
-    /** Without the key. */
+    /** Returns a description that does not reveal the key. */
     @Override
     public String toString() {
         return "the key of " + chain.get(0).getSubjectX500Principal();

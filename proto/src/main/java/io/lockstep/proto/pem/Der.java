@@ -2,7 +2,7 @@ package io.lockstep.proto.pem;
 
 import java.io.ByteArrayOutputStream;
 
-/** Writes the elements of which keys and certificates consist: a tag, a length, and the content. */
+/** Encodes the DER elements of keys and certificates: a tag, a length, and the content. */
 public final class Der {
     public static final int INTEGER = 0x02;
     public static final int BIT_STRING = 0x03;
@@ -11,7 +11,9 @@ public final class Der {
 
     private Der() {}
 
-    /** @param parts its content, of less than 16 MiB */
+    /**
+     * @param parts the element's content, less than 16 MiB in total
+     */
     public static byte[] element(int tag, byte[]... parts) {
         ByteArrayOutputStream content = new ByteArrayOutputStream();
         for (byte[] part : parts) {

@@ -14,9 +14,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** The blocks of a PEM file. Text around them, which OpenSSL likes to write, and headers in them are passed over. */
+/** Reads and writes the blocks of a PEM file. It ignores headers inside a block, and text between blocks. */
 public final class Pem {
-    /** Nobody trusts or revokes so many certificates; a file of this size was given by mistake. */
+    /** No real file of certificates is this large, so a larger one was named by mistake. */
     private static final int MAX_FILE_BYTES = 16 << 20;
 
     private static final int LINE_LENGTH = 64;
@@ -26,7 +26,7 @@ public final class Pem {
 
     record Block(String type, byte[] der) {}
 
-    /** One block, as it stands in a file. */
+    /** Returns one block in PEM format. */
     public static String format(String type, byte[] der) {
         String body = Base64.getMimeEncoder(LINE_LENGTH, new byte[] {'\n'}).encodeToString(der);
         return "-----BEGIN " + type + "-----\n" + body + "\n-----END " + type + "-----\n";

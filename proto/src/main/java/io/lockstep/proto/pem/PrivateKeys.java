@@ -18,19 +18,19 @@ import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.List;
 
 /**
- * Private keys in the three forms that tools write: PKCS#8, which is all that the JDK reads, and the older ones of OpenSSL,
- * cfssl and kubeadm ("RSA PRIVATE KEY", "EC PRIVATE KEY"). Those are the same numbers without a label that says which
- * algorithm they belong to, so they get it here.
+ * Reads private keys in three formats: PKCS#8, and the older "RSA PRIVATE KEY" and "EC PRIVATE KEY" that OpenSSL, cfssl
+ * and kubeadm write. The JDK reads only PKCS#8. The older formats lack its algorithm identifier, so this class adds
+ * one.
  */
 public final class PrivateKeys {
     static final List<String> ALGORITHMS = List.of("RSA", "EC", "EdDSA");
 
-    /** 1.2.840.113549.1.1.1 with no parameters. */
+    /** The object identifier of RSA, 1.2.840.113549.1.1.1, with null parameters. */
     private static final byte[] RSA = {
         0x06, 0x09, 0x2a, (byte) 0x86, 0x48, (byte) 0x86, (byte) 0xf7, 0x0d, 0x01, 0x01, 0x01, 0x05, 0x00
     };
 
-    /** 1.2.840.10045.2.1; the curve comes behind it. */
+    /** The object identifier of EC keys, 1.2.840.10045.2.1. The identifier of the curve follows it. */
     private static final byte[] EC = {0x06, 0x07, 0x2a, (byte) 0x86, 0x48, (byte) 0xce, 0x3d, 0x02, 0x01};
 
     private static final byte[] VERSION_0 = {0x02, 0x01, 0x00};
@@ -52,7 +52,10 @@ public final class PrivateKeys {
         throw new IOException("\"" + file + "\" holds no private key");
     }
 
-    /** What follows the version tells the form. As in Go, the block's name does not count: scripts often get it wrong. */
+    /**
+     * Converts a key to PKCS#8. The element after the version reveals the format. As in Go, the PEM block's name is
+     * ignored, because scripts often get it wrong.
+     */
     private static byte[] pkcs8(Path file, byte[] key) throws IOException {
         ByteBuffer in = content(ByteBuffer.wrap(key), SEQUENCE);
         content(in, INTEGER);
@@ -79,12 +82,12 @@ public final class PrivateKeys {
         return element(SEQUENCE, VERSION_0, algorithm, element(OCTET_STRING, key));
     }
 
-    /** A public RSA key that is as bare, with its label. */
+    /** Adds the algorithm identifier to a bare RSA public key, which gives the X.509 format. */
     static byte[] labelledPublic(byte[] key) {
         return element(SEQUENCE, element(SEQUENCE, RSA), element(BIT_STRING, new byte[1], key));
     }
 
-    /** What stands in an EC key behind its version and its number. */
+    /** Returns the curve identifier of an EC key. It follows the version and the private number. */
     private static byte[] curve(Path file, ByteBuffer in) throws IOException {
         while (in.hasRemaining()) {
             int tag = nextTag(in);
@@ -102,7 +105,7 @@ public final class PrivateKeys {
         return in.duplicate().get() & 0xff;
     }
 
-    /** The content of the element that begins here; the buffer goes on behind it. */
+    /** Returns the content of the DER element at the buffer's position, and advances the buffer past it. */
     private static ByteBuffer content(ByteBuffer in, int tag) {
         if ((in.get() & 0xff) != tag) {
             throw new IllegalArgumentException("unexpected element");

@@ -21,14 +21,16 @@ import java.security.spec.X509EncodedKeySpec;
 import java.util.List;
 import javax.crypto.KeyAgreement;
 
-/** Public keys: read from what tools write, worked out from private ones, and matched with them. */
+/** Reads public keys, derives them from private keys, and checks that two keys form a pair. */
 public final class PublicKeys {
     private static final byte[] SIGNED = "of one pair?".getBytes(StandardCharsets.US_ASCII);
 
     private PublicKeys() {}
 
     /**
-     * @param file PEM: a public key in either form of OpenSSL, or a certificate
+     * Reads a public key.
+     *
+     * @param file a PEM file with a certificate, or with a public key in either of OpenSSL's formats
      * @throws IOException with a one-line message that names the file and what is wrong with it
      */
     public static PublicKey read(Path file) throws IOException {
@@ -43,7 +45,7 @@ public final class PublicKeys {
                 case "CERTIFICATE" -> {
                     return Certificates.parse(file, block.der()).getPublicKey();
                 }
-                default -> {} // "EC PARAMETERS" before the key
+                default -> {} // skip other blocks, such as "EC PARAMETERS"
             }
         }
         throw new IOException("\"" + file + "\" holds neither a public key nor a certificate");
@@ -61,7 +63,11 @@ public final class PublicKeys {
         throw new IOException("\"" + file + "\" is no public key of RSA, EC or Ed25519", last);
     }
 
-    /** @throws GeneralSecurityException if it is neither a whole RSA key nor one on a curve of NIST's */
+    /**
+     * Derives the public key from a private key.
+     *
+     * @throws GeneralSecurityException if the key is neither a complete RSA key nor an EC key on a NIST curve
+     */
     public static PublicKey of(PrivateKey key) throws GeneralSecurityException {
         if (key instanceof RSAPrivateCrtKey rsa) {
             return KeyFactory.getInstance("RSA")
@@ -73,8 +79,8 @@ public final class PublicKeys {
     }
 
     /**
-     * The public point is the generator times the private number. The JDK multiplies points only to agree on a secret, and
-     * tells the first coordinate of the product; the second is one of two square roots.
+     * Computes the public point, which is the generator times the private number. The JDK multiplies points only for
+     * key agreement, and returns only x. So y is found by trying both square roots.
      */
     private static PublicKey of(ECPrivateKey key, BigInteger prime) throws GeneralSecurityException {
         ECParameterSpec curve = key.getParams();
@@ -86,7 +92,7 @@ public final class PublicKeys {
         BigInteger square = x.pow(3)
                 .add(curve.getCurve().getA().multiply(x))
                 .add(curve.getCurve().getB());
-        // The primes of NIST's curves leave 3 when divided by 4.
+        // The primes of the NIST curves are 3 modulo 4, so this power is a square root.
         BigInteger y = square.modPow(prime.add(BigInteger.ONE).shiftRight(2), prime);
         for (BigInteger root : List.of(y, prime.subtract(y))) {
             PublicKey candidate = keys.generatePublic(new ECPublicKeySpec(new ECPoint(x, root), curve));
@@ -97,7 +103,7 @@ public final class PublicKeys {
         throw new InvalidKeySpecException("the curve is none of NIST's");
     }
 
-    /** Whether what one signs is verified by the other. */
+    /** Returns whether the public key verifies a signature of the private key. */
     public static boolean isPair(PrivateKey key, PublicKey shown) {
         String algorithm = switch (key.getAlgorithm()) {
             case "RSA" -> "SHA256withRSA";

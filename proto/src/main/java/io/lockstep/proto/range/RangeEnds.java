@@ -6,21 +6,22 @@ import io.lockstep.api.RangeResponse;
 /**
  * Divides all keys of an etcd into ranges of about one page.
  *
- * <p><b>Problem.</b> For a range with a limit, etcd still counts all keys up to the range's end, and applies no write meanwhile. With a
- * million keys, writers notice each page.
+ * <p><b>Problem.</b> For a range with a limit, etcd still counts all keys up to the range's end, and applies no write
+ * meanwhile. With a million keys, each page causes a noticeable pause for writers.
  *
- * <p><b>Rule.</b> A range ends where the first bytes of its keys change: {@code /a/18} follows {@code /a/17}. If a range has too many keys,
- * the next one is told apart by one byte more than its page's keys share; if it has few, by one byte less.
+ * <p><b>Rule.</b> Each range covers one key prefix, so {@code /a/18} follows {@code /a/17}. After a range with too many
+ * keys, the prefix becomes one byte longer than what the keys of its page share. After a range with few keys, it
+ * becomes one byte shorter.
  *
- * <p>Pure: makes no calls. One thread.
+ * <p>The class makes no calls itself. One thread uses an instance.
  */
 public final class RangeEnds {
-    /** The smallest key. As the end of a range it means that there is none. */
+    /** The smallest key. As a range end it means that the range is unbounded. */
     private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
 
-    /** Of a range. */
+    /** A range with more pages than this is narrowed. */
     private static final long MAX_PAGES = 3;
-    /** A range should fill a page to this part. */
+    /** A range that fills less than 1/FEW of a page makes the next ranges wider. */
     private static final long FEW = 4;
 
     private static final int MAX_BYTE = 0xff;
@@ -28,13 +29,13 @@ public final class RangeEnds {
     private ByteString from;
     private ByteString end = ZERO;
 
-    /** How many bytes tell the keys of a range from those of the next one. */
+    /** The length of the key prefix that defines a range. */
     private int prefix;
 
-    /** Whether the range continues one whose first page was full. */
+    /** Whether the current range is the rest of a range whose first page was full. */
     private boolean continued;
 
-    /** Whether the range before it was empty, and this one begins with the neighbours of what the two have in common. */
+    /** Whether the previous range was empty, so that the current one has moved up to a shorter prefix. */
     private boolean ascended;
 
     private boolean complete;
@@ -43,30 +44,32 @@ public final class RangeEnds {
         this(ZERO);
     }
 
-    /** Divides only the keys from this one on. */
+    /** Divides only the keys from {@code first} on. */
     public RangeEnds(ByteString first) {
         this.from = first;
     }
 
-    /** Where the next range begins. */
+    /** Returns the start of the next range. */
     public ByteString from() {
         return from;
     }
 
-    /** Where it ends, as etcd's API has it. */
+    /** Returns the end of the next range, as a range_end of etcd's API. */
     public ByteString end() {
         return end;
     }
 
-    /** Whether all keys were seen; until then the next range is to be read. The first one has all keys. */
+    /**
+     * Returns whether all keys have been read. Until then the caller reads the next range; the first one is unbounded.
+     */
     public boolean isComplete() {
         return complete;
     }
 
     /**
-     * The answer for the range has come.
+     * Chooses the next range from the response for the current one.
      *
-     * @param limit that was asked for
+     * @param limit the limit of the request
      */
     public void onPage(RangeResponse page, long limit) {
         if (page.getMore()) {
@@ -92,7 +95,7 @@ public final class RangeEnds {
         }
     }
 
-    /** Makes the next ranges larger after one that held little. */
+    /** Widens the next ranges after a range with few keys. */
     private void judge(long keys, long limit) {
         boolean empty = keys == 0;
         if (empty && ascended) {
@@ -105,7 +108,7 @@ public final class RangeEnds {
         ascended = empty && !ascended;
     }
 
-    /** Behind all keys that begin as this one does. */
+    /** Returns the end of the range of all keys that share this key's prefix. */
     private ByteString endOf(ByteString key) {
         int last = Math.min(prefix, key.size()) - 1;
         while (last >= 0 && (key.byteAt(last) & MAX_BYTE) == MAX_BYTE) {

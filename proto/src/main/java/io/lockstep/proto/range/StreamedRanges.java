@@ -4,20 +4,20 @@ import com.google.protobuf.ByteString;
 import io.lockstep.api.RangeRequest;
 import io.lockstep.api.RangeResponse;
 
-/** Which ranges can be read chunk by chunk, and how such a read continues. Server and client follow the same rules. Pure. */
+/** Decides which ranges can be read in chunks, and how such a read continues. Server and client share these rules. */
 public final class StreamedRanges {
     private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
 
     private StreamedRanges() {}
 
-    /** Whether the keys come in ascending order. */
+    /** Returns whether the request asks for ascending key order. */
     public static boolean isInKeyOrder(RangeRequest request) {
         RangeRequest.SortOrder order = request.getSortOrder();
         return request.getSortTarget() == RangeRequest.SortTarget.KEY
                 && (order == RangeRequest.SortOrder.NONE || order == RangeRequest.SortOrder.ASCEND);
     }
 
-    /** Whether one of the four bounds on the revisions of keys is set. */
+    /** Returns whether the request has a bound on modRevision or createRevision. */
     public static boolean filtersRevisions(RangeRequest request) {
         return request.getMinModRevision() != 0
                 || request.getMaxModRevision() != 0
@@ -25,7 +25,7 @@ public final class StreamedRanges {
                 || request.getMaxCreateRevision() != 0;
     }
 
-    /** Whether the answer has one key at most. */
+    /** Returns whether the response has at most one key. */
     public static boolean isAlwaysShort(RangeRequest request) {
         return request.getRangeEnd().isEmpty() || request.getCountOnly();
     }
@@ -33,7 +33,8 @@ public final class StreamedRanges {
     /**
      * Returns the request for the keys after a chunk.
      *
-     * @param chunk has at least one key. If it has as many as the request's limit, the new limit is 0, and nothing is left to ask for
+     * @param chunk a chunk with at least one key. If it reaches the request's limit, the new limit is 0, and the caller
+     *     must not send the request
      */
     public static RangeRequest after(RangeRequest request, RangeResponse chunk) {
         int keys = chunk.getKvsCount();

@@ -1,2 +1,2 @@
-/** How to read all keys of an etcd: for the server and the command line, whose modules share only this one. */
+/** Rules for reading large ranges in pieces. The server, the client and the command line use them. */
 package io.lockstep.proto.range;

@@ -22,9 +22,10 @@ import java.util.List;
  */
 public record Relation(Relation.Kind kind, long sharedRevision, boolean isProven) {
     /**
-     * Takes the place of a source's cluster id in its standby's record, once the source has lost changes without
-     * beginning a new timeline. No cluster has this id, so the source stays refused until an operator decides, even if
-     * its revisions grow past the standby's. This needs no command of feature level 3, and release 0.2.0 obeys it too.
+     * A marker that replaces the source's cluster id in a standby's record when the source has lost changes without
+     * beginning a new timeline. No cluster has this id, so the standby refuses the source until an operator decides,
+     * even if the source's revision overtakes its own. The marker needs no feature level 3, so release 0.2.0 obeys it
+     * too.
      */
     public static final long DISTRUSTED = -1;
 
@@ -32,7 +33,7 @@ public record Relation(Relation.Kind kind, long sharedRevision, boolean isProven
         this(kind, sharedRevision, true);
     }
 
-    /** The first store, as compared with the second. */
+    /** How the first store relates to the second. */
     public enum Kind {
         /** The second store has every change of the first, and perhaps more. */
         BEHIND,
@@ -42,7 +43,7 @@ public record Relation(Relation.Kind kind, long sharedRevision, boolean isProven
         PARTED,
         /** The second store began empty, and has none of the first one's timelines. */
         UNRELATED,
-        /** The lists don't tell: a store is an etcd, or has revisions from before its list began. */
+        /** The timelines don't decide it: one store is an etcd, or has revisions from before its first timeline. */
         UNKNOWN
     }
 
@@ -69,8 +70,8 @@ public record Relation(Relation.Kind kind, long sharedRevision, boolean isProven
     }
 
     /**
-     * Compares two sites. If their timelines don't tell, the second one's record of its newest promotion may: it has
-     * none of the revisions that it skipped.
+     * Compares two sites. If their timelines don't decide it, the second site's newest promotion may, because that site
+     * has none of the revisions that the promotion skipped.
      */
     public static Relation of(SiteRecord mine, long myRevision, SiteRecord theirs, long theirRevision) {
         Relation byTimelines = of(history(mine, myRevision), history(theirs, theirRevision));
@@ -86,7 +87,7 @@ public record Relation(Relation.Kind kind, long sharedRevision, boolean isProven
                 : byTimelines;
     }
 
-    /** Returns what a site with this record holds at this revision. */
+    /** Returns the history of a site with this record and revision. */
     public static History history(SiteRecord record, long revision) {
         return History.newBuilder()
                 .addAllTimelines(record.getTimelinesList())

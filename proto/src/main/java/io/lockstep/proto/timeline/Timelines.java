@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Questions about lists of timelines, which have the oldest first. */
+/** Functions on lists of timelines. Each list has its oldest timeline first. */
 public final class Timelines {
     /** The revision of a store that was never written to. */
     public static final long EMPTY = 1;
@@ -46,8 +46,8 @@ public final class Timelines {
     }
 
     /**
-     * Returns the newest revision that a store has from the timelines up to a position of its list. With position -1,
-     * that is the newest revision from before the list began.
+     * Returns the newest revision that a store has from its timelines up to the given position in the list. For
+     * position -1, it returns the newest revision from before the list began.
      */
     static long end(List<Timeline> list, int position, long revision) {
         return list.stream()

@@ -1,2 +1,2 @@
-/** What two sites share, by their timelines: for the server and the client, whose modules share only this one. */
+/** Compares the histories of two sites by their timelines. The server and the client both use it, on any thread. */
 package io.lockstep.proto.timeline;
