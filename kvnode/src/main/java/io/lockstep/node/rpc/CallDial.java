@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  * @param ack ACK_UNSET: no such wish
  * @param given whether the client named any of it, and so wants to hear how it was served
  */
-record CallDial(OptionalLong maxStalenessMillis, long minRevision, Ack ack, boolean given) {
-    static final CallDial NONE = new CallDial(OptionalLong.empty(), 0, Ack.ACK_UNSET, false);
+public record CallDial(OptionalLong maxStalenessMillis, long minRevision, Ack ack, boolean given) {
+    public static final CallDial NONE = new CallDial(OptionalLong.empty(), 0, Ack.ACK_UNSET, false);
 
     private static final Metadata.Key<String> MAX_STALENESS = key("lockstep-max-staleness");
     private static final Metadata.Key<String> MIN_REVISION = key("lockstep-min-revision");
@@ -37,7 +37,7 @@ record CallDial(OptionalLong maxStalenessMillis, long minRevision, Ack ack, bool
      * @throws KvException.Rejected DIAL_UNREADABLE, or OTHER_CLUSTER if a session's revision comes with the id of a cluster
      *     whose revisions are not this one's
      */
-    static CallDial of(Metadata metadata, long clusterId, SiteRecord site) {
+    public static CallDial of(Metadata metadata, long clusterId, SiteRecord site) {
         String staleness = metadata.get(MAX_STALENESS);
         String revision = metadata.get(MIN_REVISION);
         String ack = metadata.get(ACK);

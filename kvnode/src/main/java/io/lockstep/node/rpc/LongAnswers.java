@@ -40,7 +40,7 @@ public final class LongAnswers implements AutoCloseable {
      * @param heldBytes a longer answer is written to disk
      * @param maxWaiting calls that wait for their turn; one more is refused
      * @param maxWait until an answer is there, if its client gives it so long
-     * @param unreadPatience for a client to take a short answer: see {@link UnreadAnswers}
+     * @param unreadPatience for a client to take a short answer: see {@code UnreadAnswers}
      * @param maxDiskBytes of all such answers; one that needs more waits until clients have taken others
      * @param minFreeBytes of the disk, which no answer takes: more than what has the node say no to writes
      */
@@ -85,7 +85,7 @@ public final class LongAnswers implements AutoCloseable {
         thread.allowCoreThreadTimeOut(true);
     }
 
-    long heldBytes() {
+    public long heldBytes() {
         return limits.heldBytes();
     }
 
@@ -94,7 +94,7 @@ public final class LongAnswers implements AutoCloseable {
     }
 
     /** Has the work done when it is its turn. It gets more time than short answers, as others may be in front of it. */
-    <R> CompletableFuture<R> inTurn(RpcCall call, Supplier<CompletableFuture<R>> work) {
+    public <R> CompletableFuture<R> inTurn(RpcCall call, Supplier<CompletableFuture<R>> work) {
         call.extend(limits.maxWait());
         try {
             return CompletableFuture.supplyAsync(work, thread).thenCompose(Function.identity());
@@ -105,7 +105,7 @@ public final class LongAnswers implements AutoCloseable {
     }
 
     /** @param write fills the file; in its turn */
-    LongAnswer write(RpcCall call, Function<AnswerFile, LongAnswer> write) {
+    public LongAnswer write(RpcCall call, Function<AnswerFile, LongAnswer> write) {
         AnswerFile file = open(new Growth(call));
         try {
             LongAnswer answer = write.apply(file);

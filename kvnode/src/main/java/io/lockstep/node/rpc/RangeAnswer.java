@@ -7,8 +7,8 @@ import io.lockstep.api.ResponseHeader;
 import io.lockstep.node.mvcc.RangeResult;
 
 /** A {@code RangeResponse} on its way out: its keys are still in the bytes that the store gave. */
-record RangeAnswer(ResponseHeader header, RangeResult result, int sizeBytes) {
-    static RangeAnswer of(ResponseHeader header, RangeResult result) {
+public record RangeAnswer(ResponseHeader header, RangeResult result, int sizeBytes) {
+    public static RangeAnswer of(ResponseHeader header, RangeResult result) {
         return new RangeAnswer(header, result, size(header, result));
     }
 

@@ -6,6 +6,7 @@ import io.lockstep.node.error.KvError;
 import io.lockstep.node.mvcc.LongAnswer;
 import io.lockstep.node.rpc.auth.Credentials;
 import java.time.Duration;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -73,19 +74,19 @@ public final class RpcCall {
     }
 
     /** Sets what the client chose outside of the request. Before the service sees the call. */
-    void turn(CallDial given) {
+    public void turn(CallDial given) {
         dial = given;
     }
 
-    CallDial dial() {
+    public CallDial dial() {
         return dial;
     }
 
-    void refusedByLearnersWith(KvError error) {
+    public void refusedByLearnersWith(KvError error) {
         learnerRefusal = error;
     }
 
-    KvError learnerRefusal() {
+    public KvError learnerRefusal() {
         return learnerRefusal;
     }
 
@@ -94,18 +95,18 @@ public final class RpcCall {
         credentials = given;
     }
 
-    Credentials credentials() {
+    public Credentials credentials() {
         return credentials;
     }
 
     /** Sets the request, and what its caller needs. Before the service sees the call. */
-    void asks(AccessRule needed, @Nullable Message asked) {
+    public void asks(AccessRule needed, @Nullable Message asked) {
         rule = needed;
         request = asked;
     }
 
     /** A part of this call that starts now, with a time limit of its own. It is not cancelled with the call. */
-    RpcCall another(long limitNanos) {
+    public RpcCall another(long limitNanos) {
         RpcCall work = begin(Long.MAX_VALUE, limitNanos);
         work.dial = dial;
         work.credentials = credentials;
@@ -114,18 +115,17 @@ public final class RpcCall {
         return work;
     }
 
-    AccessRule rule() {
+    public AccessRule rule() {
         return rule;
     }
 
     /** Null if there is no request yet. */
-    @Nullable
-    Message request() {
+    public @Nullable Message request() {
         return request;
     }
 
     /** Notes how a read was served, before its answer is complete. */
-    void served(ReadPath by, long provenAgeMillis) {
+    public void served(ReadPath by, long provenAgeMillis) {
         path = by;
         ageMillis = provenAgeMillis;
     }
@@ -140,9 +140,13 @@ public final class RpcCall {
             return Map.of();
         }
         return ageMillis == Staleness.UNPROVEN
-                ? Map.of("lockstep-served", ReadMetrics.name(by))
-                : Map.of(
-                        "lockstep-served", ReadMetrics.name(by), "lockstep-staleness-millis", Long.toString(ageMillis));
+                ? Map.of("lockstep-served", nameOf(by))
+                : Map.of("lockstep-served", nameOf(by), "lockstep-staleness-millis", Long.toString(ageMillis));
+    }
+
+    /** Returns the spelling that metadata and metrics use: linearizable, stale, bounded or min_revision. */
+    public static String nameOf(ReadPath path) {
+        return path.name().substring("READ_PATH_".length()).toLowerCase(Locale.ROOT);
     }
 
     /** On the clock of {@link System#nanoTime}. */
@@ -155,12 +159,12 @@ public final class RpcCall {
     }
 
     /** How long the call may wait in a queue that allows this much: half of its time must remain for the work. */
-    long patienceNanos(Duration allowed) {
+    public long patienceNanos(Duration allowed) {
         return Math.min(allowed.toNanos(), (deadlineNanos - beginNanos) / 2);
     }
 
     /** Gives the call this much time from now on, but not more than its client does. */
-    void extend(Duration allowed) {
+    public void extend(Duration allowed) {
         long now = System.nanoTime();
         deadlineNanos = now + Math.min(latestNanos - now, allowed.toNanos());
     }
@@ -170,11 +174,11 @@ public final class RpcCall {
         takesPieces = true;
     }
 
-    boolean canTakePieces() {
+    public boolean canTakePieces() {
         return takesPieces;
     }
 
-    void answerInPieces(LongAnswer answer) {
+    public void answerInPieces(LongAnswer answer) {
         longAnswer = answer;
     }
 

@@ -123,7 +123,7 @@ public final class RpcMetrics {
     }
 
     /** As grpc-go spells it: NotFound for NOT_FOUND. */
-    static String codeName(Status.Code code) {
+    public static String codeName(Status.Code code) {
         if (code == Status.Code.CANCELLED) {
             return "Canceled";
         }

@@ -84,7 +84,7 @@ public final class StreamCall<R extends Message> {
      * What gives back what the stream holds, once it is over by our side: the client hears of that only when it has taken all
      * answers before, and the transport tells of the end only then. May be called twice, and beside the listener's end.
      */
-    void whenOver(Runnable release) {
+    public void whenOver(Runnable release) {
         synchronized (this) {
             if (!over) {
                 whenOver = release;
@@ -95,7 +95,7 @@ public final class StreamCall<R extends Message> {
     }
 
     /** Whether answers wait, and the client has taken none for so long. */
-    boolean isUnreadFor(long nowNanos, long patienceNanos) {
+    public boolean isUnreadFor(long nowNanos, long patienceNanos) {
         return !isReady() && nowNanos - takenNanos >= patienceNanos;
     }
 
@@ -104,16 +104,16 @@ public final class StreamCall<R extends Message> {
         asked = true;
     }
 
-    void count(Message request) {
+    public void count(Message request) {
         metrics.received(request);
     }
 
     /** Whether the stream is open for so long, and its client has asked for nothing. */
-    boolean isSilentFor(long nowNanos, long patienceNanos) {
+    public boolean isSilentFor(long nowNanos, long patienceNanos) {
         return !asked && nowNanos - openedNanos >= patienceNanos;
     }
 
-    boolean tellsOfKeys() {
+    public boolean tellsOfKeys() {
         return TELL_OF_KEYS.contains(method);
     }
 
@@ -174,7 +174,7 @@ public final class StreamCall<R extends Message> {
         return opened.another(limitNanos);
     }
 
-    boolean needsLeader() {
+    public boolean needsLeader() {
         return needsLeader;
     }
 }

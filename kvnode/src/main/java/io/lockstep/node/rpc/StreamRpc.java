@@ -5,13 +5,13 @@ import io.grpc.MethodDescriptor;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A method with a stream of answers and one request or a stream of them, as both gRPC and the JSON gateway serve it.
+ * The row of a method with a stream of answers. Its client sends one request or a stream of them.
  *
- * @param method its name and how its messages look on the wire
- * @param maxOpenRequests requests of one stream that may be in hand; the client's next one waits on the connection
+ * @param maxOpenRequests how many requests of one stream may be in progress; further ones wait in the connection
  */
 public record StreamRpc<Q extends Message, R extends Message>(
-        MethodDescriptor<Q, R> method, int maxOpenRequests, Handler<Q, R> handler) {
+        MethodDescriptor<Q, R> method, AccessRule access, JsonPaths json, int maxOpenRequests, Handler<Q, R> handler)
+        implements Rpc {
     /** A request that is done with when {@link StreamListener#onRequest} returns. */
     public static final CompletableFuture<Void> TAKEN = CompletableFuture.completedFuture(null);
 

@@ -5,15 +5,20 @@ import io.grpc.MethodDescriptor;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A method with one request and one answer, as both gRPC and the JSON gateway serve it.
+ * The row of a method with one request and one answer.
  *
- * @param method its name and how its messages look on the wire
- * @param mayAnswerInPieces with null and an {@link RpcCall#longAnswer}, where the call {@link RpcCall#takesPieces}
+ * @param mayAnswerInPieces whether the handler may answer null and leave an {@link RpcCall#longAnswer} instead. It does
+ *     so only if the transport has called {@link RpcCall#takesPieces}
  */
 public record UnaryRpc<Q extends Message, R>(
-        MethodDescriptor<Q, R> method, Handler<Q, R> handler, boolean mayAnswerInPieces) {
-    public UnaryRpc(MethodDescriptor<Q, R> method, Handler<Q, R> handler) {
-        this(method, handler, false);
+        MethodDescriptor<Q, R> method,
+        AccessRule access,
+        JsonPaths json,
+        Handler<Q, R> handler,
+        boolean mayAnswerInPieces)
+        implements Rpc {
+    public UnaryRpc(MethodDescriptor<Q, R> method, AccessRule access, JsonPaths json, Handler<Q, R> handler) {
+        this(method, access, json, handler, false);
     }
 
     /** Checks, submits, answers. Runs on an event loop and does not block. */

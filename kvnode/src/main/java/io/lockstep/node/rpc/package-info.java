@@ -1,8 +1,8 @@
 /**
- * What clients may ask: the services of the etcd v3 API, the checks of their requests, the one mapping of errors, and
- * the small interfaces through which they reach the rest of the node ({@link io.lockstep.node.rpc.NodeServices}). Runs
- * on the event loops of the client port, and for what is not a cheap point read on the read pool. Called by {@code
- * rpc.http} and {@code rpc.port}.
+ * What all services of the client port share: the row of a method ({@link io.lockstep.node.rpc.Rpc}), a call in
+ * progress, limits, the mapping of errors, and the interfaces through which the services reach the rest of the node
+ * ({@link io.lockstep.node.rpc.NodeServices}). Runs on the client port's event loops and on the read pool. The
+ * subpackages use this package, and the node implements its interfaces.
  */
 @NullMarked
 package io.lockstep.node.rpc;

@@ -1,5 +1,9 @@
 package io.lockstep.node.rpc;
 
+import static io.lockstep.node.rpc.AccessRule.KEYS;
+import static io.lockstep.node.rpc.AccessRule.ROOT;
+import static io.lockstep.node.rpc.JsonPaths.json;
+
 import com.google.protobuf.ByteString;
 import io.lockstep.api.LeaseGrpc;
 import io.lockstep.api.LeaseKeepAliveRequest;
@@ -43,11 +47,15 @@ public final class EchoStream {
     }
 
     public ServiceTable table() {
-        return new ServiceTable(
-                List.of(),
-                List.of(
-                        new StreamRpc<>(LeaseGrpc.getLeaseKeepAliveMethod(), MAX_OPEN_REQUESTS, Echo::new),
-                        new StreamRpc<>(MaintenanceGrpc.getSnapshotMethod(), 1, Flood::new)));
+        return new ServiceTable(List.of(
+                new StreamRpc<>(
+                        LeaseGrpc.getLeaseKeepAliveMethod(),
+                        KEYS,
+                        json("lease/keepalive"),
+                        MAX_OPEN_REQUESTS,
+                        Echo::new),
+                new StreamRpc<>(
+                        MaintenanceGrpc.getSnapshotMethod(), ROOT, json("maintenance/snapshot"), 1, Flood::new)));
     }
 
     private final class Echo implements StreamListener<LeaseKeepAliveRequest> {

@@ -30,6 +30,7 @@ import io.lockstep.node.mvcc.KeyChange;
 import io.lockstep.node.mvcc.LongAnswer;
 import io.lockstep.node.mvcc.RangeResult;
 import io.lockstep.node.mvcc.ReadView;
+import io.lockstep.node.rpc.admin.HealthService;
 import io.lockstep.node.rpc.auth.LogIns;
 import io.lockstep.node.rpc.auth.Passwords;
 import io.lockstep.node.rpc.auth.SimpleTokens;

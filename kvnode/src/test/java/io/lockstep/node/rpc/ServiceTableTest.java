@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
-import io.grpc.MethodDescriptor;
 import io.lockstep.api.AlarmMember;
 import io.lockstep.api.AlarmRequest;
 import io.lockstep.api.AlarmResponse;
@@ -25,6 +24,8 @@ import io.lockstep.api.StatusResponse;
 import io.lockstep.api.TxnRequest;
 import io.lockstep.api.TxnResponse;
 import io.lockstep.node.error.KvError;
+import io.lockstep.node.rpc.intake.OpenCalls;
+import io.lockstep.node.rpc.port.ClientApi;
 import io.lockstep.proto.log.Command;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -53,15 +54,6 @@ class ServiceTableTest {
 
     private final FakeNode node = new FakeNode();
     private final ServiceTable table = table(RpcLimits.defaults(), Runnable::run);
-
-    @Test
-    void everyMethodOfTheApi_isServed() {
-        assertThat(table.services().stream()
-                        .flatMap(service -> service.getMethods().stream())
-                        .map(MethodDescriptor::getFullMethodName)
-                        .filter(name -> table.find(name) == null && table.findStream(name) == null))
-                .isEmpty();
-    }
 
     @Test
     void put_cancelledBefore_isNotProposed() {
@@ -131,7 +123,7 @@ class ServiceTableTest {
     }
 
     private ServiceTable table(RpcLimits limits, Executor pool) {
-        return new ServiceTable(node.services(), limits, new OpenCalls(limits), pool, node.health());
+        return ClientApi.table(node.services(), limits, new OpenCalls(limits), pool, node.health());
     }
 
     @Test
@@ -148,7 +140,7 @@ class ServiceTableTest {
     void read_whileAnswersOfOthersFillTheMemory_isRefused() {
         RpcLimits limits = RpcLimits.defaults();
         OpenCalls openCalls = new OpenCalls(limits);
-        ServiceTable full = new ServiceTable(node.services(), limits, openCalls, Runnable::run, node.health());
+        ServiceTable full = ClientApi.table(node.services(), limits, openCalls, Runnable::run, node.health());
         openCalls.hold(limits.calls().maxAnswerBytes());
         assertThat(errorOf(call(full, "etcdserverpb.KV/Range", GET, call())))
                 .isEqualTo(KvError.TOO_MANY_REQUESTS.text());

@@ -1,8 +1,7 @@
 /**
- * How a caller proves who it is: passwords (hashed and compared on threads of their own), tokens, certificates. Nothing
- * here decides what a user may do: that is {@link io.lockstep.node.rpc.Authorization}. Any thread; nothing blocks but the
- * password threads. Called by {@code rpc}, {@code rpc.port}, {@code rpc.http} and, for log-ins that were applied, by the
- * apply thread.
+ * Establishes who a caller is, by password, token or certificate. {@code rpc.access} decides what that user may do. Any
+ * thread may call, and only the password threads block. Called by the other packages of {@code rpc}, and by the apply
+ * thread when it applies a log-in.
  */
 @NullMarked
 package io.lockstep.node.rpc.auth;

@@ -8,7 +8,7 @@ import java.util.List;
  * @param origins whose pages a browser may give the answers to
  * @param hosts under which names the node answers without TLS: a foreign name can be made to resolve to this node
  * @param gateway whether the API is served as JSON
- * @param strictJson whether its answers leave out {@link OwnFields}
+ * @param strictJson whether its answers leave out {@code OwnFields}
  */
 public record HttpAccess(List<String> origins, List<String> hosts, boolean gateway, boolean strictJson) {
     public static final HttpAccess OPEN = new HttpAccess(List.of(), List.of(), true, false);

@@ -1,10 +1,15 @@
 package io.lockstep.node.rpc.http;
 
-import io.lockstep.node.rpc.CallIntake;
 import io.lockstep.node.rpc.LiveMetrics;
 import io.lockstep.node.rpc.NodeServices;
-import io.lockstep.node.rpc.OpenCalls;
 import io.lockstep.node.rpc.ServiceTable;
+import io.lockstep.node.rpc.http.page.GatewayRoutes;
+import io.lockstep.node.rpc.http.page.HttpAnswer;
+import io.lockstep.node.rpc.http.page.Pages;
+import io.lockstep.node.rpc.http.page.Router;
+import io.lockstep.node.rpc.http.page.StreamGateway;
+import io.lockstep.node.rpc.intake.CallIntake;
+import io.lockstep.node.rpc.intake.OpenCalls;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.ChannelPipeline;
@@ -31,7 +36,7 @@ public final class HttpSide implements AutoCloseable {
 
     private final Semaphore http2Streams = new Semaphore(MAX_HTTP2_STREAMS);
     private final HttpAccess access;
-    private final Site site;
+    private final Router site;
     private final OpenCalls openCalls;
     private final Map<String, StreamGateway<?, ?>> streams;
     private final Executor pool;
@@ -54,7 +59,7 @@ public final class HttpSide implements AutoCloseable {
         GatewayRoutes gateway = new GatewayRoutes(table, intake, pool, access.strictJson());
         this.streams = gateway.streams();
         this.pool = pool;
-        this.site = new Site(services, gateway, pool);
+        this.site = new Router(services, gateway, pool);
         this.openCalls = intake.openCalls();
         this.limits = limits;
         this.memory = new HeldMemory(limits.maxHeldBytes(), new LiveMetrics(services.metrics()));

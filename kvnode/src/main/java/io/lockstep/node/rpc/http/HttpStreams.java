@@ -1,5 +1,7 @@
 package io.lockstep.node.rpc.http;
 
+import io.lockstep.node.rpc.http.page.RequestTarget;
+import io.lockstep.node.rpc.http.page.StreamGateway;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;

@@ -1,5 +1,6 @@
 package io.lockstep.node.rpc.http;
 
+import io.lockstep.node.rpc.http.page.StreamGateway;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;

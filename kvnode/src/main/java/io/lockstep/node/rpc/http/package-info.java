@@ -1,6 +1,6 @@
 /**
- * The HTTP/1.1 side of the client port: the JSON gateway, health, version and metrics. Requests are read and answered on
- * the connection's event loop; JSON and metrics are worked on in the read pool. Built by {@code rpc.port}.
+ * Serves the client port's connections and streams that speak plain HTTP or WebSocket, and limits their time and
+ * memory. Runs on each connection's event loop. Called by {@code rpc.port}.
  */
 @NullMarked
 package io.lockstep.node.rpc.http;

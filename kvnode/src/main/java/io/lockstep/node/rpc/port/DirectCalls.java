@@ -5,7 +5,7 @@ import io.grpc.KnownLength;
 import io.grpc.Metadata;
 import io.grpc.StatusRuntimeException;
 import io.lockstep.node.rpc.auth.Credentials;
-import io.lockstep.node.rpc.http.GrpcTimeout;
+import io.lockstep.node.rpc.http.json.GrpcTimeout;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufInputStream;
 import io.netty.channel.ChannelHandlerContext;

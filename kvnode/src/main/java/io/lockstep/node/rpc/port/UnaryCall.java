@@ -5,13 +5,13 @@ import io.grpc.Metadata;
 import io.grpc.Status;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.mvcc.LongAnswer;
-import io.lockstep.node.rpc.Admission;
 import io.lockstep.node.rpc.ErrorMapping;
-import io.lockstep.node.rpc.OpenCalls;
 import io.lockstep.node.rpc.RpcCall;
 import io.lockstep.node.rpc.RpcMetrics;
 import io.lockstep.node.rpc.UnaryRpc;
-import io.lockstep.node.rpc.UnreadAnswers;
+import io.lockstep.node.rpc.intake.Admission;
+import io.lockstep.node.rpc.intake.OpenCalls;
+import io.lockstep.node.rpc.intake.UnreadAnswers;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 

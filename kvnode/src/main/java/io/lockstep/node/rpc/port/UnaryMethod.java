@@ -3,12 +3,12 @@ package io.lockstep.node.rpc.port;
 import com.google.protobuf.Message;
 import io.grpc.Status;
 import io.lockstep.node.error.KvError;
-import io.lockstep.node.rpc.CallIntake;
 import io.lockstep.node.rpc.ErrorMapping;
 import io.lockstep.node.rpc.RpcCall;
 import io.lockstep.node.rpc.RpcMetrics;
 import io.lockstep.node.rpc.UnaryRpc;
 import io.lockstep.node.rpc.auth.Credentials;
+import io.lockstep.node.rpc.intake.CallIntake;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,7 @@
 /**
- * The client port: one socket on which the first bytes tell gRPC from HTTP/1, with and without TLS. Owns the event loops
- * of the port. Built by the node; called by the network.
+ * The client port: listens with or without TLS, tells gRPC from HTTP/1 by a connection's first bytes, and passes gRPC
+ * calls to the services that {@link io.lockstep.node.rpc.port.ClientApi} builds. Runs on each connection's event loop.
+ * The node starts and closes it.
  */
 @NullMarked
 package io.lockstep.node.rpc.port;

@@ -1,5 +1,7 @@
 package io.lockstep.node.rpc.http;
 
+import static io.lockstep.node.rpc.AccessRule.KEYS;
+import static io.lockstep.node.rpc.JsonPaths.json;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lockstep.api.ResponseHeader;
@@ -40,8 +42,8 @@ class StrictStreamsTest {
     }
 
     private static String watch(boolean strict, String body, String... headers) throws Exception {
-        ServiceTable table =
-                new ServiceTable(List.of(), List.of(new StreamRpc<>(WatchGrpc.getWatchMethod(), 1, OneAnswer::new)));
+        ServiceTable table = new ServiceTable(
+                List.of(new StreamRpc<>(WatchGrpc.getWatchMethod(), KEYS, json("watch"), 1, OneAnswer::new)));
         try (TestPort port = new TestPort(new HttpAccess(List.of(), List.of(), true, strict), table)) {
             return port.send("POST", "/v3/watch", body, headers).body();
         }

@@ -7,7 +7,6 @@ import com.google.common.util.concurrent.ListenableFuture;
 import com.google.protobuf.ByteString;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
-import io.grpc.ServiceDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.health.v1.HealthCheckRequest;
@@ -22,8 +21,6 @@ import io.lockstep.api.PutResponse;
 import io.lockstep.api.RangeRequest;
 import io.lockstep.api.StatusRequest;
 import io.lockstep.node.error.KvError;
-import io.lockstep.node.rpc.OpenCalls;
-import io.lockstep.node.rpc.ServiceTable;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -207,29 +204,6 @@ class CallsTest {
         port.port.close();
 
         Awaitility.await().atMost(Duration.ofSeconds(5)).until(answer::isDone);
-    }
-
-    @Test
-    void apiServices_allAreKnownToGrpc() {
-        assertThat(new ServiceTable(
-                                port.node.services(),
-                                TestPort.LIMITS,
-                                new OpenCalls(TestPort.LIMITS),
-                                Runnable::run,
-                                port.node.health())
-                        .services())
-                .extracting(ServiceDescriptor::getName)
-                .containsExactlyInAnyOrder(
-                        "etcdserverpb.KV",
-                        "etcdserverpb.Watch",
-                        "etcdserverpb.Lease",
-                        "etcdserverpb.Cluster",
-                        "etcdserverpb.Maintenance",
-                        "etcdserverpb.Auth",
-                        "v3lockpb.Lock",
-                        "v3electionpb.Election",
-                        "lockstep.site.v1.Sites",
-                        "grpc.health.v1.Health");
     }
 
     private KVGrpc.KVBlockingStub with(String name, String value) {

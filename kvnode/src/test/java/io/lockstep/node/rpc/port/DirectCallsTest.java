@@ -11,6 +11,8 @@ import io.lockstep.api.PutResponse;
 import io.lockstep.api.mvcc.KeyValue;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
+import io.lockstep.node.rpc.AccessRule;
+import io.lockstep.node.rpc.JsonPaths;
 import io.lockstep.node.rpc.RpcCall;
 import io.lockstep.node.rpc.ServiceTable;
 import io.lockstep.node.rpc.UnaryRpc;
@@ -45,7 +47,9 @@ class DirectCallsTest {
     @BeforeAll
     static void start() throws IOException {
         port = new TestPort(
-                TestPort.LIMITS, new ServiceTable(List.of(new UnaryRpc<>(PUT, DirectCallsTest::serve)), List.of()));
+                TestPort.LIMITS,
+                new ServiceTable(
+                        List.of(new UnaryRpc<>(PUT, AccessRule.KEYS, JsonPaths.NO_JSON, DirectCallsTest::serve))));
     }
 
     private static CompletableFuture<PutResponse> serve(PutRequest request, RpcCall call) {

@@ -1,0 +1,208 @@
+package io.lockstep.node.rpc.access;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
+import io.lockstep.api.WatchCreateRequest;
+import io.lockstep.node.apply.CommandAccess;
+import io.lockstep.node.auth.Asker;
+import io.lockstep.node.error.KvError;
+import io.lockstep.node.error.KvException;
+import io.lockstep.node.mvcc.ReadView;
+import io.lockstep.node.rpc.AccessRule;
+import io.lockstep.node.rpc.NodeServices;
+import io.lockstep.node.rpc.ReadGate;
+import io.lockstep.node.rpc.Rpc;
+import io.lockstep.node.rpc.RpcCall;
+import io.lockstep.node.rpc.StreamRpc;
+import io.lockstep.node.rpc.UnaryRpc;
+import io.lockstep.node.rpc.Views;
+import io.lockstep.proto.log.Command;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * Decides on the client port who may do what (invariant I10). {@link AccessRule} has the rule of each method, {@link CallerAccess} checks a
+ * caller against it. What a rule needs is known at different moments, so there are three checks:
+ *
+ * <ul>
+ *   <li>when a call starts ({@link #admit}): whether the caller is a user, or root;
+ *   <li>at the view that a read is answered from ({@link #judge}): the keys that it reads;
+ *   <li>before a command goes into the log ({@link #sign}): whether the caller may send it. The final decision falls where the command is
+ *       applied, by the same rules ({@link CommandAccess}).
+ * </ul>
+ *
+ * <p>This member may lag behind: the user, the token or the permission may be newer than its state. So it rejects a call only after it has
+ * caught up with everything that the cluster had acknowledged when the call came.
+ */
+public final class Authorization {
+    private static final Set<KvError> REJECTIONS = Set.of(
+            KvError.USER_EMPTY, KvError.INVALID_AUTH_TOKEN, KvError.AUTH_OLD_REVISION, KvError.PERMISSION_DENIED);
+
+    private static final ByteString FIRST_KEY = ByteString.copyFrom(new byte[1]);
+
+    private final Views views;
+    private final ReadGate gate;
+    private final CallerAccess access;
+
+    public Authorization(NodeServices services) {
+        this.views = services.views();
+        this.gate = services.readGate();
+        this.access = new CallerAccess(services.logIns());
+    }
+
+    /** Returns the same row with the check of its access rule in front of its handler. */
+    public Rpc guard(Rpc rpc) {
+        return rpc instanceof UnaryRpc<?, ?> unary ? guardUnary(unary) : guardStream((StreamRpc<?, ?>) rpc);
+    }
+
+    private <Q extends Message, R> Rpc guardUnary(UnaryRpc<Q, R> rpc) {
+        return new UnaryRpc<>(
+                rpc.method(),
+                rpc.access(),
+                rpc.json(),
+                (request, call) -> admit(rpc, request, call),
+                rpc.mayAnswerInPieces());
+    }
+
+    private <Q extends Message, R extends Message> Rpc guardStream(StreamRpc<Q, R> rpc) {
+        return new StreamRpc<>(rpc.method(), rpc.access(), rpc.json(), rpc.maxOpenRequests(), call -> {
+            call.opened().asks(rpc.access(), null);
+            return new AuthorizedListener<>(rpc.access(), rpc.handler().open(call), call, this);
+        });
+    }
+
+    private <Q extends Message, R> CompletableFuture<R> admit(UnaryRpc<Q, R> rpc, Q request, RpcCall call) {
+        AccessRule rule = rpc.access().forRequest(request);
+        call.asks(rule, request);
+        return rule.needsOnlyCaller() ? admitCaller(call, () -> rpc.handle(request, call)) : rpc.handle(request, call);
+    }
+
+    /** Serves an operator's call that is no method of the API; it needs {@link AccessRule#ROOT}. */
+    public <R> CompletableFuture<R> admitOperator(RpcCall call, Supplier<CompletableFuture<R>> work) {
+        call.asks(AccessRule.ROOT, null);
+        return admitCaller(call, work);
+    }
+
+    private <R> CompletableFuture<R> admitCaller(RpcCall call, Supplier<CompletableFuture<R>> work) {
+        return caughtUp(call, () -> {
+                    inView(view -> access.check(call, view));
+                    return CompletableFuture.<Void>completedFuture(null);
+                })
+                .thenCompose(admitted -> work.get());
+    }
+
+    /**
+     * Checks a request of a stream by the newest permissions here, since requests of a stream don't wait.
+     *
+     * @throws KvException.Rejected as {@link #judge}
+     */
+    void admitInStream(AccessRule ofMethod, Message request, RpcCall opened) {
+        AccessRule rule = ofMethod.forRequest(request);
+        opened.asks(rule, request);
+        if (rule.needsOnlyCaller()) {
+            inView(view -> access.check(opened, view));
+        }
+    }
+
+    /**
+     * Checks the call by its rule and by the permissions of the view that it is answered from.
+     *
+     * @throws KvException.Rejected USER_EMPTY, INVALID_AUTH_TOKEN, AUTH_OLD_REVISION or PERMISSION_DENIED
+     */
+    public void judge(RpcCall call, ReadView view) {
+        access.check(call, view);
+    }
+
+    /**
+     * Whether the caller may watch these keys, by the newest permissions here. A permission that is revoked later does not end the watch. A
+     * watch without a key is one of all keys from the first on.
+     *
+     * @throws KvException.Rejected as {@link #judge}
+     */
+    public void watch(RpcCall call, WatchCreateRequest create) {
+        read(call, create.getKey().isEmpty() ? FIRST_KEY : create.getKey(), create.getRangeEnd());
+    }
+
+    /**
+     * Whether the caller may read these keys, by the newest permissions here: for reads other than a Range.
+     *
+     * @throws KvException.Rejected as {@link #judge}
+     */
+    public void read(RpcCall call, ByteString key, ByteString rangeEnd) {
+        inView(view -> access.keys(call, view).requireRead(key, rangeEnd));
+    }
+
+    /**
+     * Whether the caller may keep the lease alive. As in etcd, that takes the same permission as to revoke it.
+     *
+     * <p>Fails as {@link #judge}.
+     */
+    public CompletableFuture<Void> renew(RpcCall call, long lease) {
+        try {
+            return caughtUp(call, () -> {
+                inView(view -> access.keys(call, view).requireLease(lease));
+                return CompletableFuture.completedFuture(null);
+            });
+        } catch (KvException.Rejected rejected) {
+            return CompletableFuture.failedFuture(rejected);
+        }
+    }
+
+    /**
+     * Writes into a command who sent it.
+     *
+     * <p>Fails as {@link #judge}, so that a command without permission takes no space in the log and raises no alarm.
+     */
+    public CompletableFuture<Command.Builder> sign(Command.Builder command, RpcCall call) {
+        if (call.rule() == AccessRule.OPEN) {
+            return CompletableFuture.completedFuture(command);
+        }
+        return caughtUp(call, () -> {
+            inView(view -> {
+                Asker asker = access.asker(call, view.permissions());
+                command.setUser(asker.user()).setAuthRevision(asker.authRevision());
+                CommandAccess.check(command, view.permissions(), CallerAccess.leaseKeys(view));
+            });
+            return CompletableFuture.completedFuture(command);
+        });
+    }
+
+    /** Runs the check on the newest view, if auth is on in it. */
+    private void inView(Consumer<ReadView> check) {
+        try (ReadView view = views.acquire()) {
+            if (view.permissions().enabled()) {
+                check.accept(view);
+            }
+        }
+    }
+
+    private <R> CompletableFuture<R> caughtUp(RpcCall call, Supplier<CompletableFuture<R>> attempt) {
+        return caughtUp(call, attempt, attempt);
+    }
+
+    /**
+     * Makes the attempt, and if it is rejected for lack of permission a second one, once this member has everything that was acknowledged
+     * by then. Without a leader the first rejection stands.
+     *
+     * @param again the second attempt; runs on the thread that opens the gate
+     */
+    public <R> CompletableFuture<R> caughtUp(
+            RpcCall call, Supplier<CompletableFuture<R>> attempt, Supplier<CompletableFuture<R>> again) {
+        try {
+            return attempt.get();
+        } catch (KvException.Rejected rejected) {
+            // To wait can't help a caller that does not say who it is.
+            if (!REJECTIONS.contains(rejected.error()) || access.isAnonymous(call)) {
+                throw rejected;
+            }
+            CompletableFuture<?> open = gate.awaitCluster(call.deadlineNanos());
+            call.follow(open);
+            return open.exceptionally(noLeader -> {
+                        throw rejected;
+                    })
+                    .thenCompose(there -> again.get());
+        }
+    }
+}

@@ -1,0 +1,233 @@
+package io.lockstep.node.rpc.admin;
+
+import static io.lockstep.node.rpc.AccessRule.OPEN;
+import static io.lockstep.node.rpc.AccessRule.ROOT;
+import static io.lockstep.node.rpc.AccessRule.SELF;
+import static io.lockstep.node.rpc.JsonPaths.json;
+
+import com.google.protobuf.Message;
+import io.grpc.MethodDescriptor;
+import io.lockstep.api.Ack;
+import io.lockstep.api.AuthGrpc;
+import io.lockstep.api.AuthRoleGetRequest;
+import io.lockstep.api.AuthRoleGetResponse;
+import io.lockstep.api.AuthRoleGrantPermissionRequest;
+import io.lockstep.api.AuthRoleGrantPermissionResponse;
+import io.lockstep.api.AuthRoleListResponse;
+import io.lockstep.api.AuthStatusResponse;
+import io.lockstep.api.AuthUserAddRequest;
+import io.lockstep.api.AuthUserAddResponse;
+import io.lockstep.api.AuthUserChangePasswordRequest;
+import io.lockstep.api.AuthUserChangePasswordResponse;
+import io.lockstep.api.AuthUserGetRequest;
+import io.lockstep.api.AuthUserGetResponse;
+import io.lockstep.api.AuthUserListResponse;
+import io.lockstep.api.ResponseHeader;
+import io.lockstep.api.auth.Role;
+import io.lockstep.api.auth.User;
+import io.lockstep.node.auth.Permissions;
+import io.lockstep.node.auth.RoleCommands;
+import io.lockstep.node.error.KvError;
+import io.lockstep.node.error.KvException;
+import io.lockstep.node.mvcc.ReadView;
+import io.lockstep.node.rpc.AccessRule;
+import io.lockstep.node.rpc.JsonPaths;
+import io.lockstep.node.rpc.NodeServices;
+import io.lockstep.node.rpc.Rpc;
+import io.lockstep.node.rpc.RpcCall;
+import io.lockstep.node.rpc.UnaryRpc;
+import io.lockstep.node.rpc.auth.Passwords;
+import io.lockstep.node.rpc.kv.AckedWrites;
+import io.lockstep.node.rpc.kv.Reads;
+import io.lockstep.proto.log.Command;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Users, roles, permissions. Passwords end here: what goes on is their hash. */
+public final class AuthService {
+    private final Reads reads;
+    private final AckedWrites writes;
+    private final Passwords passwords;
+    private final Authenticating authenticating;
+
+    public AuthService(NodeServices services, Reads reads, AckedWrites writes) {
+        this.reads = reads;
+        this.writes = writes;
+        this.passwords = services.logIns().passwords();
+        this.authenticating = new Authenticating(services.logIns(), reads, writes);
+    }
+
+    public List<Rpc> rpcs() {
+        return List.of(
+                writing(AuthGrpc.getAuthEnableMethod(), ROOT, json("auth/enable"), Command.Builder::setAuthEnable),
+                writing(AuthGrpc.getAuthDisableMethod(), ROOT, json("auth/disable"), Command.Builder::setAuthDisable),
+                // Open, because a client that signs its own tokens needs the auth revision to make a valid one.
+                new UnaryRpc<>(
+                        AuthGrpc.getAuthStatusMethod(),
+                        OPEN,
+                        json("auth/status"),
+                        (request, call) -> read(call, AuthService::status)),
+                new UnaryRpc<>(
+                        AuthGrpc.getAuthenticateMethod(),
+                        OPEN,
+                        json("auth/authenticate"),
+                        authenticating::authenticate),
+                new UnaryRpc<>(AuthGrpc.getUserAddMethod(), ROOT, json("auth/user/add"), this::userAdd),
+                new UnaryRpc<>(
+                        AuthGrpc.getUserGetMethod(),
+                        SELF,
+                        json("auth/user/get"),
+                        (request, call) -> read(call, (now, header) -> user(request, now, header))),
+                new UnaryRpc<>(
+                        AuthGrpc.getUserListMethod(),
+                        ROOT,
+                        json("auth/user/list"),
+                        (request, call) -> read(call, AuthService::users)),
+                writing(AuthGrpc.getUserDeleteMethod(), ROOT, json("auth/user/delete"), Command.Builder::setUserDelete),
+                new UnaryRpc<>(
+                        AuthGrpc.getUserChangePasswordMethod(), ROOT, json("auth/user/changepw"), this::changePassword),
+                writing(
+                        AuthGrpc.getUserGrantRoleMethod(),
+                        ROOT,
+                        json("auth/user/grant"),
+                        Command.Builder::setUserGrantRole),
+                writing(
+                        AuthGrpc.getUserRevokeRoleMethod(),
+                        ROOT,
+                        json("auth/user/revoke"),
+                        Command.Builder::setUserRevokeRole),
+                writing(AuthGrpc.getRoleAddMethod(), ROOT, json("auth/role/add"), Command.Builder::setRoleAdd),
+                new UnaryRpc<>(
+                        AuthGrpc.getRoleGetMethod(),
+                        SELF,
+                        json("auth/role/get"),
+                        (request, call) -> read(call, (now, header) -> role(request, now, header))),
+                new UnaryRpc<>(
+                        AuthGrpc.getRoleListMethod(),
+                        ROOT,
+                        json("auth/role/list"),
+                        (request, call) -> read(call, AuthService::roles)),
+                writing(AuthGrpc.getRoleDeleteMethod(), ROOT, json("auth/role/delete"), Command.Builder::setRoleDelete),
+                new UnaryRpc<>(
+                        AuthGrpc.getRoleGrantPermissionMethod(), ROOT, json("auth/role/grant"), this::grantPermission),
+                writing(
+                        AuthGrpc.getRoleRevokePermissionMethod(),
+                        ROOT,
+                        json("auth/role/revoke"),
+                        Command.Builder::setRoleRevokePermission));
+    }
+
+    /** A change that goes into the log as it came. */
+    private <Q extends Message, R extends Message> UnaryRpc<Q, R> writing(
+            MethodDescriptor<Q, R> method,
+            AccessRule access,
+            JsonPaths json,
+            BiFunction<Command.Builder, Q, Command.Builder> into) {
+        return new UnaryRpc<>(
+                method, access, json, (request, call) -> write(into.apply(Command.newBuilder(), request), call));
+    }
+
+    private <R extends Message> CompletableFuture<R> write(Command.Builder command, RpcCall call) {
+        return writes.submit(command, Ack.ACK_QUORUM, call).thenApply(AuthService::withHeader);
+    }
+
+    /** Every answer of this service has its header in the same field. */
+    private static <R extends Message> R withHeader(AckedWrites.Done done) {
+        Message.Builder response = Objects.requireNonNull(done.response()).toBuilder();
+        response.setField(response.getDescriptorForType().findFieldByName("header"), done.header());
+        @SuppressWarnings("unchecked") // Of the type that belongs to the command.
+        R typed = (R) response.build();
+        return typed;
+    }
+
+    private <R> CompletableFuture<R> read(RpcCall call, BiFunction<Permissions, ResponseHeader, R> body) {
+        return reads.ofCluster(
+                call,
+                Reads.Cost.POINT,
+                (ReadView view, ResponseHeader header) -> body.apply(view.permissions(), header));
+    }
+
+    private static AuthStatusResponse status(Permissions now, ResponseHeader header) {
+        return AuthStatusResponse.newBuilder()
+                .setHeader(header)
+                .setEnabled(now.enabled())
+                .setAuthRevision(now.revision())
+                .build();
+    }
+
+    private CompletableFuture<AuthUserAddResponse> userAdd(AuthUserAddRequest request, RpcCall call) {
+        AuthUserAddRequest.Builder hashed = request.toBuilder().clearPassword().clearHashedPassword();
+        return hashed(
+                request.getOptions().getNoPassword() ? "" : request.getPassword(),
+                call,
+                hash -> write(Command.newBuilder().setUserAdd(hashed.setHashedPassword(hash)), call));
+    }
+
+    private CompletableFuture<AuthUserChangePasswordResponse> changePassword(
+            AuthUserChangePasswordRequest request, RpcCall call) {
+        AuthUserChangePasswordRequest.Builder hashed =
+                request.toBuilder().clearPassword().clearHashedPassword();
+        return hashed(
+                request.getPassword(),
+                call,
+                hash -> write(Command.newBuilder().setUserChangePassword(hashed.setHashedPassword(hash)), call));
+    }
+
+    /** An empty password has no hash: a user without one is one that nobody logs in as, on members of any version. */
+    private <R> CompletableFuture<R> hashed(
+            String password, RpcCall call, Function<String, CompletableFuture<R>> next) {
+        if (password.isEmpty()) {
+            return next.apply("");
+        }
+        CompletableFuture<String> hash = passwords.hash(password, call.deadlineNanos());
+        call.follow(hash);
+        return hash.thenCompose(next);
+    }
+
+    private CompletableFuture<AuthRoleGrantPermissionResponse> grantPermission(
+            AuthRoleGrantPermissionRequest request, RpcCall call) {
+        RoleCommands.checkPermission(request);
+        return write(Command.newBuilder().setRoleGrantPermission(request), call);
+    }
+
+    private static AuthUserGetResponse user(AuthUserGetRequest request, Permissions now, ResponseHeader header) {
+        User user = found(now.user(request.getName()), KvError.USER_NOT_FOUND);
+        return AuthUserGetResponse.newBuilder()
+                .setHeader(header)
+                .addAllRoles(user.getRolesList())
+                .build();
+    }
+
+    private static AuthUserListResponse users(Permissions now, ResponseHeader header) {
+        return AuthUserListResponse.newBuilder()
+                .setHeader(header)
+                .addAllUsers(now.userNames())
+                .build();
+    }
+
+    private static AuthRoleGetResponse role(AuthRoleGetRequest request, Permissions now, ResponseHeader header) {
+        Role role = found(now.role(request.getRole()), KvError.ROLE_NOT_FOUND);
+        return AuthRoleGetResponse.newBuilder()
+                .setHeader(header)
+                .addAllPerm(role.getKeyPermissionList())
+                .build();
+    }
+
+    private static AuthRoleListResponse roles(Permissions now, ResponseHeader header) {
+        return AuthRoleListResponse.newBuilder()
+                .setHeader(header)
+                .addAllRoles(now.roleNames())
+                .build();
+    }
+
+    private static <T> T found(@Nullable T row, KvError absent) {
+        if (row == null) {
+            throw new KvException.Rejected(absent);
+        }
+        return row;
+    }
+}

@@ -1,0 +1,207 @@
+package io.lockstep.node.rpc.admin;
+
+import static io.lockstep.node.rpc.AccessRule.ROOT;
+import static io.lockstep.node.rpc.AccessRule.USER;
+import static io.lockstep.node.rpc.JsonPaths.NO_JSON;
+
+import io.lockstep.api.Ack;
+import io.lockstep.api.ResponseHeader;
+import io.lockstep.node.error.KvError;
+import io.lockstep.node.error.KvException;
+import io.lockstep.node.error.SiteRefusal;
+import io.lockstep.node.lease.LeaseReader;
+import io.lockstep.node.mvcc.ReadView;
+import io.lockstep.node.rpc.NodeServices;
+import io.lockstep.node.rpc.Rpc;
+import io.lockstep.node.rpc.RpcCall;
+import io.lockstep.node.rpc.Sites;
+import io.lockstep.node.rpc.UnaryRpc;
+import io.lockstep.node.rpc.kv.AckedWrites;
+import io.lockstep.node.rpc.kv.Reads;
+import io.lockstep.proto.log.Command;
+import io.lockstep.proto.log.SetSite;
+import io.lockstep.proto.log.SetSite.ChangeCase;
+import io.lockstep.proto.site.DeclineSiteRequest;
+import io.lockstep.proto.site.DetachSiteRequest;
+import io.lockstep.proto.site.FinishUpgradeRequest;
+import io.lockstep.proto.site.FollowSiteRequest;
+import io.lockstep.proto.site.LeadSiteRequest;
+import io.lockstep.proto.site.LeadSiteResponse;
+import io.lockstep.proto.site.RegisterSiteRequest;
+import io.lockstep.proto.site.SiteLease;
+import io.lockstep.proto.site.SiteLeasesRequest;
+import io.lockstep.proto.site.SiteLeasesResponse;
+import io.lockstep.proto.site.SiteRecord;
+import io.lockstep.proto.site.SiteRecord.Role;
+import io.lockstep.proto.site.SiteRevisionRequest;
+import io.lockstep.proto.site.SiteRevisionResponse;
+import io.lockstep.proto.site.SiteStatusRequest;
+import io.lockstep.proto.site.SiteStatusResponse;
+import io.lockstep.proto.site.SiteUsers;
+import io.lockstep.proto.site.SiteUsersRequest;
+import io.lockstep.proto.site.SiteUsersResponse;
+import io.lockstep.proto.site.SitesGrpc;
+import io.lockstep.proto.site.YieldSiteRequest;
+import io.lockstep.proto.timeline.Timelines;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/** Which site leads and which ones follow it, and the changes of that. */
+public final class SitesService {
+    /** A change is checked again if another one came first. */
+    private static final int MAX_TRIES = 3;
+
+    private final Sites sites;
+    private final Reads reads;
+    private final AckedWrites writes;
+
+    public SitesService(NodeServices services, Reads reads, AckedWrites writes) {
+        this.sites = services.sites();
+        this.reads = reads;
+        this.writes = writes;
+    }
+
+    public List<Rpc> rpcs() {
+        return List.of(
+                new UnaryRpc<>(SitesGrpc.getStatusMethod(), USER, NO_JSON, this::status),
+                new UnaryRpc<>(SitesGrpc.getRevisionMethod(), USER, NO_JSON, this::revision),
+                new UnaryRpc<>(SitesGrpc.getLeasesMethod(), USER, NO_JSON, this::leases),
+                new UnaryRpc<>(SitesGrpc.getFollowMethod(), ROOT, NO_JSON, this::follow),
+                new UnaryRpc<>(SitesGrpc.getYieldMethod(), ROOT, NO_JSON, this::yieldTo),
+                new UnaryRpc<>(SitesGrpc.getLeadMethod(), ROOT, NO_JSON, this::lead),
+                new UnaryRpc<>(SitesGrpc.getRegisterMethod(), ROOT, NO_JSON, this::register),
+                new UnaryRpc<>(SitesGrpc.getDeclineMethod(), ROOT, NO_JSON, this::decline),
+                new UnaryRpc<>(SitesGrpc.getDetachMethod(), ROOT, NO_JSON, this::detach),
+                new UnaryRpc<>(SitesGrpc.getUsersMethod(), ROOT, NO_JSON, this::users),
+                new UnaryRpc<>(SitesGrpc.getFinishUpgradeMethod(), ROOT, NO_JSON, this::finishUpgrade));
+    }
+
+    private CompletableFuture<SiteStatusResponse> status(SiteStatusRequest request, RpcCall call) {
+        CompletableFuture<SiteStatusResponse> status =
+                request.getLinearizable() ? reads.ofCluster(call, Reads.Cost.POINT, this::status) : status(call);
+        return request.getLinkOfLeader()
+                ? status.thenCombine(
+                        sites.linkOfLeader(),
+                        (own, link) ->
+                                own.hasLink() ? own.toBuilder().setLink(link).build() : own)
+                : status;
+    }
+
+    private CompletableFuture<SiteStatusResponse> status(RpcCall call) {
+        return reads.local(call, Reads.Cost.POINT, this::status);
+    }
+
+    private SiteStatusResponse status(ReadView view, ResponseHeader header) {
+        SiteStatusResponse.Builder status = sites.status().setHeader(header).setRecord(view.site());
+        return (view.site().getRole() == Role.FOLLOWS ? status : status.clearLink()).build();
+    }
+
+    private CompletableFuture<SiteRevisionResponse> revision(SiteRevisionRequest request, RpcCall call) {
+        return sites.afterFirstCheck(
+                call.deadlineNanos(), () -> reads.ofCluster(call, Reads.Cost.POINT, this::revision));
+    }
+
+    private SiteRevisionResponse revision(ReadView view, ResponseHeader header) {
+        // If this site had yielded before the question, this view would show it.
+        SiteRefusal.requireLeading(view.site());
+        return SiteRevisionResponse.newBuilder()
+                .setHeader(header)
+                .setEpoch(view.site().getEpoch())
+                .setTimeline(Timelines.newestId(view.site().getTimelinesList()))
+                .build();
+    }
+
+    private CompletableFuture<SiteLeasesResponse> leases(SiteLeasesRequest request, RpcCall call) {
+        return reads.local(call, Reads.Cost.SCAN, (view, header) -> {
+            SiteLeasesResponse.Builder leases =
+                    SiteLeasesResponse.newBuilder().setHeader(header).setRecord(view.site());
+            if (view.site().getRole() == Role.FOLLOWS) {
+                view.leases(LeaseReader::withoutKeys)
+                        .forEach(lease -> leases.addLeases(
+                                SiteLease.newBuilder().setId(lease.id()).setTtl(lease.ttlSeconds())));
+            }
+            return leases.build();
+        });
+    }
+
+    private CompletableFuture<SiteStatusResponse> follow(FollowSiteRequest request, RpcCall call) {
+        return changed(() -> sites.follow(request), call);
+    }
+
+    private CompletableFuture<SiteStatusResponse> yieldTo(YieldSiteRequest request, RpcCall call) {
+        return changed(() -> sites.yieldTo(request.getTo()), call);
+    }
+
+    private CompletableFuture<SiteStatusResponse> register(RegisterSiteRequest request, RpcCall call) {
+        return changed(() -> sites.register(request), call);
+    }
+
+    private CompletableFuture<SiteStatusResponse> decline(DeclineSiteRequest request, RpcCall call) {
+        return changed(() -> CompletableFuture.completedFuture(sites.decline(request.getEpoch())), call);
+    }
+
+    private CompletableFuture<SiteStatusResponse> finishUpgrade(FinishUpgradeRequest request, RpcCall call) {
+        return changed(() -> CompletableFuture.completedFuture(sites.finishUpgrade()), call);
+    }
+
+    private CompletableFuture<SiteStatusResponse> detach(DetachSiteRequest request, RpcCall call) {
+        return reads.ofCluster(call, Reads.Cost.POINT, (view, header) -> view.site())
+                .thenCompose(before -> changed(() -> CompletableFuture.completedFuture(sites.detach()), call)
+                        .thenCompose(status -> before.hasSource()
+                                ? sites.leave(before.getSource()).thenApply(warning -> with(warning, status))
+                                : CompletableFuture.completedFuture(status)));
+    }
+
+    private static SiteStatusResponse with(String warning, SiteStatusResponse status) {
+        return warning.isEmpty()
+                ? status
+                : status.toBuilder().addWarnings(warning).build();
+    }
+
+    private CompletableFuture<SiteUsersResponse> users(SiteUsersRequest request, RpcCall call) {
+        return reads.ofCluster(call, Reads.Cost.SCAN, (view, header) -> {
+            SiteUsers users = view.permissions().all();
+            SiteUsersResponse.Builder answer = SiteUsersResponse.newBuilder().setHeader(header);
+            return (sites.isUpToDate(request, users) ? answer : answer.setUsers(users)).build();
+        });
+    }
+
+    private CompletableFuture<LeadSiteResponse> lead(LeadSiteRequest request, RpcCall call) {
+        return sites.linkOfLeader()
+                .thenCompose(before -> changed(() -> sites.lead(request, before, call.deadlineNanos()), call)
+                        .thenApply(status -> LeadSiteResponse.newBuilder()
+                                .setHeader(status.getHeader())
+                                .setRecord(status.getRecord())
+                                .setSharedRevision(sharedRevision(status))
+                                .setSourceRevision(before.getNewestRevision())
+                                .setHeardMillisAgo(before.getHeardMillisAgo())
+                                .build()));
+    }
+
+    /** After a planned switch every revision is shared, whatever an earlier promotion has lost. */
+    private static long sharedRevision(SiteStatusResponse status) {
+        SiteRecord record = status.getRecord();
+        return record.getPromotedEpoch() == record.getEpoch()
+                ? record.getSharedRevision()
+                : status.getHeader().getRevision();
+    }
+
+    private CompletableFuture<SiteStatusResponse> changed(Supplier<CompletableFuture<SetSite>> change, RpcCall call) {
+        return propose(change, call, 1).thenCompose(done -> status(call));
+    }
+
+    private CompletableFuture<?> propose(Supplier<CompletableFuture<SetSite>> change, RpcCall call, int attempt) {
+        return change.get()
+                .thenCompose(wanted -> wanted.getChangeCase() == ChangeCase.CHANGE_NOT_SET
+                        ? CompletableFuture.completedFuture(null)
+                        : writes.submit(Command.newBuilder().setSetSite(wanted), Ack.ACK_QUORUM, call)
+                                .exceptionallyCompose(failure -> attempt < MAX_TRIES && isOutdated(failure)
+                                        ? propose(change, call, attempt + 1).thenApply(done -> null)
+                                        : CompletableFuture.failedFuture(failure)));
+    }
+
+    private static boolean isOutdated(Throwable failure) {
+        return KvException.causeOf(failure) instanceof KvException known && known.error() == KvError.SITE_CHANGED;
+    }
+}

@@ -1,0 +1,104 @@
+package io.lockstep.node.rpc.http.json;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
+import com.google.protobuf.MessageOrBuilder;
+import com.google.protobuf.util.JsonFormat;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.MethodDescriptor.PrototypeMarshaller;
+import io.grpc.Status;
+import io.lockstep.node.error.KvException;
+import io.lockstep.node.rpc.ErrorMapping;
+import io.netty.handler.codec.http.HttpHeaders;
+import java.io.UncheckedIOException;
+import java.util.Locale;
+import java.util.Map;
+
+/** Requests, answers and headers of the gateway in etcd's JSON: bytes in base64, 64-bit numbers as strings. */
+public final class GatewayJson {
+    static final String METADATA_PREFIX = "grpc-metadata-";
+    static final String DIAL_PREFIX = "lockstep-";
+    private static final String TOKEN_HEADER = "authorization";
+    private static final JsonFormat.Printer PRINTER =
+            JsonFormat.printer().preservingProtoFieldNames().omittingInsignificantWhitespace();
+
+    private GatewayJson() {}
+
+    /** The type of message that a generated method takes or gives. */
+    public static Message prototype(MethodDescriptor.Marshaller<?> marshaller) {
+        if (marshaller instanceof PrototypeMarshaller<?> typed
+                && typed.getMessagePrototype() instanceof Message message) {
+            return message;
+        }
+        throw new IllegalArgumentException("not a generated marshaller: " + marshaller);
+    }
+
+    /**
+     * Reads a request from JSON.
+     *
+     * @param prototype of the method's own request
+     * @throws Unreadable what is wrong with it, without its content
+     */
+    public static <Q extends Message> Q parse(ByteString body, Message prototype, int maxBytes) {
+        Message.Builder request = prototype.newBuilderForType();
+        MessageReader.merge(body, request);
+        Message built = request.build();
+        if (built.getSerializedSize() > maxBytes) {
+            throw new Unreadable(ErrorMapping.messageTooLarge(built.getSerializedSize(), maxBytes));
+        }
+        @SuppressWarnings("unchecked") // The prototype is that of the method's own request.
+        Q typed = (Q) built;
+        return typed;
+    }
+
+    public static String print(MessageOrBuilder answer) {
+        try {
+            return PRINTER.print(answer);
+        } catch (InvalidProtocolBufferException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Headers that are meant for gRPC: etcd's gateway passes those with its prefix on; our dial's need none. */
+    public static Metadata metadata(HttpHeaders headers) {
+        GrpcTimeout.check(headers);
+        Metadata metadata = new Metadata();
+        for (Map.Entry<String, String> header : headers) {
+            String name = header.getKey().toLowerCase(Locale.ROOT);
+            if (name.startsWith(METADATA_PREFIX) && !name.endsWith(Metadata.BINARY_HEADER_SUFFIX)) {
+                put(metadata, name.substring(METADATA_PREFIX.length()), header.getValue());
+            } else if (name.startsWith(DIAL_PREFIX) || name.equals(TOKEN_HEADER)) {
+                put(metadata, name, header.getValue());
+            }
+        }
+        return metadata;
+    }
+
+    private static void put(Metadata metadata, String name, String value) {
+        try {
+            metadata.put(Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER), value);
+        } catch (IllegalArgumentException e) {
+            throw new Unreadable(
+                    ErrorMapping.unreadable("header " + METADATA_PREFIX + name + " is not valid metadata"));
+        }
+    }
+
+    public static Status status(Throwable failure, String method) {
+        Throwable cause = KvException.causeOf(failure);
+        return cause instanceof Unreadable unreadable ? unreadable.status : ErrorMapping.toStatus(cause, method);
+    }
+
+    /** A body or header that never became a request. */
+    public static final class Unreadable extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        private final transient Status status;
+
+        public Unreadable(Status status) {
+            super(status.getDescription(), null, false, false);
+            this.status = status;
+        }
+    }
+}

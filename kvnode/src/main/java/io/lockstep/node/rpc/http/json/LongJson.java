@@ -1,0 +1,150 @@
+package io.lockstep.node.rpc.http.json;
+
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Message;
+import com.google.protobuf.UnknownFieldSet;
+import com.google.protobuf.WireFormat;
+import io.lockstep.node.mvcc.LongAnswer;
+import java.io.IOException;
+import java.nio.channels.Channels;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A long answer as JSON, piece by piece: the text that {@link GatewayJson#print} would make of the whole message. Short fields are printed by that;
+ * around them this walks through the long ones, whose fields stand in the order of their numbers, as they were written. One thread at a time.
+ */
+public final class LongJson implements AutoCloseable {
+    private static final int PIECE_CHARS = 256 << 10;
+
+    /** A longer message is walked through. */
+    private static final int SHORT_BYTES = 64 << 10;
+
+    /** A message that is being walked through. */
+    private static final class Level {
+        final Message prototype;
+
+        /** Where the one around it ends. */
+        final int outerLimit;
+
+        boolean begun;
+        /** Whose array is open. */
+        @Nullable
+        FieldDescriptor repeated;
+
+        Level(Message prototype, int outerLimit) {
+            this.prototype = prototype;
+            this.outerLimit = outerLimit;
+        }
+    }
+
+    private final LongAnswer answer;
+    private final boolean strict;
+    private final CodedInputStream in;
+    private final Deque<Level> levels = new ArrayDeque<>();
+    private final StringBuilder text = new StringBuilder("{");
+
+    /** @param strict whether {@link OwnFields} are left out; in an answer that is long, only headers have any */
+    public LongJson(LongAnswer answer, Message prototype, boolean strict) {
+        this.strict = strict;
+        this.answer = answer;
+        this.in = CodedInputStream.newInstance(Channels.newInputStream(answer), SHORT_BYTES);
+        levels.push(new Level(prototype, 0));
+    }
+
+    int sizeBytes() {
+        return answer.sizeBytes();
+    }
+
+    /** @return null: that was all */
+    @Nullable
+    String next() throws IOException {
+        while (!levels.isEmpty() && text.length() < PIECE_CHARS) {
+            step(levels.element());
+        }
+        String piece = text.toString();
+        text.setLength(0);
+        return piece.isEmpty() ? null : piece;
+    }
+
+    private void step(Level level) throws IOException {
+        int tag = in.readTag();
+        if (tag == 0) {
+            closeArray(level);
+            text.append('}');
+            levels.pop();
+            if (!levels.isEmpty()) {
+                in.popLimit(level.outerLimit);
+            }
+            return;
+        }
+        FieldDescriptor field =
+                level.prototype.getDescriptorForType().findFieldByNumber(WireFormat.getTagFieldNumber(tag));
+        if (field == null) {
+            in.skipField(tag);
+        } else if (field.getJavaType() == FieldDescriptor.JavaType.MESSAGE) {
+            begin(level, field);
+            message(level, field);
+        } else {
+            begin(level, field);
+            value(level, tag, field);
+        }
+    }
+
+    /** Everything in front of a value. */
+    private void begin(Level level, FieldDescriptor field) {
+        boolean another = level.repeated == field;
+        if (!another) {
+            closeArray(level);
+        }
+        if (level.begun) {
+            text.append(',');
+        }
+        level.begun = true;
+        if (!another) {
+            text.append('"').append(field.getName()).append("\":");
+            if (field.isRepeated()) {
+                text.append('[');
+                level.repeated = field;
+            }
+        }
+    }
+
+    private void closeArray(Level level) {
+        if (level.repeated != null) {
+            text.append(']');
+            level.repeated = null;
+        }
+    }
+
+    private void message(Level level, FieldDescriptor field) throws IOException {
+        Message.Builder builder = level.prototype.newBuilderForType().newBuilderForField(field);
+        int length = in.readRawVarint32();
+        if (length <= SHORT_BYTES) {
+            Message whole = builder.mergeFrom(in.readRawBytes(length)).build();
+            text.append(GatewayJson.print(strict ? OwnFields.without(whole) : whole));
+        } else {
+            text.append('{');
+            levels.push(new Level(builder.getDefaultInstanceForType(), in.pushLimit(length)));
+        }
+    }
+
+    /** As the printer has it, out of a message that has nothing else. */
+    private void value(Level level, int tag, FieldDescriptor field) throws IOException {
+        UnknownFieldSet.Builder one = UnknownFieldSet.newBuilder();
+        one.mergeFieldFrom(tag, in);
+        String json = GatewayJson.print(level.prototype
+                .newBuilderForType()
+                .mergeFrom(one.build().toByteString())
+                .build());
+        text.append(json, field.getName().length() + "{\"\":".length(), json.length() - 1);
+    }
+
+    /** Frees the space on disk. */
+    @Override
+    public void close() {
+        answer.close();
+    }
+}

@@ -1,0 +1,102 @@
+package io.lockstep.node.rpc.http.json;
+
+import io.lockstep.node.rpc.intake.UnreadAnswers;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.http.DefaultHttpContent;
+import io.netty.handler.codec.http.HttpResponse;
+import io.netty.handler.codec.http.LastHttpContent;
+import io.netty.util.concurrent.Future;
+import java.io.IOException;
+import java.nio.CharBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Objects;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Writes a long answer to an HTTP/1 connection: the next piece is printed, in the read pool, once the client has taken the one before. */
+public final class LongJsonSender implements UnreadAnswers.Unread {
+    private static final Logger LOG = LoggerFactory.getLogger(LongJsonSender.class);
+
+    private final LongJson json;
+    private final Executor pool;
+    private final UnreadAnswers unread;
+
+    /** Set once, before anything is sent. */
+    private @Nullable ChannelHandlerContext connection;
+
+    private Runnable whole = () -> {};
+
+    public LongJsonSender(LongJson json, Executor pool, UnreadAnswers unread) {
+        this.json = json;
+        this.pool = pool;
+        this.unread = unread;
+    }
+
+    /**
+     * On the event loop.
+     *
+     * @param then called there once the last piece was handed over; never, if the connection ends before
+     */
+    public void start(ChannelHandlerContext ctx, HttpResponse head, Runnable then) {
+        connection = ctx;
+        whole = then;
+        unread.await(this, json.sizeBytes());
+        ctx.writeAndFlush(head).addListener(this::taken);
+    }
+
+    private ChannelHandlerContext ctx() {
+        return Objects.requireNonNull(connection, "nothing was sent");
+    }
+
+    private void taken(Future<?> piece) {
+        if (!piece.isSuccess()) {
+            end();
+            return;
+        }
+        try {
+            pool.execute(this::print);
+        } catch (RejectedExecutionException full) {
+            // What has begun must not be lost over a burst of scans.
+            ctx().executor().execute(this::print);
+        }
+    }
+
+    private void print() {
+        try {
+            String next = json.next();
+            ctx().executor().execute(() -> write(next));
+        } catch (IOException | RuntimeException e) {
+            LOG.error("a long answer can't be read back", e);
+            ctx().executor().execute(() -> {
+                end();
+                ctx().close();
+            });
+        }
+    }
+
+    private void write(@Nullable String piece) {
+        if (piece == null) {
+            end();
+            ctx().writeAndFlush(LastHttpContent.EMPTY_LAST_CONTENT);
+            whole.run();
+        } else {
+            ctx().writeAndFlush(new DefaultHttpContent(
+                            ByteBufUtil.encodeString(ctx().alloc(), CharBuffer.wrap(piece), StandardCharsets.UTF_8)))
+                    .addListener(this::taken);
+        }
+    }
+
+    private void end() {
+        unread.done(this);
+        json.close();
+    }
+
+    @Override
+    public void giveUp() {
+        ctx().close();
+    }
+}

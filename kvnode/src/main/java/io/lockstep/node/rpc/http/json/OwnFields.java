@@ -1,0 +1,59 @@
+package io.lockstep.node.rpc.http.json;
+
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Message;
+import io.lockstep.api.mvcc.Event;
+import io.lockstep.api.mvcc.KeyValue;
+import io.netty.handler.codec.http.HttpHeaders;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
+/**
+ * The fields that Lockstep adds to etcd's messages. Protobuf skips unknown fields, but Go's parser of its JSON refuses
+ * them. So with {@code --strict-json}, only a caller who has used one of Lockstep's options gets them.
+ */
+public final class OwnFields {
+    private static final int FIRST_NUMBER = 1001;
+
+    private OwnFields() {}
+
+    private static boolean isOwn(FieldDescriptor field) {
+        return field.getNumber() >= FIRST_NUMBER;
+    }
+
+    public static boolean areUsedBy(HttpHeaders request) {
+        return request.names().stream()
+                .map(name -> name.toLowerCase(Locale.ROOT))
+                .anyMatch(name -> name.startsWith(GatewayJson.DIAL_PREFIX)
+                        || name.startsWith(GatewayJson.METADATA_PREFIX + GatewayJson.DIAL_PREFIX));
+    }
+
+    public static boolean areUsedBy(Message request) {
+        return !without(request).equals(request);
+    }
+
+    /** Also clears them in nested messages, such as the headers in a transaction's answer. */
+    public static Message without(Message message) {
+        // Most of a long answer consists of these, and they have none.
+        if (message instanceof KeyValue || message instanceof Event) {
+            return message;
+        }
+        Message.Builder rest = message.toBuilder();
+        for (Map.Entry<FieldDescriptor, Object> entry : message.getAllFields().entrySet()) {
+            FieldDescriptor field = entry.getKey();
+            if (isOwn(field)) {
+                rest.clearField(field);
+            } else if (field.getJavaType() == FieldDescriptor.JavaType.MESSAGE) {
+                rest.setField(
+                        field,
+                        entry.getValue() instanceof List<?> all
+                                ? all.stream()
+                                        .map(one -> without((Message) one))
+                                        .toList()
+                                : without((Message) entry.getValue()));
+            }
+        }
+        return rest.build();
+    }
+}

@@ -1,0 +1,150 @@
+package io.lockstep.node.rpc.http.page;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.lockstep.node.error.KvError;
+import io.lockstep.node.error.KvException;
+import io.lockstep.node.mvcc.LongAnswer;
+import io.lockstep.node.rpc.RpcCall;
+import io.lockstep.node.rpc.RpcMetrics;
+import io.lockstep.node.rpc.UnaryRpc;
+import io.lockstep.node.rpc.http.json.GatewayJson;
+import io.lockstep.node.rpc.http.json.GrpcTimeout;
+import io.lockstep.node.rpc.http.json.LongJson;
+import io.lockstep.node.rpc.http.json.LongJsonSender;
+import io.lockstep.node.rpc.http.json.OwnFields;
+import io.lockstep.node.rpc.intake.CallIntake;
+import io.lockstep.node.rpc.intake.OpenCalls;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+
+/**
+ * One method as JSON: {@code POST} with the request as an object, bytes in base64, 64-bit numbers as strings. The call
+ * goes through the same checks and the same service as one of gRPC. Parsing and printing happen in the read pool, so
+ * that a large body holds up no event loop.
+ */
+final class Gateway<Q extends Message, R> {
+    private final UnaryRpc<Q, R> rpc;
+    private final Message requestPrototype;
+    private final Message responsePrototype;
+    private final CallIntake intake;
+    private final RpcMetrics.ForMethod metrics;
+    private final OpenCalls openCalls;
+    private final Executor pool;
+    private final boolean strictJson;
+
+    /** @param generated the method as generated from the API, which knows the messages' types */
+    Gateway(
+            UnaryRpc<Q, R> rpc,
+            MethodDescriptor<?, ?> generated,
+            CallIntake intake,
+            Executor pool,
+            boolean strictJson) {
+        this.rpc = rpc;
+        this.requestPrototype = GatewayJson.prototype(generated.getRequestMarshaller());
+        this.responsePrototype = GatewayJson.prototype(generated.getResponseMarshaller());
+        this.intake = intake;
+        this.metrics = intake.metrics().of(rpc.method());
+        this.openCalls = intake.openCalls();
+        this.pool = pool;
+        this.strictJson = strictJson;
+    }
+
+    CompletableFuture<HttpAnswer> answer(HttpRequestIn http, RpcCall call) {
+        metrics.begun();
+        if (!openCalls.begin()) {
+            return CompletableFuture.completedFuture(failure(new KvException.Failed(KvError.TOO_MANY_REQUESTS), false));
+        }
+        return served(http, call).whenComplete((answer, failure) -> {
+            metrics.took(call);
+            openCalls.end();
+        });
+    }
+
+    private CompletableFuture<HttpAnswer> served(HttpRequestIn http, RpcCall call) {
+        boolean hasOwnTimeout = GrpcTimeout.nanos(http.headers()) != GrpcTimeout.NONE;
+        return parsed(http.body())
+                .thenCompose(request -> {
+                    metrics.received(request);
+                    if (rpc.mayAnswerInPieces()) {
+                        call.takesPieces();
+                    }
+                    intake.admission().check(request, GatewayJson.metadata(http.headers()), call);
+                    boolean strict =
+                            strictJson && !OwnFields.areUsedBy(http.headers()) && !OwnFields.areUsedBy(request);
+                    return rpc.handle(request, call)
+                            .thenApplyAsync(response -> success(response, call, strict), this::inPoolOrHere);
+                })
+                .exceptionally(failure -> failure(failure, hasOwnTimeout && call.isExpired()));
+    }
+
+    private CompletableFuture<Q> parsed(ByteString body) {
+        try {
+            return CompletableFuture.supplyAsync(() -> parse(body), pool);
+        } catch (RejectedExecutionException full) {
+            return CompletableFuture.failedFuture(new KvException.Failed(KvError.TOO_MANY_REQUESTS));
+        }
+    }
+
+    /** The call has been served, perhaps a write: a full pool must not turn that into an error (invariant I16). */
+    private void inPoolOrHere(Runnable task) {
+        try {
+            pool.execute(task);
+        } catch (RejectedExecutionException full) {
+            task.run();
+        }
+    }
+
+    private Q parse(ByteString body) {
+        return GatewayJson.parse(body, requestPrototype, intake.limits().maxMessageBytes());
+    }
+
+    private HttpAnswer success(R response, RpcCall call, boolean strict) {
+        Map<String, String> headers = new HashMap<>(call.aside());
+        headers.put("content-type", "application/json");
+        headers.put("grpc-metadata-content-type", "application/grpc");
+        LongAnswer longAnswer = call.longAnswer();
+        metrics.sent(longAnswer != null ? longAnswer.sizeBytes() : rpc.sizeBytes(response));
+        if (longAnswer != null) {
+            metrics.ended(Status.OK);
+            LongJson json = new LongJson(longAnswer, responsePrototype, strict);
+            return new HttpAnswer(
+                    HttpResponseStatus.OK,
+                    headers,
+                    ByteString.EMPTY,
+                    new LongJsonSender(json, pool, openCalls.unread()));
+        }
+        String json;
+        try {
+            Message answer = response instanceof Message message ? message : reparse(response);
+            json = GatewayJson.print(strict ? OwnFields.without(answer) : answer);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        metrics.ended(Status.OK);
+        return new HttpAnswer(HttpResponseStatus.OK, headers, ByteString.copyFromUtf8(json));
+    }
+
+    /** Of an answer that exists only as bytes for the wire. */
+    private Message reparse(R response) throws IOException {
+        try (InputStream bytes = rpc.method().streamResponse(response)) {
+            return responsePrototype.getParserForType().parseFrom(bytes);
+        }
+    }
+
+    private HttpAnswer failure(Throwable failure, boolean isTimeOver) {
+        Status status =
+                GrpcTimeout.status(GatewayJson.status(failure, rpc.method().getFullMethodName()), isTimeOver);
+        metrics.ended(status);
+        return GatewayErrors.answer(status);
+    }
+}

@@ -1,0 +1,67 @@
+package io.lockstep.node.rpc.http.page;
+
+import com.google.gson.JsonObject;
+import io.grpc.Status;
+import io.netty.handler.codec.http.HttpResponseStatus;
+
+/**
+ * A gRPC status in HTTP's terms. etcd's releases put it in other JSON than the builds that Debian ships, and clients are
+ * written for either, so each error has the fields of both.
+ */
+public final class GatewayErrors {
+    private GatewayErrors() {}
+
+    public static HttpAnswer answer(Status status) {
+        JsonObject error = new JsonObject();
+        error.addProperty("error", text(status));
+        addStatus(error, status);
+        return HttpAnswer.json(httpStatus(status.getCode()), error.toString());
+    }
+
+    /** The last line of a stream. */
+    public static String line(Status status) {
+        HttpResponseStatus http = httpStatus(status.getCode());
+        JsonObject error = new JsonObject();
+        error.addProperty("grpc_code", status.getCode().value());
+        error.addProperty("http_code", http.code());
+        error.addProperty("http_status", http.reasonPhrase());
+        addStatus(error, status);
+        JsonObject line = new JsonObject();
+        line.add("error", error);
+        return line.toString();
+    }
+
+    private static void addStatus(JsonObject error, Status status) {
+        error.addProperty("code", status.getCode().value());
+        error.addProperty("message", text(status));
+    }
+
+    private static String text(Status status) {
+        return status.getDescription() == null ? "" : status.getDescription();
+    }
+
+    static HttpAnswer notFound() {
+        return HttpAnswer.text(HttpResponseStatus.NOT_FOUND, "Not Found\n");
+    }
+
+    static HttpAnswer onlyPost() {
+        return HttpAnswer.text(HttpResponseStatus.METHOD_NOT_ALLOWED, "Method Not Allowed\n");
+    }
+
+    public static HttpResponseStatus httpStatus(Status.Code code) {
+        return switch (code) {
+            case OK -> HttpResponseStatus.OK;
+            case CANCELLED -> HttpResponseStatus.REQUEST_TIMEOUT;
+            case INVALID_ARGUMENT, FAILED_PRECONDITION, OUT_OF_RANGE -> HttpResponseStatus.BAD_REQUEST;
+            case DEADLINE_EXCEEDED -> HttpResponseStatus.GATEWAY_TIMEOUT;
+            case NOT_FOUND -> HttpResponseStatus.NOT_FOUND;
+            case ALREADY_EXISTS, ABORTED -> HttpResponseStatus.CONFLICT;
+            case PERMISSION_DENIED -> HttpResponseStatus.FORBIDDEN;
+            case UNAUTHENTICATED -> HttpResponseStatus.UNAUTHORIZED;
+            case RESOURCE_EXHAUSTED -> HttpResponseStatus.TOO_MANY_REQUESTS;
+            case UNIMPLEMENTED -> HttpResponseStatus.NOT_IMPLEMENTED;
+            case UNAVAILABLE -> HttpResponseStatus.SERVICE_UNAVAILABLE;
+            case UNKNOWN, INTERNAL, DATA_LOSS -> HttpResponseStatus.INTERNAL_SERVER_ERROR;
+        };
+    }
+}

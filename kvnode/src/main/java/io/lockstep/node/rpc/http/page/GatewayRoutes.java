@@ -1,0 +1,69 @@
+package io.lockstep.node.rpc.http.page;
+
+import io.grpc.MethodDescriptor;
+import io.grpc.ServiceDescriptor;
+import io.lockstep.node.rpc.Rpc;
+import io.lockstep.node.rpc.RpcCall;
+import io.lockstep.node.rpc.ServiceTable;
+import io.lockstep.node.rpc.StreamRpc;
+import io.lockstep.node.rpc.UnaryRpc;
+import io.lockstep.node.rpc.intake.CallIntake;
+import io.netty.handler.codec.http.HttpMethod;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/** Which method answers which path of the JSON gateway; the paths are etcd's. */
+public final class GatewayRoutes implements Pages {
+    /** etcd serves every path under both prefixes. */
+    private static final List<String> PREFIXES = List.of("/v3/", "/v3beta/");
+
+    private final Map<String, Pages> byPath = new HashMap<>();
+    private final Map<String, StreamGateway<?, ?>> streamsByPath = new HashMap<>();
+
+    public GatewayRoutes(ServiceTable table, CallIntake intake, Executor pool, boolean strictJson) {
+        for (ServiceDescriptor service : table.services()) {
+            for (MethodDescriptor<?, ?> generated : service.getMethods()) {
+                StreamRpc<?, ?> stream = table.findStream(generated.getFullMethodName());
+                UnaryRpc<?, ?> unary = table.find(generated.getFullMethodName());
+                if (stream != null) {
+                    route(stream, new StreamGateway<>(stream, generated, intake, strictJson), streamsByPath);
+                } else if (unary != null) {
+                    route(unary, new Gateway<>(unary, generated, intake, pool, strictJson)::answer, byPath);
+                }
+            }
+        }
+    }
+
+    private static <T> void route(Rpc rpc, T gateway, Map<String, T> routes) {
+        for (String path : rpc.json().paths()) {
+            PREFIXES.forEach(prefix -> routes.put(prefix + path, gateway));
+        }
+    }
+
+    /** Those of streams; a POST to one of them never comes to {@link #answer}. */
+    public Map<String, StreamGateway<?, ?>> streams() {
+        return streamsByPath;
+    }
+
+    public static boolean owns(String path) {
+        return path.startsWith("/v3/") || path.startsWith("/v3beta/");
+    }
+
+    @Override
+    public CompletableFuture<HttpAnswer> answer(HttpRequestIn request, RpcCall call) {
+        @Nullable Pages page = byPath.get(request.path());
+        if (page == null && streamsByPath.containsKey(request.path())) {
+            return CompletableFuture.completedFuture(GatewayErrors.onlyPost());
+        }
+        if (page == null) {
+            return CompletableFuture.completedFuture(GatewayErrors.notFound());
+        }
+        return request.method().equals(HttpMethod.POST)
+                ? page.answer(request, call)
+                : CompletableFuture.completedFuture(GatewayErrors.onlyPost());
+    }
+}

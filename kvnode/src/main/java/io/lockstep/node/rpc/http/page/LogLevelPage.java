@@ -1,0 +1,87 @@
+package io.lockstep.node.rpc.http.page;
+
+import com.google.gson.JsonElement;
+import com.google.gson.JsonParseException;
+import com.google.gson.JsonParser;
+import com.google.protobuf.ByteString;
+import io.grpc.Status;
+import io.lockstep.node.rpc.MemberCare;
+import io.lockstep.node.rpc.RpcCall;
+import io.lockstep.node.rpc.access.Authorization;
+import io.lockstep.node.rpc.auth.Credentials;
+import io.lockstep.node.rpc.http.json.GatewayJson;
+import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Changes the log level of this member's process: {@code PUT} of {@code {"Level":"debug"}}, as etcd had it up to 3.4. Unlike there, it is for
+ * those who may do everything.
+ */
+final class LogLevelPage implements Pages {
+    static final String PATH = "/config/local/log";
+
+    private static final int MAX_BODY_BYTES = 1_024;
+
+    private final Authorization authorization;
+    private final MemberCare care;
+
+    LogLevelPage(Authorization authorization, MemberCare care) {
+        this.authorization = authorization;
+        this.care = care;
+    }
+
+    @Override
+    public CompletableFuture<HttpAnswer> answer(HttpRequestIn request, RpcCall call) {
+        if (!request.method().equals(HttpMethod.PUT)) {
+            return CompletableFuture.completedFuture(HttpAnswer.only(HttpMethod.PUT));
+        }
+        return CompletableFuture.completedFuture(request.headers())
+                .thenCompose(headers -> {
+                    call.comesWith(Credentials.NONE.withTokenOf(GatewayJson.metadata(headers)));
+                    return authorization.admitOperator(call, () -> CompletableFuture.completedFuture(set(request)));
+                })
+                .exceptionally(failure -> GatewayErrors.answer(GatewayJson.status(failure, PATH)));
+    }
+
+    private HttpAnswer set(HttpRequestIn request) {
+        String level = level(request.body());
+        if (level == null) {
+            return refusal(Status.INVALID_ARGUMENT, "the body must be like {\"Level\":\"debug\"}");
+        }
+        try {
+            care.setLogLevel(level);
+        } catch (IllegalArgumentException e) {
+            return refusal(Status.INVALID_ARGUMENT, e.getMessage());
+        } catch (UnsupportedOperationException e) {
+            return refusal(Status.UNIMPLEMENTED, e.getMessage());
+        }
+        return new HttpAnswer(HttpResponseStatus.NO_CONTENT, Map.of(), ByteString.EMPTY);
+    }
+
+    private static HttpAnswer refusal(Status status, @Nullable String why) {
+        return GatewayErrors.answer(status.withDescription(why));
+    }
+
+    /** Null: there is none. */
+    private static @Nullable String level(ByteString body) {
+        if (body.size() > MAX_BODY_BYTES) {
+            return null;
+        }
+        try {
+            for (Map.Entry<String, JsonElement> field : JsonParser.parseString(body.toStringUtf8())
+                    .getAsJsonObject()
+                    .entrySet()) {
+                // As Go reads names.
+                if (field.getKey().equalsIgnoreCase("level")) {
+                    return field.getValue().getAsString();
+                }
+            }
+        } catch (JsonParseException | IllegalStateException | UnsupportedOperationException e) {
+            return null;
+        }
+        return null;
+    }
+}

@@ -1,0 +1,77 @@
+package io.lockstep.node.rpc.http.page;
+
+import com.google.gson.JsonObject;
+import io.lockstep.node.rpc.ApiLevel;
+import io.lockstep.node.rpc.NodeServices;
+import io.lockstep.node.rpc.RpcCall;
+import io.lockstep.node.rpc.access.Authorization;
+import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+
+/** All that HTTP/1 is answered with, by path. */
+public final class Router implements Pages {
+    private final GatewayRoutes gateway;
+    private final Map<String, Pages> pages;
+    private final Pages logLevel;
+
+    public Router(NodeServices services, GatewayRoutes gateway, Executor pool) {
+        this.gateway = gateway;
+        HealthPages health = new HealthPages(services);
+        String version = version();
+        logLevel = new LogLevelPage(new Authorization(services), services.care());
+        SitePages role = new SitePages(services);
+        pages = new HashMap<>();
+        pages.put("/health", health::health);
+        pages.put("/livez", health::live);
+        pages.put("/livez/serializable_read", (in, call) -> health.single("serializable_read", in, call));
+        pages.put("/readyz", health::ready);
+        for (String check : HealthPages.READY) {
+            pages.put("/readyz/" + check, (in, call) -> health.single(check, in, call));
+        }
+        pages.put("/site/leader", role::leader);
+        pages.put("/site/standby", role::standby);
+        pages.put(
+                "/version",
+                (in, call) -> CompletableFuture.completedFuture(HttpAnswer.json(HttpResponseStatus.OK, version)));
+        pages.put("/metrics", new MetricsPage(services.metrics(), pool));
+    }
+
+    /** Exactly etcd's two fields, three numbers each: there are clients that hand all of them on as arguments. */
+    private static String version() {
+        JsonObject version = new JsonObject();
+        version.addProperty("etcdserver", ApiLevel.SERVER_VERSION);
+        version.addProperty("etcdcluster", ApiLevel.CLUSTER_VERSION);
+        return version.toString();
+    }
+
+    @Override
+    public CompletableFuture<HttpAnswer> answer(HttpRequestIn request, RpcCall call) {
+        if (request.method().equals(HttpMethod.OPTIONS)) {
+            // A browser asks before it posts across origins; the headers that let it are on every answer.
+            return CompletableFuture.completedFuture(HttpAnswer.empty(HttpResponseStatus.OK));
+        }
+        String cleanUri = request.target().cleanUri();
+        if (cleanUri != null) {
+            return CompletableFuture.completedFuture(HttpAnswer.movedTo(cleanUri));
+        }
+        if (GatewayRoutes.owns(request.path())) {
+            return gateway.answer(request, call);
+        }
+        if (request.path().equals(LogLevelPage.PATH)) {
+            return logLevel.answer(request, call);
+        }
+        Pages page = pages.get(request.path());
+        if (page == null) {
+            return CompletableFuture.completedFuture(HttpAnswer.notFound());
+        }
+        boolean allowed =
+                request.method().equals(HttpMethod.GET) || request.path().equals("/metrics");
+        return allowed
+                ? page.answer(request, call)
+                : CompletableFuture.completedFuture(HttpAnswer.only(HttpMethod.GET));
+    }
+}

@@ -1,0 +1,89 @@
+package io.lockstep.node.rpc.http.page;
+
+import io.lockstep.node.error.SiteRefusal;
+import io.lockstep.node.mvcc.ReadView;
+import io.lockstep.node.rpc.ErrorMapping;
+import io.lockstep.node.rpc.NodeServices;
+import io.lockstep.node.rpc.RpcCall;
+import io.lockstep.proto.site.SiteRecord;
+import io.lockstep.proto.site.SiteRecord.Role;
+import io.lockstep.proto.site.SourceLink;
+import io.lockstep.proto.timeline.Timelines;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/** {@code /site/leader} and {@code /site/standby}: 200 only at a site in that role, for load balancers. */
+final class SitePages {
+    private final NodeServices services;
+
+    SitePages(NodeServices services) {
+        this.services = services;
+    }
+
+    /** Returns why the site's role keeps this member from serving clients; empty if it does not. */
+    static String obstacle(NodeServices services) {
+        SiteRecord record = services.status().site();
+        if (record.getRole() == Role.SUPERSEDED) {
+            return "another site has taken over: " + SiteRefusal.addresses(record);
+        }
+        if (services.sites().isFenced()) {
+            return "a standby has not confirmed this site within --site-lease";
+        }
+        return record.getRole() == Role.FOLLOWS && (record.getCopyFirst() || isEmpty(services, record))
+                ? "this standby has no copy of its source yet"
+                : "";
+    }
+
+    /** Such a standby needs an operator, but stays ready: it may have the last good copy. */
+    static CompletableFuture<Boolean> refusesSource(NodeServices services) {
+        return services.status().site().getRole() == Role.FOLLOWS
+                ? services.sites().linkOfLeader().thenApply(SourceLink::getRefusesSource)
+                : CompletableFuture.completedFuture(false);
+    }
+
+    private static boolean isEmpty(NodeServices services, SiteRecord record) {
+        try (ReadView view = services.views().acquire()) {
+            return view.revision() <= Timelines.EMPTY
+                    && (record.getCopiedRevision() > 0
+                            || services.sites().status().getLink().getNewestRevision() > Timelines.EMPTY);
+        }
+    }
+
+    /** A linearizable read shows that the site has a majority, has asked the other sites, and is not fenced. */
+    CompletableFuture<HttpAnswer> leader(HttpRequestIn request, RpcCall call) {
+        return inRole(Role.LEADS, () -> services.readGate().await(call.deadlineNanos()));
+    }
+
+    /** A standby serves stale reads whatever happens to its source. */
+    CompletableFuture<HttpAnswer> standby(HttpRequestIn request, RpcCall call) {
+        return inRole(Role.FOLLOWS, () -> services.readGate().awaitCluster(call.deadlineNanos()));
+    }
+
+    private CompletableFuture<HttpAnswer> inRole(Role role, Supplier<CompletableFuture<?>> read) {
+        String known = whyNot(role);
+        if (!known.isEmpty()) {
+            return CompletableFuture.completedFuture(answer(known));
+        }
+        return read.get()
+                .handle((open, failure) -> answer(
+                        failure == null
+                                ? whyNot(role)
+                                : String.valueOf(ErrorMapping.toStatus(failure, "health check")
+                                        .getDescription())));
+    }
+
+    private String whyNot(Role role) {
+        SiteRecord record = services.status().site();
+        if (record.getRole() == role || record.getRole() == Role.SUPERSEDED) {
+            return obstacle(services);
+        }
+        return role == Role.LEADS ? "this site follows " + SiteRefusal.addresses(record) : "this site leads";
+    }
+
+    private static HttpAnswer answer(String whyNot) {
+        return whyNot.isEmpty()
+                ? HttpAnswer.text(HttpResponseStatus.OK, "ok\n")
+                : HttpAnswer.text(HttpResponseStatus.SERVICE_UNAVAILABLE, whyNot + "\n");
+    }
+}

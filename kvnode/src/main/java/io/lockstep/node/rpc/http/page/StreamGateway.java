@@ -1,0 +1,104 @@
+package io.lockstep.node.rpc.http.page;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.lockstep.node.error.KvError;
+import io.lockstep.node.error.KvException;
+import io.lockstep.node.rpc.RpcCall;
+import io.lockstep.node.rpc.RpcMetrics;
+import io.lockstep.node.rpc.StreamCall;
+import io.lockstep.node.rpc.StreamListener;
+import io.lockstep.node.rpc.StreamRpc;
+import io.lockstep.node.rpc.http.json.GatewayJson;
+import io.lockstep.node.rpc.intake.CallIntake;
+import io.lockstep.node.rpc.intake.OpenStreams;
+import io.netty.handler.codec.http.HttpHeaders;
+import org.jspecify.annotations.Nullable;
+
+/** One streaming method as JSON: objects one behind the other in the body, a line for each answer. */
+public final class StreamGateway<Q extends Message, R extends Message> {
+    private final StreamRpc<Q, R> rpc;
+    private final Message requestPrototype;
+    private final CallIntake intake;
+    private final RpcMetrics.ForMethod metrics;
+    private final OpenStreams openStreams;
+    private final boolean strictJson;
+
+    StreamGateway(StreamRpc<Q, R> rpc, MethodDescriptor<?, ?> generated, CallIntake intake, boolean strictJson) {
+        this.strictJson = strictJson;
+        this.rpc = rpc;
+        this.requestPrototype = GatewayJson.prototype(generated.getRequestMarshaller());
+        this.intake = intake;
+        this.metrics = intake.metrics().of(rpc.method());
+        this.openStreams = intake.openStreams();
+    }
+
+    /** A stream that has been opened: the client's signals go to the listener. */
+    public record Open<Q>(StreamCall<?> call, StreamListener<Q> listener) {}
+
+    /**
+     * @param outlet takes the answers, and the refusal if it comes to that
+     * @return null: refused
+     */
+    public @Nullable Open<Q> open(StreamCall.Outlet<R> outlet, HttpHeaders headers) {
+        metrics.begun();
+        RpcCall opened = RpcCall.beginStream();
+        boolean needsLeader;
+        try {
+            Metadata metadata = GatewayJson.metadata(headers);
+            intake.admission().open(rpc.method().getFullMethodName(), metadata, opened);
+            needsLeader = intake.admission().needsLeader(metadata);
+        } catch (RuntimeException e) {
+            refuse(outlet, e);
+            return null;
+        }
+        StreamCall<R> call = new StreamCall<>(outlet, rpc, metrics, opened, needsLeader, intake.limitNanos());
+        // An HTTP stream begins with its request.
+        call.asked();
+        if (!openStreams.begin(call)) {
+            refuse(outlet, new KvException.Failed(KvError.TOO_MANY_REQUESTS));
+            return null;
+        }
+        try {
+            return new Open<>(call, rpc.handler().open(call));
+        } catch (RuntimeException e) {
+            openStreams.end(call);
+            call.fail(e);
+            return null;
+        }
+    }
+
+    private void refuse(StreamCall.Outlet<R> outlet, RuntimeException failure) {
+        Status status = GatewayJson.status(failure, rpc.method().getFullMethodName());
+        metrics.ended(status);
+        outlet.close(status);
+    }
+
+    public void end(StreamCall<?> call) {
+        openStreams.end(call);
+    }
+
+    public Q parse(ByteString json) {
+        return GatewayJson.parse(json, requestPrototype, intake.limits().maxMessageBytes());
+    }
+
+    /** Of answers, for the client of one more stream. */
+    public int maxWaitingBytes() {
+        return openStreams.bytesForAnother();
+    }
+
+    public int maxOpenRequests() {
+        return rpc.takesOneRequest() ? 1 : rpc.maxOpenRequests();
+    }
+
+    public boolean isStrictJson() {
+        return strictJson;
+    }
+
+    public boolean takesOneRequest() {
+        return rpc.takesOneRequest();
+    }
+}

@@ -1,0 +1,8 @@
+/**
+ * Answers HTTP requests by their path: the JSON gateway, health checks, the version, metrics and the log level. Starts
+ * on the connection's event loop, and moves JSON and metrics to the read pool. Called by {@code rpc.http}.
+ */
+@NullMarked
+package io.lockstep.node.rpc.http.page;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,98 @@
+package io.lockstep.node.rpc.intake;
+
+import io.lockstep.api.AlarmType;
+import io.lockstep.node.rpc.ApiLevel;
+import io.lockstep.node.rpc.LiveMetrics;
+import io.lockstep.node.rpc.NodeServices;
+import io.lockstep.node.rpc.NodeStatus;
+import io.prometheus.metrics.core.metrics.GaugeWithCallback;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import java.util.List;
+
+/** What {@link NodeStatus} says, as metrics; under etcd's names where they mean the same. */
+public final class NodeMetrics {
+    private NodeMetrics() {}
+
+    public static void register(NodeServices services, OpenCalls openCalls, OpenStreams openStreams) {
+        PrometheusRegistry registry = services.metrics();
+        LiveMetrics metrics = new LiveMetrics(registry);
+        NodeStatus status = services.status();
+        metrics.gauge(
+                "etcd_server_has_leader", "1 if this member knows of a leader.", () -> flag(status.leaderId() != 0));
+        metrics.gauge(
+                "etcd_server_is_leader",
+                "1 if this member leads.",
+                () -> flag(status.leaderId() == services.memberId()));
+        metrics.gauge("etcd_server_is_learner", "1 if this member has no vote.", () -> flag(status.isLearner()));
+        metrics.gauge(
+                "lockstep_member_stalled",
+                "1 while this member can't do its work: its disk hangs or is very slow, or its apply thread is stuck.",
+                () -> flag(!status.stall().isEmpty()));
+        metrics.counter(
+                "etcd_server_leader_changes_seen_total",
+                "Changes of the leader that this member has seen.",
+                status::leaderChanges);
+        metrics.counter(
+                "etcd_server_proposals_committed_total",
+                "The index of the last entry known to be committed.",
+                status::committedIndex);
+        metrics.counter(
+                "etcd_server_proposals_applied_total",
+                "The index of the last entry applied here.",
+                status::appliedIndex);
+        metrics.gauge("lockstep_raft_term", "The group's term as this member knows it.", status::term);
+        metrics.gauge("etcd_mvcc_db_total_size_in_bytes", "The state on disk.", status::dbSizeBytes);
+        metrics.gauge(
+                "etcd_mvcc_db_total_size_in_use_in_bytes", "The state on disk that is live.", status::dbSizeInUseBytes);
+        metrics.gauge(
+                "etcd_server_quota_backend_bytes",
+                "What the state may take; 0: no bound.",
+                () -> services.space().quotaBytes());
+        GaugeWithCallback.builder()
+                .name("lockstep_alarms")
+                .help("Members that the alarm names, by alarm.")
+                .labelNames("alarm")
+                .callback(point -> List.of(AlarmType.NOSPACE, AlarmType.CORRUPT)
+                        .forEach(alarm -> point.call(
+                                status.alarms().stream()
+                                        .filter(raised -> raised.getAlarm() == alarm)
+                                        .count(),
+                                alarm.name())))
+                .register(registry);
+        metrics.gauge("lockstep_open_calls", "Calls of clients in hand.", openCalls::open);
+        metrics.gauge("lockstep_open_streams", "Streams of clients that are open.", openStreams::open);
+        metrics.gauge(
+                "lockstep_held_answer_bytes",
+                "Answers that wait for their clients to take them.",
+                openCalls::answerBytes);
+        metrics.gauge(
+                "lockstep_long_answer_bytes",
+                "Long answers on disk, until their clients have taken them.",
+                () -> services.longAnswers().bytes());
+        metrics.gauge(
+                "lockstep_long_answers_waiting",
+                "Calls whose long answer waits for its turn.",
+                () -> services.longAnswers().waiting());
+        metrics.counter(
+                "lockstep_unread_answers_given_up_total",
+                "Answers that were given up because their clients did not take them.",
+                openCalls.unread()::givenUp);
+        label(registry, "etcd_server_version", "The level of the etcd API.", "server_version", ApiLevel.SERVER_VERSION);
+        label(registry, "etcd_cluster_version", "The level of the etcd API.", "cluster_version", "3.5");
+        label(registry, "lockstep_version", "The version of this software.", "version", services.productVersion());
+        label(registry, "etcd_server_id", "Which member this is.", "server_id", Long.toHexString(services.memberId()));
+    }
+
+    private static double flag(boolean set) {
+        return set ? 1 : 0;
+    }
+
+    private static void label(PrometheusRegistry registry, String name, String help, String label, String value) {
+        GaugeWithCallback.builder()
+                .name(name)
+                .help(help)
+                .labelNames(label)
+                .callback(point -> point.call(1, value))
+                .register(registry);
+    }
+}

@@ -1,0 +1,74 @@
+package io.lockstep.node.rpc.intake;
+
+import io.lockstep.node.mvcc.AnswerBudget;
+import io.lockstep.node.rpc.LongAnswers;
+import io.lockstep.node.rpc.RpcLimits;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Counts the calls that this node is serving, from the first byte of the request to the last byte of the answer, and the bytes of answers
+ * that slow clients have not read yet. Both have a limit: one more call, or a read while too many bytes wait, is rejected as "too many
+ * requests". Any thread.
+ */
+public final class OpenCalls {
+    private final int maxCalls;
+    private final long maxAnswerBytes;
+    private final UnreadAnswers unread;
+    private final AtomicInteger calls = new AtomicInteger();
+    private final AtomicLong answerBytes = new AtomicLong();
+
+    public OpenCalls(RpcLimits limits) {
+        this(limits, new UnreadAnswers(LongAnswers.Limits.defaults(0).unreadPatience()));
+    }
+
+    public OpenCalls(RpcLimits limits, UnreadAnswers unread) {
+        this.maxCalls = limits.calls().maxOpen();
+        this.maxAnswerBytes = limits.calls().maxAnswerBytes();
+        this.unread = unread;
+    }
+
+    /** The answers of calls that their clients have not read yet. */
+    public UnreadAnswers unread() {
+        return unread;
+    }
+
+    /** Counts a call. Returns false, and does not count it, if there are too many. */
+    public boolean begin() {
+        if (calls.incrementAndGet() <= maxCalls) {
+            return true;
+        }
+        calls.decrementAndGet();
+        return false;
+    }
+
+    /** Must be called once for each call that was counted. */
+    public void end() {
+        calls.decrementAndGet();
+    }
+
+    /** An answer starts to wait for its client. A single one may exceed the limit. */
+    public void hold(long bytes) {
+        answerBytes.addAndGet(bytes);
+        AnswerBudget.unread(bytes);
+    }
+
+    /** The answer is sent, or dropped. */
+    public void release(long bytes) {
+        answerBytes.addAndGet(-bytes);
+        AnswerBudget.unread(-bytes);
+    }
+
+    /** Whether there is memory for another answer. */
+    public boolean hasRoom() {
+        return answerBytes.get() < maxAnswerBytes;
+    }
+
+    public int open() {
+        return calls.get();
+    }
+
+    public long answerBytes() {
+        return answerBytes.get();
+    }
+}

@@ -1,0 +1,103 @@
+package io.lockstep.node.rpc.kv;
+
+import com.google.protobuf.Message;
+import io.lockstep.api.Ack;
+import io.lockstep.api.ResponseHeader;
+import io.lockstep.node.apply.CommandKind;
+import io.lockstep.node.apply.CommandResult;
+import io.lockstep.node.error.KvError;
+import io.lockstep.node.error.KvException;
+import io.lockstep.node.error.SiteRefusal;
+import io.lockstep.node.rpc.NodeServices;
+import io.lockstep.node.rpc.RpcCall;
+import io.lockstep.node.rpc.Writes;
+import io.lockstep.node.rpc.access.Authorization;
+import io.lockstep.proto.log.Command;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** The write path of the client port: submits a command, and answers once as many members have it as the caller asked for. */
+public final class AckedWrites {
+    /**
+     * A write that is acknowledged.
+     *
+     * @param response null: the write was only accepted, and its outcome is not known yet
+     */
+    public record Done(ResponseHeader header, @Nullable Message response) {
+        /** The response without its header, or the empty one of a write that was only accepted. */
+        public <M extends Message> M responseOr(M empty) {
+            @SuppressWarnings("unchecked") // Each command has one type of response.
+            M typed = response == null ? empty : (M) response;
+            return typed;
+        }
+    }
+
+    private final NodeServices services;
+    private final Headers headers;
+    private final Writes writes;
+    private final Authorization authorization;
+
+    public AckedWrites(NodeServices services, Headers headers, Authorization authorization) {
+        this.services = services;
+        this.headers = headers;
+        this.writes = services.writes();
+        this.authorization = authorization;
+    }
+
+    public CompletableFuture<Done> submit(Command.Builder command, Ack ack, RpcCall call) {
+        return authorization.sign(command, call).thenCompose(signed -> submitSigned(signed, ack, call));
+    }
+
+    private CompletableFuture<Done> submitSigned(Command.Builder command, Ack ack, RpcCall call) {
+        if (call.isCancelled()) {
+            throw new KvException.Failed(KvError.CANCELLED);
+        }
+        if (call.isExpired()) {
+            throw new KvException.Failed(KvError.TIMEOUT);
+        }
+        CommandKind kind = CommandKind.of(command);
+        if (kind.changesKeys()) {
+            SiteRefusal.requireLeading(services.status().site());
+        }
+        // Checked before the log. Where the command is applied only the alarm counts, so that all members decide alike.
+        long costBytes = kind.costBytes(command);
+        if (costBytes > 0 && !services.space().hasRoomFor(costBytes)) {
+            return noSpace(call);
+        }
+        if (ack == Ack.ACK_ACCEPTED) {
+            return writes.accept(command, call.deadlineNanos())
+                    .thenApply(taken -> new Done(headers.ofAccepted(services.views()), null));
+        }
+        CompletableFuture<CommandResult> result = writes.propose(command, call.deadlineNanos());
+        call.follow(result);
+        CompletableFuture<Done> done = result.thenApply(this::done);
+        return ack == Ack.ACK_ALL ? done.thenCompose(here -> everywhere(here, call)) : done;
+    }
+
+    private <R> CompletableFuture<R> noSpace(RpcCall call) {
+        return services.space().raiseAlarm(call.deadlineNanos()).thenApply(raised -> {
+            throw new KvException.Rejected(KvError.NO_SPACE);
+        });
+    }
+
+    private Done done(CommandResult result) {
+        if (result.rejection() == KvError.ANSWER_LOST) {
+            // The write was executed, so it must not be reported as rejected.
+            throw new KvException.Unknown(KvError.ANSWER_LOST);
+        }
+        result.requireAccepted();
+        return new Done(
+                headers.of(result),
+                Objects.requireNonNull(result.response(), "a result without response and rejection"));
+    }
+
+    /** The write is committed: whatever happens from here on, the client gets an answer (invariant I16). */
+    private CompletableFuture<Done> everywhere(Done here, RpcCall call) {
+        long answerBytes = here.response() == null ? 0 : here.response().getSerializedSize();
+        CompletableFuture<List<Long>> missing = writes.appliedEverywhere(answerBytes, call.deadlineNanos());
+        return missing.thenApply(
+                ids -> new Done(here.header().toBuilder().addAllAckMissing(ids).build(), here.response()));
+    }
+}

@@ -1,0 +1,163 @@
+package io.lockstep.node.rpc.kv;
+
+import static io.lockstep.node.rpc.AccessRule.KEYS;
+import static io.lockstep.node.rpc.AccessRule.ROOT;
+import static io.lockstep.node.rpc.JsonPaths.json;
+
+import io.grpc.MethodDescriptor;
+import io.lockstep.api.Ack;
+import io.lockstep.api.CompactionRequest;
+import io.lockstep.api.CompactionResponse;
+import io.lockstep.api.DeleteRangeRequest;
+import io.lockstep.api.DeleteRangeResponse;
+import io.lockstep.api.KVGrpc;
+import io.lockstep.api.PutRequest;
+import io.lockstep.api.PutResponse;
+import io.lockstep.api.RangeRequest;
+import io.lockstep.api.ResponseHeader;
+import io.lockstep.api.TxnRequest;
+import io.lockstep.api.TxnResponse;
+import io.lockstep.node.mvcc.AnswerFile;
+import io.lockstep.node.mvcc.LongAnswer;
+import io.lockstep.node.mvcc.RangeResult;
+import io.lockstep.node.mvcc.ReadOnlyTxn;
+import io.lockstep.node.mvcc.ReadView;
+import io.lockstep.node.rpc.NodeServices;
+import io.lockstep.node.rpc.RangeAnswer;
+import io.lockstep.node.rpc.Rpc;
+import io.lockstep.node.rpc.RpcCall;
+import io.lockstep.node.rpc.UnaryRpc;
+import io.lockstep.node.rpc.Writes;
+import io.lockstep.proto.log.Command;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Reads, writes, transactions, compaction: check, submit, answer. */
+public final class KvService {
+    static final MethodDescriptor<RangeRequest, RangeAnswer> RANGE = KVGrpc.getRangeMethod().toBuilder(
+                    KVGrpc.getRangeMethod().getRequestMarshaller(), new RangeAnswerMarshaller())
+            .build();
+
+    private final RequestChecks checks;
+    private final Reads reads;
+    private final AckedWrites writes;
+    private final Writes log;
+    private final LargeDeletions largeDeletions;
+
+    public KvService(RequestChecks checks, Reads reads, AckedWrites writes, NodeServices services) {
+        this.checks = checks;
+        this.reads = reads;
+        this.writes = writes;
+        this.log = services.writes();
+        this.largeDeletions = new LargeDeletions(writes, log, services.space());
+    }
+
+    public List<Rpc> rpcs() {
+        return List.of(
+                new UnaryRpc<>(RANGE, KEYS, json("kv/range"), this::range, true),
+                new UnaryRpc<>(KVGrpc.getPutMethod(), KEYS, json("kv/put"), this::put),
+                new UnaryRpc<>(KVGrpc.getDeleteRangeMethod(), KEYS, json("kv/deleterange"), this::deleteRange),
+                new UnaryRpc<>(KVGrpc.getTxnMethod(), KEYS, json("kv/txn"), this::txn, true),
+                new UnaryRpc<>(KVGrpc.getCompactMethod(), ROOT, json("kv/compaction"), this::compact));
+    }
+
+    private CompletableFuture<RangeAnswer> range(RangeRequest request, RpcCall call) {
+        checks.range(request);
+        Reads.Cost cost = request.getRangeEnd().isEmpty() ? Reads.Cost.POINT : Reads.Cost.RANGE;
+        return reads.read(call, ReadDial.of(request, call.dial()), cost, new RangeRead(request));
+    }
+
+    private record RangeRead(RangeRequest request) implements Reads.Body<RangeAnswer> {
+        @Override
+        public RangeAnswer read(ReadView view, ResponseHeader header) {
+            return RangeAnswer.of(header, view.range(request));
+        }
+
+        @Override
+        public @Nullable RangeAnswer readIfShort(ReadView view, ResponseHeader header) {
+            RangeResult found = view.rangeIfShort(request);
+            return found == null ? null : RangeAnswer.of(header, found);
+        }
+
+        @Override
+        public @Nullable RangeAnswer readWithin(ReadView view, ResponseHeader header, long maxBytes) {
+            RangeResult found = view.rangeWithin(request, maxBytes);
+            return found == null ? null : RangeAnswer.of(header, found);
+        }
+
+        @Override
+        public LongAnswer write(ReadView view, ResponseHeader header, AnswerFile file) {
+            return view.write(request, header, file);
+        }
+    }
+
+    private record TxnRead(TxnRequest request) implements Reads.Body<TxnResponse> {
+        @Override
+        public TxnResponse read(ReadView view, ResponseHeader header) {
+            return view.readTxn(request).toBuilder().setHeader(header).build();
+        }
+
+        @Override
+        public @Nullable TxnResponse readWithin(ReadView view, ResponseHeader header, long maxBytes) {
+            TxnResponse found = view.readTxnWithin(request, maxBytes);
+            return found == null ? null : found.toBuilder().setHeader(header).build();
+        }
+
+        @Override
+        public LongAnswer write(ReadView view, ResponseHeader header, AnswerFile file) {
+            return view.write(request, header, file);
+        }
+    }
+
+    private CompletableFuture<PutResponse> put(PutRequest request, RpcCall call) {
+        checks.put(request);
+        Ack ack = checks.ack(request.getAck(), request.getPrevKv(), call.dial());
+        checks.size(request);
+        return writes.submit(Command.newBuilder().setPut(request), ack, call)
+                .thenApply(done -> done.responseOr(PutResponse.getDefaultInstance()).toBuilder()
+                        .setHeader(done.header())
+                        .build());
+    }
+
+    private CompletableFuture<DeleteRangeResponse> deleteRange(DeleteRangeRequest request, RpcCall call) {
+        checks.deleteRange(request);
+        Ack ack = checks.ack(request.getAck(), request.getPrevKv(), call.dial());
+        checks.size(request);
+        return largeDeletions
+                .delete(request, ack, call)
+                .thenApply(done -> done.responseOr(DeleteRangeResponse.getDefaultInstance()).toBuilder()
+                        .setHeader(done.header())
+                        .build());
+    }
+
+    private CompletableFuture<TxnResponse> txn(TxnRequest request, RpcCall call) {
+        checks.txn(request);
+        if (ReadOnlyTxn.is(request)) {
+            return readTxn(request, call);
+        }
+        Ack ack = checks.ack(request.getAck(), true, call.dial());
+        checks.size(request);
+        return writes.submit(Command.newBuilder().setTxn(request), ack, call)
+                .thenApply(done -> done.responseOr(TxnResponse.getDefaultInstance()).toBuilder()
+                        .setHeader(done.header())
+                        .build());
+    }
+
+    private CompletableFuture<TxnResponse> readTxn(TxnRequest request, RpcCall call) {
+        return reads.read(call, ReadDial.of(request, call.dial()), Reads.Cost.SCAN, new TxnRead(request));
+    }
+
+    private CompletableFuture<CompactionResponse> compact(CompactionRequest request, RpcCall call) {
+        return writes.submit(Command.newBuilder().setCompaction(request), Ack.ACK_QUORUM, call)
+                .thenCompose(done -> {
+                    CompactionResponse answer = done.responseOr(CompactionResponse.getDefaultInstance()).toBuilder()
+                            .setHeader(done.header())
+                            .build();
+                    CompletableFuture<Void> removed = request.getPhysical()
+                            ? log.compactedOnDisk(request.getRevision())
+                            : CompletableFuture.completedFuture(null);
+                    return removed.thenApply(onDisk -> answer);
+                });
+    }
+}

@@ -1,0 +1,145 @@
+package io.lockstep.node.rpc.kv;
+
+import static io.lockstep.node.rpc.AccessRule.KEYS;
+import static io.lockstep.node.rpc.AccessRule.USER;
+import static io.lockstep.node.rpc.JsonPaths.json;
+
+import io.lockstep.api.Ack;
+import io.lockstep.api.LeaseGrantRequest;
+import io.lockstep.api.LeaseGrantResponse;
+import io.lockstep.api.LeaseGrpc;
+import io.lockstep.api.LeaseLeasesRequest;
+import io.lockstep.api.LeaseLeasesResponse;
+import io.lockstep.api.LeaseRevokeRequest;
+import io.lockstep.api.LeaseRevokeResponse;
+import io.lockstep.api.LeaseStatus;
+import io.lockstep.api.LeaseTimeToLiveRequest;
+import io.lockstep.api.LeaseTimeToLiveResponse;
+import io.lockstep.api.ResponseHeader;
+import io.lockstep.node.error.SiteRefusal;
+import io.lockstep.node.lease.Lease;
+import io.lockstep.node.mvcc.ReadView;
+import io.lockstep.node.rpc.Leases;
+import io.lockstep.node.rpc.NodeServices;
+import io.lockstep.node.rpc.Rpc;
+import io.lockstep.node.rpc.RpcCall;
+import io.lockstep.node.rpc.StreamRpc;
+import io.lockstep.node.rpc.UnaryRpc;
+import io.lockstep.node.rpc.access.Authorization;
+import io.lockstep.proto.log.Command;
+import io.lockstep.proto.site.SiteRecord;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+
+/** Leases: grant, revoke, keep alive, what is left of one, which there are. */
+public final class LeaseService {
+    private final AckedWrites writes;
+    private final Reads reads;
+    private final Leases leases;
+    private final Headers headers;
+    private final NodeServices services;
+    private final Authorization authorization;
+
+    public LeaseService(
+            AckedWrites writes, Reads reads, Headers headers, Authorization authorization, NodeServices services) {
+        this.writes = writes;
+        this.reads = reads;
+        this.leases = services.leases();
+        this.headers = headers;
+        this.services = services;
+        this.authorization = authorization;
+    }
+
+    public List<Rpc> rpcs() {
+        return List.of(
+                new UnaryRpc<>(LeaseGrpc.getLeaseGrantMethod(), USER, json("lease/grant"), this::grant),
+                new UnaryRpc<>(
+                        LeaseGrpc.getLeaseRevokeMethod(), KEYS, json("lease/revoke", "kv/lease/revoke"), this::revoke),
+                new UnaryRpc<>(
+                        LeaseGrpc.getLeaseTimeToLiveMethod(),
+                        KEYS,
+                        json("lease/timetolive", "kv/lease/timetolive"),
+                        this::timeToLive),
+                new UnaryRpc<>(
+                        LeaseGrpc.getLeaseLeasesMethod(), KEYS, json("lease/leases", "kv/lease/leases"), this::leases),
+                new StreamRpc<>(
+                        LeaseGrpc.getLeaseKeepAliveMethod(),
+                        KEYS,
+                        json("lease/keepalive"),
+                        KeepAlives.MAX_OPEN,
+                        call -> new KeepAlives(call, services, headers, authorization)));
+    }
+
+    /** Grants one of the node's own choice, and gives its id. */
+    public CompletableFuture<Long> grantAny(long ttlSeconds, RpcCall call) {
+        return grant(LeaseGrantRequest.newBuilder().setTTL(ttlSeconds).build(), call)
+                .thenApply(LeaseGrantResponse::getID);
+    }
+
+    private CompletableFuture<LeaseGrantResponse> grant(LeaseGrantRequest request, RpcCall call) {
+        LeaseGrantRequest wanted = request.toBuilder()
+                .setID(request.getID() == 0 ? anyId() : request.getID())
+                .setTTL(Math.max(request.getTTL(), leases.minTtlSeconds()))
+                .build();
+        return writes.submit(Command.newBuilder().setLeaseGrant(wanted), Ack.ACK_QUORUM, call)
+                .thenApply(done -> done.responseOr(LeaseGrantResponse.getDefaultInstance()).toBuilder()
+                        .setHeader(done.header())
+                        .build());
+    }
+
+    /** Positive, as etcd's are: some clients print ids as signed numbers. */
+    private static long anyId() {
+        return ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
+    }
+
+    private CompletableFuture<LeaseRevokeResponse> revoke(LeaseRevokeRequest request, RpcCall call) {
+        return writes.submit(Command.newBuilder().setLeaseRevoke(request), Ack.ACK_QUORUM, call)
+                .thenApply(done -> done.responseOr(LeaseRevokeResponse.getDefaultInstance()).toBuilder()
+                        .setHeader(done.header())
+                        .build());
+    }
+
+    private CompletableFuture<LeaseTimeToLiveResponse> timeToLive(LeaseTimeToLiveRequest request, RpcCall call) {
+        Reads.Cost cost = request.getKeys() ? Reads.Cost.SCAN : Reads.Cost.POINT;
+        // Not as keys are read: a site that has yielded is asked this by the one that takes over, and must not ask
+        // back.
+        return reads.ofCluster(call, cost, (view, header) -> timeToLive(request, view, header));
+    }
+
+    private LeaseTimeToLiveResponse timeToLive(LeaseTimeToLiveRequest request, ReadView view, ResponseHeader header) {
+        LeaseTimeToLiveResponse.Builder response =
+                LeaseTimeToLiveResponse.newBuilder().setHeader(header).setID(request.getID());
+        Optional<Lease> lease = view.leases(table -> table.find(request.getID()));
+        if (lease.isEmpty()) {
+            // A standby knows no leases without keys, so this one may well live.
+            SiteRefusal.requireLeading(view.site());
+            return response.setTTL(-1).build();
+        }
+        long ttl = lease.get().ttlSeconds();
+        long remainingNanos = leases.remainingNanos(request.getID()).orElse(0);
+        // At a standby no lease ends by itself, and each would start with its full time if this site took over.
+        boolean leads = view.site().getRole() == SiteRecord.Role.LEADS;
+        response.setGrantedTTL(ttl).setTTL(leads ? TimeUnit.NANOSECONDS.toSeconds(remainingNanos) : ttl);
+        if (request.getKeys()) {
+            response.addAllKeys(view.leases(table -> table.keys(request.getID())));
+        }
+        return response.build();
+    }
+
+    private CompletableFuture<LeaseLeasesResponse> leases(LeaseLeasesRequest request, RpcCall call) {
+        return reads.linearizable(call, Reads.Cost.SCAN, this::leases);
+    }
+
+    /** The one that ends first comes first. */
+    private LeaseLeasesResponse leases(ReadView view, ResponseHeader header) {
+        List<Long> granted =
+                view.leases(table -> table.all()).stream().map(Lease::id).toList();
+        LeaseLeasesResponse.Builder response = LeaseLeasesResponse.newBuilder().setHeader(header);
+        leases.byEnd(granted)
+                .forEach(id -> response.addLeases(LeaseStatus.newBuilder().setID(id)));
+        return response.build();
+    }
+}

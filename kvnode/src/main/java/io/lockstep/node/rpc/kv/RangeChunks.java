@@ -1,0 +1,96 @@
+package io.lockstep.node.rpc.kv;
+
+import io.lockstep.api.RangeRequest;
+import io.lockstep.api.RangeResponse;
+import io.lockstep.api.ResponseHeader;
+import io.lockstep.node.error.KvError;
+import io.lockstep.node.error.KvException;
+import io.lockstep.node.mvcc.ReadView;
+import io.lockstep.proto.range.StreamedRanges;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One range, cut into the chunks of a RangeStream. All are of one revision. Each has at least one key unless the range is empty, and only
+ * the last has header, more and count: Kubernetes relies on both.
+ *
+ * <p>The chunks are read from the view in which the read began, so a compaction does not disturb them. But a view keeps compacted rows on
+ * disk, and is cut off after a minute. A slower client gets the rest from newer views, at the same revision, as long as that is not
+ * compacted. One thread at a time.
+ */
+final class RangeChunks implements AutoCloseable {
+    /** A chunk ends with the key that reaches this size. */
+    static final int CHUNK_BYTES = 256 << 10;
+
+    private final RangeRequest whole;
+    private final ResponseHeader header;
+    private ReadView view;
+
+    /** Asks for what is not sent yet; null after the last chunk. */
+    private @Nullable RangeRequest rest;
+
+    private long sent;
+
+    /** @param view acquired for this object, which closes it */
+    RangeChunks(RangeRequest request, ReadView view, ResponseHeader header) {
+        this.whole = request.getRevision() > 0
+                ? request
+                : request.toBuilder().setRevision(view.revision()).build();
+        this.header = header;
+        this.view = view;
+        this.rest = whole;
+    }
+
+    boolean hasNext() {
+        return rest != null;
+    }
+
+    /**
+     * @param newest takes the place of a view that was cut off
+     * @throws KvException COMPACTED, FUTURE_REVISION or VIEW_TOO_OLD
+     */
+    RangeResponse next(ReadView newest) {
+        try {
+            return read();
+        } catch (KvException.Failed failed) {
+            // With other timelines, the same revision may name another state.
+            boolean sameHistory =
+                    newest.site().getTimelinesList().equals(view.site().getTimelinesList());
+            if (failed.error() != KvError.VIEW_TOO_OLD || !sameHistory || !newest.tryAcquire()) {
+                throw failed;
+            }
+            view.close();
+            view = newest;
+            return read();
+        }
+    }
+
+    private RangeResponse read() {
+        RangeRequest request = Objects.requireNonNull(rest, "the last chunk was read");
+        if (StreamedRanges.isAlwaysShort(request)) {
+            return last(view.range(request).toResponse());
+        }
+        RangeResponse.Builder chunk = view.rangeChunk(request, CHUNK_BYTES).toResponse();
+        if (!chunk.getMore()) {
+            return last(chunk.setCount(sent + chunk.getKvsCount()));
+        }
+        if (chunk.getKvsCount() == request.getLimit()) {
+            return last(chunk.setCount(
+                    view.range(whole.toBuilder().setCountOnly(true).build()).count()));
+        }
+        RangeResponse keys = chunk.clearMore().clearCount().build();
+        sent += keys.getKvsCount();
+        rest = StreamedRanges.after(request, keys);
+        return keys;
+    }
+
+    private RangeResponse last(RangeResponse.Builder chunk) {
+        rest = null;
+        return chunk.setHeader(header).build();
+    }
+
+    @Override
+    public void close() {
+        view.close();
+    }
+}

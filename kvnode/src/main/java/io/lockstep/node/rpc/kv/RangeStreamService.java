@@ -1,0 +1,178 @@
+package io.lockstep.node.rpc.kv;
+
+import static io.lockstep.node.rpc.AccessRule.KEYS;
+import static io.lockstep.node.rpc.JsonPaths.NO_JSON;
+
+import io.lockstep.api.KVGrpc;
+import io.lockstep.api.RangeRequest;
+import io.lockstep.api.RangeStreamResponse;
+import io.lockstep.api.ResponseHeader;
+import io.lockstep.node.auth.Permissions;
+import io.lockstep.node.error.KvError;
+import io.lockstep.node.error.KvException;
+import io.lockstep.node.mvcc.ReadView;
+import io.lockstep.node.rpc.NodeServices;
+import io.lockstep.node.rpc.Rpc;
+import io.lockstep.node.rpc.RpcCall;
+import io.lockstep.node.rpc.Staleness;
+import io.lockstep.node.rpc.StreamCall;
+import io.lockstep.node.rpc.StreamListener;
+import io.lockstep.node.rpc.StreamRpc;
+import io.lockstep.node.rpc.access.Authorization;
+import io.lockstep.node.rpc.intake.Admission;
+import io.lockstep.node.rpc.intake.OpenCalls;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A range as a stream. It starts like every read ({@link Reads}), so all consistencies mean the same as in a Range. Then the next chunk is
+ * read whenever the client has taken the one before.
+ *
+ * <p>So a stream holds about one chunk in memory. All streams together may take half of the memory for unread answers, which leaves the
+ * rest to other reads. New streams are refused from half of that on, so that those under way can finish.
+ */
+public final class RangeStreamService {
+    private static final int CHUNKS_A_TURN = 4;
+
+    private final RequestChecks checks;
+    private final Reads reads;
+    private final NodeServices services;
+    private final Authorization authorization;
+    private final Resources resources;
+
+    /** The newest chunk of each stream. Threads of the read pool add; they and event loops subtract. */
+    private final AtomicLong unreadBytes = new AtomicLong();
+
+    /** @param maxAnswerBytes the limit of {@code openCalls} */
+    public record Resources(Executor readPool, OpenCalls openCalls, long maxAnswerBytes) {}
+
+    public RangeStreamService(RequestChecks checks, Reads reads, NodeServices services, Resources resources) {
+        this.checks = checks;
+        this.reads = reads;
+        this.services = services;
+        this.authorization = new Authorization(services);
+        this.resources = resources;
+    }
+
+    public List<Rpc> rpcs() {
+        return List.of(new StreamRpc<>(KVGrpc.getRangeStreamMethod(), KEYS, NO_JSON, 1, Sending::new));
+    }
+
+    private final class Sending implements StreamListener<RangeRequest> {
+        private final StreamCall<RangeStreamResponse> call;
+        private final PacedAnswers<RangeStreamResponse> answers;
+
+        /** The read that starts the stream. Event loop only. */
+        private @Nullable RpcCall start;
+
+        /** The size of the newest chunk. Guarded by this, as is {@code ended}: the read pool holds, the event loop ends. */
+        private long heldBytes;
+
+        private boolean ended;
+
+        Sending(StreamCall<RangeStreamResponse> call) {
+            this.call = call;
+            this.answers = new PacedAnswers<>(call, resources.readPool(), CHUNKS_A_TURN);
+        }
+
+        @Override
+        public CompletableFuture<?> onRequest(RangeRequest request) {
+            Admission.checkRangeStream(services.status(), request, call.opened());
+            checks.rangeStream(request);
+            RpcCall read = call.beginRequest();
+            start = read;
+            answers.sendFrom(reads.read(
+                    read,
+                    ReadDial.of(request, read.dial()),
+                    Reads.Cost.POINT,
+                    (view, header) -> open(request, view, header)));
+            return StreamRpc.TAKEN;
+        }
+
+        private Chunks open(RangeRequest request, ReadView view, ResponseHeader header) {
+            if (!view.tryAcquire()) {
+                throw new IllegalStateException("a view was released during a read");
+            }
+            call.opened()
+                    .served(
+                            header.getServed(),
+                            header.hasStalenessMillis() ? header.getStalenessMillis() : Staleness.UNPROVEN);
+            return new Chunks(new RangeChunks(request, view, header), view.permissions());
+        }
+
+        @Override
+        public void onReady() {
+            answers.onReady();
+        }
+
+        /** Only now has the connection sent or dropped the last chunk. */
+        @Override
+        public void onEnd() {
+            if (start != null) {
+                start.cancel();
+            }
+            answers.onEnd();
+            synchronized (this) {
+                hold(0);
+                ended = true;
+            }
+        }
+
+        /** Counts this chunk in place of the one before. */
+        private synchronized void hold(long bytes) {
+            if (!ended) {
+                unreadBytes.addAndGet(bytes - heldBytes);
+                resources.openCalls().release(heldBytes);
+                resources.openCalls().hold(bytes);
+                heldBytes = bytes;
+            }
+        }
+
+        private final class Chunks implements PacedAnswers.Source<RangeStreamResponse> {
+            private final RangeChunks chunks;
+            private Permissions judged;
+            private boolean begun;
+
+            Chunks(RangeChunks chunks, Permissions judged) {
+                this.chunks = chunks;
+                this.judged = judged;
+            }
+
+            @Override
+            public @Nullable RangeStreamResponse next() {
+                if (!chunks.hasNext()) {
+                    return null;
+                }
+                if (unreadBytes.get() >= resources.maxAnswerBytes() / (begun ? 2 : 4)) {
+                    throw new KvException.Failed(KvError.TOO_MANY_REQUESTS);
+                }
+                begun = true;
+                try (ReadView newest = services.views().acquire()) {
+                    judgeAgain(newest);
+                    RangeStreamResponse chunk = RangeStreamResponse.newBuilder()
+                            .setRangeResponse(chunks.next(newest))
+                            .build();
+                    hold(chunk.getSerializedSize());
+                    return chunk;
+                }
+            }
+
+            /** A permission that is revoked ends the stream. */
+            private void judgeAgain(ReadView newest) {
+                Permissions now = newest.permissions();
+                if (now.revision() != judged.revision() || now.enabled() != judged.enabled()) {
+                    authorization.judge(call.opened(), newest);
+                    judged = now;
+                }
+            }
+
+            @Override
+            public void close() {
+                chunks.close();
+            }
+        }
+    }
+}

@@ -1,0 +1,135 @@
+package io.lockstep.node.rpc.kv;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.MessageLite;
+import io.lockstep.api.Ack;
+import io.lockstep.api.Compare;
+import io.lockstep.api.DeleteRangeRequest;
+import io.lockstep.api.PutRequest;
+import io.lockstep.api.RangeRequest;
+import io.lockstep.api.RequestOp;
+import io.lockstep.api.TxnRequest;
+import io.lockstep.node.error.KvError;
+import io.lockstep.node.error.KvException;
+import io.lockstep.node.mvcc.ReadOnlyTxn;
+import io.lockstep.node.rpc.CallDial;
+import io.lockstep.node.rpc.RpcLimits;
+import io.lockstep.proto.range.StreamedRanges;
+
+/**
+ * Rejects requests that are invalid by themselves. The checks run in etcd's order, so that a request with several errors gets the same
+ * answer as from etcd. Pure.
+ */
+public final class RequestChecks {
+    /** How deep transactions may be nested. {@code apply.LogEntry} must be able to read them from the log. */
+    private static final int MAX_NESTED_TXNS = 100;
+
+    private final RpcLimits limits;
+
+    public RequestChecks(RpcLimits limits) {
+        this.limits = limits;
+    }
+
+    void range(RangeRequest request) {
+        keyGiven(request.getKey());
+        refuseIf(request.getMinRevision() < 0, KvError.MIN_REVISION_NEGATIVE);
+        // etcd 3.5 crashes if it does not know the sort target; later releases reject the request.
+        RangeRequest.SortOrder order = request.getSortOrder();
+        boolean sorts = order == RangeRequest.SortOrder.ASCEND || order == RangeRequest.SortOrder.DESCEND;
+        refuseIf(sorts && request.getSortTarget() == RangeRequest.SortTarget.UNRECOGNIZED, KvError.INVALID_SORT_OPTION);
+    }
+
+    /** Chunks follow each other in the order of keys. etcd also lets a target without an order pass, and sorts each chunk by itself. */
+    void rangeStream(RangeRequest request) {
+        range(request);
+        RangeRequest.SortOrder order = request.getSortOrder();
+        RangeRequest.SortTarget target = request.getSortTarget();
+        refuseIf(
+                order == RangeRequest.SortOrder.UNRECOGNIZED || target == RangeRequest.SortTarget.UNRECOGNIZED,
+                KvError.INVALID_SORT_OPTION);
+        refuseIf(!StreamedRanges.isInKeyOrder(request), KvError.STREAM_SORTED);
+        refuseIf(StreamedRanges.filtersRevisions(request), KvError.STREAM_FILTERED);
+    }
+
+    void put(PutRequest request) {
+        keyGiven(request.getKey());
+        refuseIf(request.getIgnoreValue() && !request.getValue().isEmpty(), KvError.VALUE_PROVIDED);
+        refuseIf(request.getIgnoreLease() && request.getLease() != 0, KvError.LEASE_PROVIDED);
+    }
+
+    public void deleteRange(DeleteRangeRequest request) {
+        keyGiven(request.getKey());
+    }
+
+    public void txn(TxnRequest request) {
+        txnShape(request, limits.requests().maxTxnOps(), MAX_NESTED_TXNS);
+        TxnChanges.check(request.getSuccessList());
+        TxnChanges.check(request.getFailureList());
+        refuseIf(request.getMinRevision() < 0, KvError.MIN_REVISION_NEGATIVE);
+        boolean bounded = request.hasMaxStalenessMillis() || request.getMinRevision() > 0;
+        refuseIf(bounded && !ReadOnlyTxn.is(request), KvError.BOUND_ON_WRITE);
+    }
+
+    /** The checks of every write, after those of its kind. */
+    public void size(MessageLite request) {
+        refuseIf(request.getSerializedSize() > limits.requests().maxBytes(), KvError.REQUEST_TOO_LARGE);
+    }
+
+    /**
+     * When to acknowledge a write. A write whose caller wants a result can't be acknowledged when it is only accepted. If the request
+     * itself demands that, it is rejected; if the client has set it for all its calls, the write waits for a quorum.
+     *
+     * @param answers whether the caller wants a result of the write
+     */
+    Ack ack(Ack asked, boolean answers, CallDial beside) {
+        refuseIf(asked == Ack.UNRECOGNIZED, KvError.ACK_UNKNOWN);
+        refuseIf(asked == Ack.ACK_ACCEPTED && answers, KvError.ACCEPTED_HAS_NO_ANSWER);
+        Ack ack = asked != Ack.ACK_UNSET ? asked : beside.ack();
+        if (ack == Ack.ACK_ACCEPTED && answers) {
+            return Ack.ACK_QUORUM;
+        }
+        refuseIf(ack == Ack.ACK_ACCEPTED && beside.minRevision() > 0, KvError.ACCEPTED_IN_SESSION);
+        return ack;
+    }
+
+    /** Nested transactions get the operations that their parent leaves over. */
+    private void txnShape(TxnRequest request, int maxOps, int maxNested) {
+        refuseIf(maxNested < 0, KvError.TOO_MANY_OPS);
+        int ops = Math.max(request.getCompareCount(), Math.max(request.getSuccessCount(), request.getFailureCount()));
+        refuseIf(ops > maxOps, KvError.TOO_MANY_OPS);
+        for (Compare compare : request.getCompareList()) {
+            keyGiven(compare.getKey());
+        }
+        for (RequestOp op : request.getSuccessList()) {
+            step(op, maxOps - ops, maxNested);
+        }
+        for (RequestOp op : request.getFailureList()) {
+            step(op, maxOps - ops, maxNested);
+        }
+    }
+
+    private void step(RequestOp op, int maxNestedOps, int maxNested) {
+        switch (op.getRequestCase()) {
+            case REQUEST_RANGE -> {
+                RangeRequest range = op.getRequestRange();
+                range(range);
+                refuseIf(range.hasMaxStalenessMillis() || range.getMinRevision() > 0, KvError.BOUND_IN_TXN);
+            }
+            case REQUEST_PUT -> put(op.getRequestPut());
+            case REQUEST_DELETE_RANGE -> deleteRange(op.getRequestDeleteRange());
+            case REQUEST_TXN -> txnShape(op.getRequestTxn(), maxNestedOps, maxNested - 1);
+            // An odd text for an empty step, but it is etcd's.
+            case REQUEST_NOT_SET -> throw new KvException.Rejected(KvError.KEY_NOT_FOUND);
+        }
+    }
+
+    private static void keyGiven(ByteString key) {
+        refuseIf(key.isEmpty(), KvError.KEY_NOT_PROVIDED);
+    }
+
+    private static void refuseIf(boolean wrong, KvError error) {
+        if (wrong) {
+            throw new KvException.Rejected(error);
+        }
+    }
+}

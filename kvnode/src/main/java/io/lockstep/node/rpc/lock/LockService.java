@@ -1,0 +1,47 @@
+package io.lockstep.node.rpc.lock;
+
+import static io.lockstep.node.rpc.AccessRule.KEYS;
+import static io.lockstep.node.rpc.JsonPaths.json;
+
+import com.google.protobuf.ByteString;
+import io.lockstep.api.lock.LockGrpc;
+import io.lockstep.api.lock.LockRequest;
+import io.lockstep.api.lock.LockResponse;
+import io.lockstep.api.lock.UnlockRequest;
+import io.lockstep.api.lock.UnlockResponse;
+import io.lockstep.node.rpc.Rpc;
+import io.lockstep.node.rpc.RpcCall;
+import io.lockstep.node.rpc.UnaryRpc;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** Mutual exclusion: see {@link Queueing}. A call for a lock may take as long as its client waits. */
+public final class LockService {
+    private final Queueing queues;
+
+    public LockService(Queueing queues) {
+        this.queues = queues;
+    }
+
+    public List<Rpc> rpcs() {
+        return List.of(
+                new UnaryRpc<>(LockGrpc.getLockMethod(), KEYS, json("lock/lock"), this::lock),
+                new UnaryRpc<>(LockGrpc.getUnlockMethod(), KEYS, json("lock/unlock"), this::unlock));
+    }
+
+    private CompletableFuture<LockResponse> lock(LockRequest request, RpcCall call) {
+        return queues.lease(request.getLease(), call)
+                .thenCompose(lease -> queues.enqueue(request.getName(), ByteString.EMPTY, lease, call))
+                .thenCompose(place -> queues.turn(place, call)
+                        .thenApply(header -> LockResponse.newBuilder()
+                                .setHeader(header)
+                                .setKey(place.key())
+                                .build()));
+    }
+
+    private CompletableFuture<UnlockResponse> unlock(UnlockRequest request, RpcCall call) {
+        return queues.delete(request.getKey(), call)
+                .thenApply(done ->
+                        UnlockResponse.newBuilder().setHeader(done.header()).build());
+    }
+}

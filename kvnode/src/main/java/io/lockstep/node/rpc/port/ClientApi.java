@@ -1,0 +1,81 @@
+package io.lockstep.node.rpc.port;
+
+import io.lockstep.node.rpc.NodeServices;
+import io.lockstep.node.rpc.Rpc;
+import io.lockstep.node.rpc.RpcLimits;
+import io.lockstep.node.rpc.ServiceTable;
+import io.lockstep.node.rpc.access.Authorization;
+import io.lockstep.node.rpc.admin.AuthService;
+import io.lockstep.node.rpc.admin.ClusterService;
+import io.lockstep.node.rpc.admin.HealthService;
+import io.lockstep.node.rpc.admin.MaintenanceService;
+import io.lockstep.node.rpc.admin.SitesService;
+import io.lockstep.node.rpc.admin.SnapshotService;
+import io.lockstep.node.rpc.intake.OpenCalls;
+import io.lockstep.node.rpc.kv.AckedWrites;
+import io.lockstep.node.rpc.kv.Headers;
+import io.lockstep.node.rpc.kv.KvService;
+import io.lockstep.node.rpc.kv.LeaseService;
+import io.lockstep.node.rpc.kv.RangeStreamService;
+import io.lockstep.node.rpc.kv.ReadMetrics;
+import io.lockstep.node.rpc.kv.Reads;
+import io.lockstep.node.rpc.kv.RequestChecks;
+import io.lockstep.node.rpc.kv.WatchService;
+import io.lockstep.node.rpc.lock.ElectionService;
+import io.lockstep.node.rpc.lock.LockService;
+import io.lockstep.node.rpc.lock.Queueing;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.stream.Stream;
+
+/** Builds the services of the client port, and collects their rows. */
+public final class ClientApi {
+    private ClientApi() {}
+
+    /**
+     * Returns the whole API, with the check of its access rule in front of each handler.
+     *
+     * @param health the caller must also tick it
+     */
+    public static ServiceTable table(
+            NodeServices node, RpcLimits limits, OpenCalls openCalls, Executor readPool, HealthService health) {
+        Headers headers = new Headers(node);
+        Authorization authorization = new Authorization(node);
+        RequestChecks checks = new RequestChecks(limits);
+        Reads reads = new Reads(
+                node,
+                headers,
+                authorization,
+                new ReadMetrics(node),
+                openCalls,
+                readPool,
+                limits.reads().maxQueueWait());
+        AckedWrites writes = new AckedWrites(node, headers, authorization);
+        LeaseService leases = new LeaseService(writes, reads, headers, authorization, node);
+        Queueing queues = new Queueing(
+                checks,
+                writes,
+                reads,
+                leases,
+                new Queueing.Bounds(node.watches(), limits.requests().timeout()));
+        var resources = new RangeStreamService.Resources(
+                readPool, openCalls, limits.calls().maxAnswerBytes());
+        List<Rpc> rpcs = Stream.of(
+                        new KvService(checks, reads, writes, node).rpcs(),
+                        new RangeStreamService(checks, reads, node, resources).rpcs(),
+                        new WatchService(node.watches(), headers, authorization).rpcs(),
+                        leases.rpcs(),
+                        new LockService(queues).rpcs(),
+                        new ElectionService(queues, node.watches(), headers).rpcs(),
+                        new MaintenanceService(node, reads, writes).rpcs(),
+                        new SnapshotService(node.care()::openBackup, readPool).rpcs(),
+                        new ClusterService(node, headers, reads, writes).rpcs(),
+                        new AuthService(node, reads, writes).rpcs(),
+                        new SitesService(node, reads, writes).rpcs(),
+                        health.rpcs())
+                .flatMap(List::stream)
+                .map(authorization::guard)
+                .toList();
+        return new ServiceTable(rpcs).requireComplete();
+    }
+}

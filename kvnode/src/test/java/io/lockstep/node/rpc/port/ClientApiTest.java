@@ -1,0 +1,65 @@
+package io.lockstep.node.rpc.port;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.lockstep.api.KVGrpc;
+import io.lockstep.node.rpc.AccessRule;
+import io.lockstep.node.rpc.FakeNode;
+import io.lockstep.node.rpc.JsonPaths;
+import io.lockstep.node.rpc.Rpc;
+import io.lockstep.node.rpc.RpcLimits;
+import io.lockstep.node.rpc.ServiceTable;
+import io.lockstep.node.rpc.UnaryRpc;
+import io.lockstep.node.rpc.intake.OpenCalls;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+class ClientApiTest {
+    private final FakeNode node = new FakeNode();
+    private final ServiceTable table = ClientApi.table(
+            node.services(), RpcLimits.defaults(), new OpenCalls(RpcLimits.defaults()), Runnable::run, node.health());
+
+    @Test
+    void methodWithoutRow_failsAndSaysWhatToAdd() {
+        List<Rpc> rows = table.rpcs().stream()
+                .filter(rpc -> !rpc.name().equals("etcdserverpb.KV/Put"))
+                .toList();
+
+        assertThatThrownBy(new ServiceTable(rows)::requireComplete)
+                .hasMessageStartingWith("etcdserverpb.KV/Put has no row: add a UnaryRpc or StreamRpc to rpcs()");
+    }
+
+    @Test
+    void rowOfAnUnlistedService_failsAndSaysWhatToAdd() {
+        var method = KVGrpc.getPutMethod().toBuilder()
+                .setFullMethodName("new.Service/Put")
+                .build();
+        List<Rpc> rows = new ArrayList<>(table.rpcs());
+        rows.add(new UnaryRpc<>(
+                method, AccessRule.ROOT, JsonPaths.NO_JSON, (request, call) -> new CompletableFuture<>()));
+
+        assertThatThrownBy(new ServiceTable(rows)::requireComplete)
+                .hasMessage("new.Service/Put has a row but is not served: add its service to ServiceTable.API");
+    }
+
+    @Test
+    void jsonPaths_eachBelongsToOneMethod() {
+        assertThat(table.rpcs().stream().flatMap(rpc -> rpc.json().paths().stream()))
+                .doesNotHaveDuplicates();
+    }
+
+    @Test
+    void openMethods_areThoseForLoggingInAndHealth() {
+        assertThat(table.rpcs().stream()
+                        .filter(rpc -> rpc.access() == AccessRule.OPEN)
+                        .map(Rpc::name))
+                .containsExactlyInAnyOrder(
+                        "etcdserverpb.Auth/Authenticate",
+                        "etcdserverpb.Auth/AuthStatus",
+                        "grpc.health.v1.Health/Check",
+                        "grpc.health.v1.Health/Watch");
+    }
+}
