@@ -3,7 +3,7 @@ package io.lockstep.node;
 import io.lockstep.node.config.NodeConfig;
 import io.lockstep.node.members.MemberKeeper;
 import io.lockstep.node.rpc.LiveMetrics;
-import io.lockstep.node.site.Follower;
+import io.lockstep.node.site.follow.SourceFollower;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,7 +30,8 @@ final class NodeBackground {
         members = new NodeMembers(storage, replication, config.limits().maxLearners());
         parts.opened(new MemberKeeper(members)).start();
         replication.group.answerJoins(new NodeJoins(config, storage, replication)::answer);
-        Follower follower = parts.opened(new Follower(replication.site, new NodeSource(storage.state, replication)));
+        SourceFollower follower =
+                parts.opened(new SourceFollower(replication.site, new NodeSource(storage.state, replication)));
         sites = new NodeSites(replication, follower);
         MemberLag lag = new MemberLag(
                 replication::leads,

@@ -4,7 +4,7 @@ import io.lockstep.node.read.BoundProbe;
 import io.lockstep.node.read.ReadGate;
 import io.lockstep.node.read.StalenessBound;
 import io.lockstep.node.rpc.Staleness;
-import io.lockstep.node.site.LeadCheck;
+import io.lockstep.node.site.role.LeadCheck;
 import java.util.concurrent.CompletableFuture;
 
 /** Adapts the read gate and the staleness bound to the client port's interfaces. */

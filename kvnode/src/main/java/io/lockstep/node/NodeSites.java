@@ -7,11 +7,11 @@ import io.lockstep.node.raft.RaftGroup;
 import io.lockstep.node.raft.RaftLeadership;
 import io.lockstep.node.rpc.LiveMetrics;
 import io.lockstep.node.rpc.Sites;
-import io.lockstep.node.site.FirstTimeline;
-import io.lockstep.node.site.Follower;
-import io.lockstep.node.site.Requests;
-import io.lockstep.node.site.SourceCheck;
-import io.lockstep.node.site.SourceUsers;
+import io.lockstep.node.site.follow.SourceFollower;
+import io.lockstep.node.site.role.FirstTimeline;
+import io.lockstep.node.site.role.RoleRequests;
+import io.lockstep.node.site.role.SourceCheck;
+import io.lockstep.node.site.role.SourceUsers;
 import io.lockstep.proto.log.SetSite;
 import io.lockstep.proto.site.FollowSiteRequest;
 import io.lockstep.proto.site.LeadSiteRequest;
@@ -33,15 +33,15 @@ final class NodeSites implements Sites {
     private static final Duration ANSWER = Duration.ofSeconds(1);
 
     private final NodeReplication replication;
-    private final Requests requests;
+    private final RoleRequests requests;
     private final SourceCheck sourceCheck;
     private final FirstTimeline firstTimeline;
-    private final Follower follower;
+    private final SourceFollower follower;
 
-    NodeSites(NodeReplication replication, Follower follower) {
+    NodeSites(NodeReplication replication, SourceFollower follower) {
         this.replication = replication;
         this.follower = follower;
-        requests = new Requests(replication.thisSite, replication.site);
+        requests = new RoleRequests(replication.thisSite, replication.site);
         sourceCheck = new SourceCheck(replication::leads, replication.thisSite, replication.site, follower);
         firstTimeline = new FirstTimeline(replication::leads, replication.thisSite, replication.site);
         replication

@@ -8,7 +8,7 @@ import io.lockstep.node.mvcc.ReadView;
 import io.lockstep.node.propose.AppliedElsewhere;
 import io.lockstep.node.propose.Proposer;
 import io.lockstep.node.rpc.Writes;
-import io.lockstep.node.site.LeadCheck;
+import io.lockstep.node.site.role.LeadCheck;
 import io.lockstep.proto.log.Command;
 import io.lockstep.proto.log.MemberRecord;
 import java.util.List;

@@ -26,7 +26,7 @@ final class FileValues {
         if (TIMES.contains(setting) && value.matches("\\d{7,19}|\\d(\\.\\d{1,18})?e\\+?(0?[6-9]|1[0-7])")) {
             return ValueKind.whole(setting, value) + "ns";
         }
-        if (!EtcdSettings.isSwitch(setting)) {
+        if (!Settings.ETCD.isSwitch(setting)) {
             return value;
         }
         return switch (value.toLowerCase(Locale.ROOT)) {

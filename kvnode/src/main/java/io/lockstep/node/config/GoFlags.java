@@ -10,7 +10,7 @@ import java.util.function.Predicate;
  * A command line as Go, and so etcd, reads it: a flag has one dash or two, and the last of several counts. Only
  * feature gates add up.
  *
- * @param values by the name that {@link EtcdSettings#flag} returns
+ * @param values by the name that {@code EtcdSettings.flag} returns
  * @param others the arguments that are no settings, in their order
  */
 record GoFlags(Map<String, Value> values, List<String> others) {
@@ -25,12 +25,12 @@ record GoFlags(Map<String, Value> values, List<String> others) {
         while (next < arguments.size()) {
             String argument = arguments.get(next++);
             String[] parts = argument.replaceFirst("^--?", "").split("=", 2);
-            String flag = EtcdSettings.flag(parts[0]);
+            String flag = Settings.ETCD.flag(parts[0]);
             if (!argument.startsWith("-") || !isSetting.test(flag)) {
                 others.add(argument.equals("-help") || argument.equals("-version") ? "-" + argument : argument);
                 continue;
             }
-            boolean isSwitch = EtcdSettings.isSwitch(flag);
+            boolean isSwitch = Settings.ETCD.isSwitch(flag);
             // A value may be a negative number. What looks like a further flag means that the value was forgotten.
             boolean valueFollows =
                     next < arguments.size() && !arguments.get(next).startsWith(isSwitch ? "-" : "--");

@@ -1,5 +1,11 @@
 package io.lockstep.node.config;
 
+import io.lockstep.node.config.etcd.BitnamiVariables;
+import io.lockstep.node.config.etcd.Fate;
+import io.lockstep.node.config.etcd.Given;
+import io.lockstep.node.config.etcd.PassedOver;
+import io.lockstep.node.config.file.SettingsFile;
+import io.lockstep.node.config.file.SettingsText;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -20,7 +26,7 @@ import picocli.CommandLine.Model.OptionSpec;
 /**
  * Where a setting comes from that is not on the command line: the environment, then the settings file, then etcd's
  * variables, then its default. In all these places and on the command line, etcd's settings meet the fate that
- * {@link EtcdSettings} gives them.
+ * {@code EtcdSettings} gives them.
  */
 public final class SettingSources implements IDefaultValueProvider {
     private static final String OWN = "LOCKSTEP_";
@@ -77,16 +83,17 @@ public final class SettingSources implements IDefaultValueProvider {
     }
 
     private boolean isSetting(String name) {
-        return known.contains(name) || EtcdSettings.fate(name).isPresent();
+        return known.contains(name) || Settings.ETCD.fate(name).isPresent();
     }
 
     private void applyFates() {
-        given.forEach(
-                (setting, value) -> EtcdSettings.fate(setting).ifPresent(fate -> passedOver.add(setting, fate, value)));
+        given.forEach((setting, value) ->
+                Settings.ETCD.fate(setting).ifPresent(fate -> passedOver.add(setting, fate, value)));
         Given gates = given.get(Settings.FEATURE_GATES.name());
         if (gates != null) {
             try {
-                passedOver.add(Settings.FEATURE_GATES.parse(gates.value()), gates.place());
+                FeatureGates parsed = Settings.FEATURE_GATES.parse(gates.value());
+                passedOver.addGates(parsed.ignored(), parsed.unknown(), gates.place());
             } catch (ConfigException e) {
                 throw new ConfigException(e.getMessage() + " (" + gates.place() + ")");
             }
@@ -117,7 +124,7 @@ public final class SettingSources implements IDefaultValueProvider {
                 return;
             }
             String rest = variable.substring(OWN.length());
-            String setting = EtcdSettings.flag(settingOf(rest));
+            String setting = Settings.ETCD.flag(settingOf(rest));
             if (isSetting(setting)) {
                 take(setting, value, variable);
             } else if (!OF_OTHERS.matcher(rest).matches()
@@ -133,8 +140,8 @@ public final class SettingSources implements IDefaultValueProvider {
                 return;
             }
             String rest = variable.substring(ETCD.length());
-            String setting = EtcdSettings.flag(settingOf(rest));
-            Optional<Fate> ofScript = BitnamiVariables.fate(setting);
+            String setting = Settings.ETCD.flag(settingOf(rest));
+            Optional<Fate> ofScript = BitnamiVariables.fate(setting, Settings.names());
             if (isSetting(setting)) {
                 take(setting, value, variable);
             } else if (ofScript.isPresent()) {
@@ -163,7 +170,7 @@ public final class SettingSources implements IDefaultValueProvider {
     private void takeFile(Path path) {
         Map<String, Given> lines = new LinkedHashMap<>();
         try {
-            for (SettingsFile.Line line : SettingsFile.lines(SettingsText.read(path), known)) {
+            for (SettingsFile.Line line : SettingsFile.lines(text(path), known)) {
                 takeLine(path, line, lines);
             }
         } catch (SettingsFile.UnreadableException e) {
@@ -172,9 +179,17 @@ public final class SettingSources implements IDefaultValueProvider {
         lines.forEach(given::putIfAbsent);
     }
 
+    private static String text(Path path) {
+        try {
+            return SettingsText.read(path);
+        } catch (SettingsFile.UnreadableException e) {
+            throw ConfigException.of(FILE, path, String.valueOf(e.getMessage()));
+        }
+    }
+
     private void takeLine(Path path, SettingsFile.Line line, Map<String, Given> lines) {
         String place = (line.number() == 0 ? "" : "line " + line.number() + " of ") + path;
-        String setting = EtcdSettings.flag(line.name());
+        String setting = Settings.ETCD.flag(line.name());
         String value = FileValues.asFlag(setting, line.value());
         if (value.isEmpty()) {
             return; // as in etcd's file, where every setting stands
@@ -265,7 +280,9 @@ public final class SettingSources implements IDefaultValueProvider {
                     dataDirectory.toString().replace("\r", "\\r"),
                     "has a carriage return, probably from a file that was saved on Windows: give that file LF line ends");
         }
-        passedOver.refuseFirstStart();
+        if (!passedOver.refusals().isEmpty()) {
+            throw new ConfigException(String.join(". ", passedOver.refusals()));
+        }
     }
 
     /** Where a wrong value stands: {@code " (LOCKSTEP_NAME)"}; empty if not here. */

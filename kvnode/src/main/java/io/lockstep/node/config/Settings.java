@@ -1,5 +1,6 @@
 package io.lockstep.node.config;
 
+import io.lockstep.node.config.etcd.EtcdSettings;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -393,6 +394,14 @@ public final class Settings {
             ValueKind.file("FILE"),
             null,
             "Settings in YAML, like \"data-dir: /var/lib/lockstep\"; flags and environment go before it.");
+
+    /** Resolves etcd's names against this table, so it must be initialised after the last setting. */
+    static final EtcdSettings ETCD = new EtcdSettings(
+            names(),
+            TABLE.stream()
+                    .filter(setting -> setting.kind().isSwitch())
+                    .map(Setting::name)
+                    .collect(Collectors.toUnmodifiableSet()));
 
     private Settings() {}
 

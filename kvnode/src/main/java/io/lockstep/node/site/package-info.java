@@ -1,7 +1,7 @@
 /**
- * Replication between sites, and changes of which site leads. {@link io.lockstep.node.site.SourceClient} calls another
- * site; any thread may use it. On the leader of a standby, the thread {@code lockstep-site} watches the source and
- * proposes its changes.
+ * Replication between sites, and changes of which site leads. {@code rules} decides, {@code source} calls the other
+ * site, {@code follow} replicates its changes, and {@code role} changes this site's role. Each of them uses only those
+ * named before it.
  */
 @NullMarked
 package io.lockstep.node.site;

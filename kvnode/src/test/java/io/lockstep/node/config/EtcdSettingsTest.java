@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.lockstep.node.config.etcd.EtcdSettings;
+import io.lockstep.node.config.etcd.Fate;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -66,12 +68,12 @@ class EtcdSettingsTest {
         assertThat(lines).hasSizeGreaterThan(50);
         for (List<String> line : lines) {
             for (String name : line.subList(2, line.size())) {
-                String flag = EtcdSettings.flag(name);
+                String flag = Settings.ETCD.flag(name);
                 assertThat(Settings.names().contains(flag) || rowNames().anyMatch(flag::equals))
                         .as("%s of etcd %s is in a table", name, line.get(0))
                         .isTrue();
                 if (!line.get(1).equals("line")) {
-                    assertThat(EtcdSettings.isSwitch(flag))
+                    assertThat(Settings.ETCD.isSwitch(flag))
                             .as(name)
                             .isEqualTo(line.get(1).equals("switch"));
                 }

@@ -1,0 +1,47 @@
+package io.lockstep.node.config.etcd;
+
+import java.util.Optional;
+import java.util.Set;
+
+/** Variables that etcd itself does not read, but the start script of Bitnami's image does. */
+public final class BitnamiVariables {
+    private static final String FROM_FILE = "-file";
+
+    private BitnamiVariables() {}
+
+    /**
+     * Empty: the script does not read this variable.
+     *
+     * @param name without {@code ETCD_}, and written like a flag
+     */
+    public static Optional<Fate> fate(String name, Set<String> own) {
+        return switch (name) {
+            case "root-password", "root-password-file" ->
+                refused(
+                        "it would leave the cluster open: remove it, then run \"kv user add root\" and \"kv auth enable\"");
+            case "start-from-snapshot", "disaster-recovery" ->
+                refused("remove it, and fill the data directory with \"kv snapshot restore\"");
+            case "conf-file" -> refused("name the file with ETCD_CONFIG_FILE");
+            case "on-k8s",
+                    "cluster-domain",
+                    "snapshots-dir",
+                    "snapshot-history-limit",
+                    "init-snapshots-dir",
+                    "init-snapshot-filename",
+                    "disable-store-member-id",
+                    "disable-prestop" -> Optional.of(new Fate.Ignored("it steers the script"));
+            default ->
+                namesFileOfSetting(name, own)
+                        ? refused("give the value itself, in the variable without _FILE")
+                        : Optional.empty();
+        };
+    }
+
+    private static boolean namesFileOfSetting(String name, Set<String> own) {
+        return name.endsWith(FROM_FILE) && own.contains(name.substring(0, name.length() - FROM_FILE.length()));
+    }
+
+    private static Optional<Fate> refused(String advice) {
+        return Optional.of(new Fate.Refused(advice, Set.of("no", "false")));
+    }
+}

@@ -1,0 +1,195 @@
+package io.lockstep.node.config.etcd;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The table of all settings of etcd 3.4 to 3.7 that Lockstep does not have under the same name, each with its {@link
+ * Fate}. It applies alike to flags, variables and lines of the file. docs/operate/settings.md is generated from it.
+ */
+public final class EtcdSettings {
+    /** Settings that share a fate. */
+    public record Row(List<String> names, Fate fate) {}
+
+    private static final String EXPERIMENTAL = "experimental-";
+    private static final String DISCOVERY_SECTION = "discovery-config";
+
+    private static final Set<String> NEVER = Set.of();
+    private static final Set<String> OFF = Set.of("0", "f", "F", "false", "FALSE", "False", "no", "off");
+
+    /** Both are filled while the class loads, and never later. */
+    private static final List<Row> ROWS = new ArrayList<>();
+
+    private static final Map<String, Fate> FATES = new HashMap<>();
+
+    /** The flags that need no value. */
+    private static final Set<String> SWITCHES = Set.of(names("""
+            compact-hash-check-enabled debug discovery-insecure-skip-tls-verify discovery-insecure-transport
+            enable-distributed-tracing enable-lease-checkpoint enable-lease-checkpoint-persist
+            enable-log-rotation enable-pprof enable-v2 force initial-corrupt-check initial-election-tick-advance
+            memory-mlock next-cluster-version-compatible peer-skip-client-san-verification pre-vote
+            snapshot socket-reuse-address socket-reuse-port stop-grpc-service-on-defrag strict-reconfig-check
+            txn-mode-write-with-shared-buffer unsafe-no-fsync v vv"""));
+
+    /** The flags for what stands in sections of etcd's file. */
+    private static final Map<String, String> IN_SECTIONS = Map.ofEntries(
+            Map.entry("client-transport-security.cert-file", "cert-file"),
+            Map.entry("client-transport-security.key-file", "key-file"),
+            Map.entry("client-transport-security.trusted-ca-file", "trusted-ca-file"),
+            Map.entry("client-transport-security.client-cert-auth", "client-cert-auth"),
+            Map.entry("client-transport-security.client-cert-file", "client-cert-file"),
+            Map.entry("client-transport-security.client-key-file", "client-key-file"),
+            Map.entry("client-transport-security.auto-tls", "auto-tls"),
+            Map.entry("client-transport-security.allowed-cn", "client-cert-allowed-cn"),
+            Map.entry("client-transport-security.allowed-hostname", "client-cert-allowed-hostname"),
+            Map.entry("client-transport-security.skip-client-san-verification", "skip-client-san-verification"),
+            Map.entry("peer-transport-security.cert-file", "peer-cert-file"),
+            Map.entry("peer-transport-security.key-file", "peer-key-file"),
+            Map.entry("peer-transport-security.trusted-ca-file", "peer-trusted-ca-file"),
+            Map.entry("peer-transport-security.client-cert-auth", "peer-client-cert-auth"),
+            Map.entry("peer-transport-security.client-cert-file", "peer-client-cert-file"),
+            Map.entry("peer-transport-security.client-key-file", "peer-client-key-file"),
+            Map.entry("peer-transport-security.auto-tls", "peer-auto-tls"),
+            Map.entry("peer-transport-security.allowed-cn", "peer-cert-allowed-cn"),
+            Map.entry("peer-transport-security.allowed-hostname", "peer-cert-allowed-hostname"),
+            Map.entry("peer-transport-security.skip-client-san-verification", "peer-skip-client-san-verification"),
+            Map.entry("socket-options.reuse-address", "socket-reuse-address"),
+            Map.entry("socket-options.reuse-port", "socket-reuse-port"),
+            Map.entry(DISCOVERY_SECTION + ".client.endpoints", "discovery-endpoints"));
+
+    static {
+        add("watch-progress-notify-interval", new Fate.Renamed("experimental-watch-progress-notify-interval"));
+        add("max-learners", new Fate.Renamed("experimental-max-learners"));
+
+        refuse("discovery discovery-endpoints", NEVER, "name the members with initial-cluster or discovery-srv");
+        refuse("proxy", OFF, "a node is always a member; clients may name several endpoints");
+        refuse("config", NEVER, "name the file with config-file");
+
+        ignore("enable-v2 enable-v2v3", "only the v3 API is served; in Patroni, use the section etcd3");
+        ignore("""
+                backend-batch-interval backend-batch-limit backend-bbolt-freelist-type
+                bootstrap-defrag-threshold-megabytes compaction-batch-limit compaction-sleep-interval memory-mlock
+                stop-grpc-service-on-defrag txn-mode-write-with-shared-buffer""", "they tune bbolt; the state is in RocksDB");
+        ignore(
+                "wal-dir max-wals max-snapshots snapshot-catchup-entries snapshot-catch-up-entries",
+                "the log is in data-dir; snapshot-log-bytes and log-margin bound it");
+        ignore("unsafe-no-fsync", "the log is always synced");
+        ignore(
+                "initial-corrupt-check compact-hash-check-enabled compact-hash-check-time",
+                "states are compared when a member starts, and as often as corrupt-check-time says");
+        ignore(
+                "enable-lease-checkpoint enable-lease-checkpoint-persist",
+                "a lease's remaining time always survives a change of the leader");
+        ignore("pre-vote strict-reconfig-check", "always on");
+        ignore("""
+                initial-election-tick-advance grpc-keepalive-interval grpc-keepalive-min-time grpc-keepalive-timeout
+                raft-read-timeout raft-write-timeout socket-reuse-address socket-reuse-port
+                grpc-additional-server-options""", "Lockstep has its own timers and socket options");
+        ignore("client-cert-file client-key-file", "a node never connects to its own client port");
+        ignore(
+                "skip-client-san-verification peer-skip-client-san-verification",
+                "a caller's address is never compared with its certificate");
+        ignore("""
+                logger log-outputs log-output log-package-levels debug enable-log-rotation log-rotation-config-json
+                warning-apply-duration warning-unary-request-duration""", "the log goes to standard error; log-level and log-format apply");
+        ignore("metrics", "all metrics are always served");
+        ignore("""
+                enable-pprof enable-distributed-tracing distributed-tracing-address distributed-tracing-instance-id
+                distributed-tracing-sampling-rate distributed-tracing-service-name""", "the server has neither Go's profiles nor traces");
+        ignore(
+                "v2-deprecation downgrade-check-time next-cluster-version-compatible",
+                "they concern upgrades between versions of etcd");
+        ignore("""
+                discovery-cacert discovery-cert discovery-config discovery-dial-timeout discovery-fallback
+                discovery-insecure-skip-tls-verify discovery-insecure-transport discovery-keepalive-time
+                discovery-keepalive-timeout discovery-key discovery-password discovery-proxy discovery-request-timeout
+                discovery-token discovery-user proxy-dial-timeout proxy-failure-wait proxy-read-timeout
+                proxy-refresh-interval proxy-write-timeout""", "they have no effect without discovery, discovery-endpoints or proxy");
+        ignore("""
+                cluster-active-size cluster-remove-delay cluster-sync-interval force max-result-buffer
+                max-retry-attempts peer-election-timeout peer-heartbeat-interval retry-interval snapshot v vv""", "etcd ignores them too");
+    }
+
+    private final Set<String> own;
+    private final Set<String> ownSwitches;
+
+    /**
+     * @param own the names of Lockstep's settings
+     * @param ownSwitches those of them whose flag needs no value
+     */
+    public EtcdSettings(Set<String> own, Set<String> ownSwitches) {
+        this.own = own;
+        this.ownSwitches = ownSwitches;
+    }
+
+    private static String[] names(String text) {
+        return text.strip().split("\\s+", -1);
+    }
+
+    private static void ignore(String names, String why) {
+        add(names, new Fate.Ignored(why));
+    }
+
+    private static void refuse(String names, Set<String> harmless, String advice) {
+        add(names, new Fate.Refused(advice, harmless));
+    }
+
+    private static void add(String names, Fate fate) {
+        Row row = new Row(List.of(names(names)), fate);
+        ROWS.add(row);
+        row.names().forEach(name -> FATES.put(name, fate));
+    }
+
+    public static List<Row> rows() {
+        return Collections.unmodifiableList(ROWS);
+    }
+
+    /**
+     * The one name of a setting that has several: that of its flag, and without {@code experimental-} unless Lockstep's
+     * own setting has it.
+     */
+    public String flag(String name) {
+        if (own.contains(name)) {
+            return name;
+        }
+        if (name.indexOf('.') >= 0) {
+            return IN_SECTIONS.getOrDefault(name, isInDiscovery(name) ? DISCOVERY_SECTION : name);
+        }
+        String plain = name.startsWith(EXPERIMENTAL) ? name.substring(EXPERIMENTAL.length()) : name;
+        if (FATES.get(plain) instanceof Fate.Renamed renamed) {
+            return renamed.setting();
+        }
+        return FATES.containsKey(plain) || own.contains(plain) ? plain : name;
+    }
+
+    /** Whether the name is within the one section of the file that has sections of its own. */
+    public static boolean isInDiscovery(String name) {
+        return name.startsWith(DISCOVERY_SECTION + ".");
+    }
+
+    /**
+     * Returns the fate of a setting, or empty if it is one of Lockstep's own or etcd has no such setting.
+     *
+     * @param flag a name as {@link #flag} returns it
+     */
+    public Optional<Fate> fate(String flag) {
+        if (own.contains(flag)) {
+            return Optional.empty();
+        }
+        // Patch releases and forks of etcd have further experiments.
+        Fate otherwise = flag.startsWith(EXPERIMENTAL) ? new Fate.Ignored("it is an experiment") : null;
+        return Optional.ofNullable(FATES.getOrDefault(flag, otherwise));
+    }
+
+    /** Whether the flag, one of Lockstep's or of etcd's, needs no value. */
+    public boolean isSwitch(String flag) {
+        return own.contains(flag)
+                ? ownSwitches.contains(flag)
+                : SWITCHES.contains(flag) || flag.startsWith(EXPERIMENTAL);
+    }
+}

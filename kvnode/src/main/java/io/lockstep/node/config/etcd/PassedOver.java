@@ -1,0 +1,49 @@
+package io.lockstep.node.config.etcd;
+
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/** The settings of etcd that a node was given and does not act on. Each meets its {@link Fate} here. */
+public final class PassedOver {
+    private final Set<String> ignored = new LinkedHashSet<>();
+
+    /** Reasons to refuse a first start. */
+    private final List<String> unmet = new ArrayList<>();
+
+    public void add(String setting, Fate fate, Given given) {
+        String value = given.value().strip();
+        if (!(fate instanceof Fate.Refused refused)
+                || value.isEmpty()
+                || refused.harmless().contains(value)) {
+            ignored.add(given.written());
+            return;
+        }
+        // A discovery URL contains the cluster's token.
+        boolean isSecret = setting.endsWith("password") || setting.equals("discovery");
+        unmet.add(given.place() + ": etcd's " + setting + (isSecret ? "" : " (\"" + value + "\")")
+                + " is not supported: " + refused.advice());
+    }
+
+    public void addGates(List<String> ignoredGates, List<String> unknownGates, String place) {
+        ignored.addAll(ignoredGates);
+        unknownGates.forEach(
+                gate -> unmet.add(place + ": \"" + gate + "\" is no feature gate of etcd 3.6 or 3.7: remove it"));
+    }
+
+    /** Returns the reasons to refuse a first start; empty if there is none. */
+    public List<String> refusals() {
+        return List.copyOf(unmet);
+    }
+
+    /** Lines for the log of a node that starts. */
+    public List<String> warnings() {
+        List<String> lines = new ArrayList<>();
+        unmet.forEach(problem -> lines.add("NOT IN EFFECT, and refused if the data directory is empty: " + problem));
+        if (!ignored.isEmpty()) {
+            lines.add("settings of etcd that have no meaning here are ignored: " + String.join(", ", ignored));
+        }
+        return lines;
+    }
+}

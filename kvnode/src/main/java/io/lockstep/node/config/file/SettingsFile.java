@@ -1,0 +1,106 @@
+package io.lockstep.node.config.file;
+
+import java.io.IOException;
+import java.io.StringReader;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Properties;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * The lines of a settings file, in their order. The file is YAML: flat, or etcd's own with its nested sections. Releases
+ * before read Java's properties instead, which look alike but for {@code key=value} and the backslash: those files keep
+ * their meaning.
+ */
+public final class SettingsFile {
+    /** @param number from 1 on; 0: not known */
+    public record Line(String name, String value, int number) {}
+
+    /** The message says which line, and what to do; the file's name belongs before it. */
+    public static final class UnreadableException extends Exception {
+        private static final long serialVersionUID = 1L;
+        private final boolean yaml;
+
+        /** @param yaml whether it is YAML all the same, and means what properties would misread */
+        UnreadableException(String message, boolean yaml) {
+            super(message);
+            this.yaml = yaml;
+        }
+    }
+
+    private SettingsFile() {}
+
+    /**
+     * @param known names of all settings
+     */
+    public static List<Line> lines(String text, Set<String> known) throws UnreadableException {
+        List<Line> lines = parse(text, known);
+        for (Line line : lines) {
+            // No flag or variable can hold these, and no path may.
+            if (line.value().indexOf('\0') >= 0
+                    || !StandardCharsets.UTF_8.newEncoder().canEncode(line.value())) {
+                throw new UnreadableException(
+                        "the value of " + line.name() + " has a zero byte or half a character: remove it", true);
+            }
+        }
+        return lines;
+    }
+
+    private static List<Line> parse(String text, Set<String> known) throws UnreadableException {
+        try {
+            return new YamlLines(text).read();
+        } catch (YamlLines.NoMapping e) {
+            List<Line> lines = properties(text);
+            for (Line line : lines) {
+                if (!isWhole(line.value())) {
+                    throw new UnreadableException(
+                            "the value of " + line.name()
+                                    + " has half a pair of quotes, or a comment behind it, which needs"
+                                    + " a colon after the name: \"" + line.name() + ": value  # comment\"",
+                            true);
+                }
+            }
+            return lines;
+        } catch (UnreadableException e) {
+            List<Line> lines = e.yaml ? List.of() : properties(text);
+            if (!lines.isEmpty()
+                    && lines.stream().allMatch(line -> known.contains(line.name()) && isWhole(line.value()))) {
+                return lines;
+            }
+            throw e;
+        }
+    }
+
+    /** Whether properties read all of the value and nothing else: a comment or half a pair of quotes is none of it. */
+    private static boolean isWhole(String value) {
+        boolean quoteOpens = value.startsWith("\"") || value.startsWith("'");
+        return !value.contains(" #") && !value.contains("\t#") && (!quoteOpens || isQuoted(value));
+    }
+
+    private static List<Line> properties(String text) throws UnreadableException {
+        Properties properties = new Properties();
+        try {
+            properties.load(new StringReader(text));
+        } catch (IOException | IllegalArgumentException e) {
+            throw new UnreadableException(
+                    "it is neither YAML nor made of lines like \"data-dir: /var/lib/lockstep\": " + e.getMessage(),
+                    false);
+        }
+        List<Line> lines = new ArrayList<>();
+        for (String name : new TreeSet<>(properties.stringPropertyNames())) {
+            lines.add(new Line(name, unquoted(properties.getProperty(name, "").strip()), 0));
+        }
+        return lines;
+    }
+
+    private static String unquoted(String value) {
+        return isQuoted(value) ? value.substring(1, value.length() - 1) : value;
+    }
+
+    private static boolean isQuoted(String value) {
+        char first = value.isEmpty() ? ' ' : value.charAt(0);
+        return value.length() > 1 && (first == '"' || first == '\'') && value.charAt(value.length() - 1) == first;
+    }
+}

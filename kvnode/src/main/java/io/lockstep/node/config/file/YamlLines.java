@@ -1,0 +1,267 @@
+package io.lockstep.node.config.file;
+
+import io.lockstep.node.config.etcd.EtcdSettings;
+import io.lockstep.node.config.file.SettingsFile.UnreadableException;
+import java.io.IOException;
+import java.io.StringReader;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.snakeyaml.engine.v2.api.LoadSettings;
+import org.snakeyaml.engine.v2.api.lowlevel.Parse;
+import org.snakeyaml.engine.v2.common.Anchor;
+import org.snakeyaml.engine.v2.events.AliasEvent;
+import org.snakeyaml.engine.v2.events.CollectionStartEvent;
+import org.snakeyaml.engine.v2.events.Event;
+import org.snakeyaml.engine.v2.events.MappingStartEvent;
+import org.snakeyaml.engine.v2.events.NodeEvent;
+import org.snakeyaml.engine.v2.events.ScalarEvent;
+import org.snakeyaml.engine.v2.exceptions.Mark;
+import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
+import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
+
+/**
+ * Settings in YAML. Reads the parser's events and not its objects: so a value is the text that was typed, {@code no} and
+ * {@code 007} too, each has its line, and an anchor can't grow into gigabytes.
+ */
+final class YamlLines {
+    /** The text is no mapping at all: not one "name: value" in it. */
+    static final class NoMapping extends Exception {
+        private static final long serialVersionUID = 1L;
+    }
+
+    /** Word processors and web pages make them of the quotes that were typed. */
+    private static final String TYPOGRAPHIC_QUOTES = "“”„‟‘’‚‛«»";
+
+    /** What a backslash may stand before in a properties file with a meaning of its own; a line's end for one. */
+    private static final Pattern ESCAPED =
+            Pattern.compile("(?:[^\\\\\\n]|\\\\(?:[\\\\ :=#!tnrf]|u[0-9a-fA-F]{4}|\\n))*+");
+
+    /** The section of discovery has the most: discovery-config.client.secure.cert. */
+    private static final int MAX_DEPTH = 4;
+
+    /** Far more than there are settings; aliases could make millions of a short file. */
+    private static final int MAX_LINES = 10_000;
+
+    private static final int MAX_NAME_CHARS = 200;
+
+    /**
+     * What an anchor stands for.
+     *
+     * @param name under which it was read
+     * @param lines one for a value or a list, any number for a mapping
+     */
+    private record Anchored(String name, List<SettingsFile.Line> lines) {}
+
+    private final String text;
+    private final Map<String, Anchored> anchored = new HashMap<>();
+    private final Iterator<Event> events;
+    private final Set<String> anchors = new HashSet<>();
+    private final List<SettingsFile.Line> lines = new ArrayList<>();
+
+    YamlLines(String text) {
+        this.text = text;
+        LoadSettings settings = LoadSettings.builder().setUseMarks(true).build();
+        this.events = new Parse(settings).parseString(text).iterator();
+    }
+
+    List<SettingsFile.Line> read() throws NoMapping, UnreadableException {
+        try {
+            next(); // the stream begins
+            if (next().getEventId() == Event.ID.StreamEnd) {
+                return lines;
+            }
+            Event root = next();
+            if (root instanceof ScalarEvent scalar && scalar.getValue().isEmpty()) {
+                return lines;
+            }
+            if (!(root instanceof MappingStartEvent)) {
+                throw new NoMapping();
+            }
+            mapping("");
+            next(); // the document ends
+            Event end = next();
+            if (end.getEventId() != Event.ID.StreamEnd) {
+                throw wrong(end, "begins a second document: a settings file is one");
+            }
+            return lines;
+        } catch (MarkedYamlEngineException e) {
+            throw new UnreadableException(
+                    "line " + line(e.getProblemMark()) + " is no YAML: " + e.getProblem() + began(e), false);
+        } catch (YamlEngineException e) {
+            throw new UnreadableException("it is no YAML: " + e.getMessage(), false);
+        }
+    }
+
+    /** Quotes that nobody closes are found at the end of the file: where they open helps more. */
+    private static String began(MarkedYamlEngineException e) {
+        int start = line(e.getContextMark());
+        return e.getContext() == null || start == line(e.getProblemMark())
+                ? ""
+                : ", " + e.getContext() + " from line " + start;
+    }
+
+    private Event next() {
+        return events.next();
+    }
+
+    /** @param section the name that this mapping stands under; empty: none */
+    private void mapping(String section) throws UnreadableException {
+        int start = lines.size();
+        for (Event event = next(); event.getEventId() != Event.ID.MappingEnd; event = next()) {
+            requirePlainNode(event);
+            if (!(event instanceof ScalarEvent key)) {
+                throw wrong(event, "has a list or a mapping where a setting's name belongs");
+            }
+            String name = section.isEmpty() ? key.getValue() : section + "." + key.getValue();
+            Event value = next();
+            Anchored earlier = value instanceof AliasEvent alias
+                    ? anchored.get(alias.getAlias().getValue())
+                    : null;
+            if (earlier == null) {
+                value(name, key, value);
+            } else if (key.getValue().equals("<<") && !section.isEmpty()) {
+                // What a mapping says itself counts for more than what is merged into it, so that comes first.
+                lines.addAll(start, renamed(earlier, section, key));
+            } else {
+                lines.addAll(renamed(earlier, name, key));
+            }
+            if (lines.size() > MAX_LINES) {
+                throw wrong(key, "makes more than " + MAX_LINES + " settings: is it the right file?");
+            }
+        }
+    }
+
+    private static List<SettingsFile.Line> renamed(Anchored earlier, String name, ScalarEvent key)
+            throws UnreadableException {
+        List<SettingsFile.Line> copies = new ArrayList<>();
+        for (SettingsFile.Line line : earlier.lines()) {
+            String copy = name + line.name().substring(earlier.name().length());
+            requireShortName(copy, key);
+            copies.add(new SettingsFile.Line(copy, line.value(), line(key.getStartMark())));
+        }
+        return copies;
+    }
+
+    private static void requireShortName(String name, ScalarEvent key) throws UnreadableException {
+        if (name.length() > MAX_NAME_CHARS) {
+            throw wrong(key, "has a name of " + name.length() + " characters, which is no setting");
+        }
+    }
+
+    private void value(String name, ScalarEvent key, Event value) throws UnreadableException {
+        requirePlainNode(value);
+        requireShortName(name, key);
+        int start = lines.size();
+        if (value instanceof ScalarEvent scalar) {
+            add(name, key, text(scalar));
+        } else if (value instanceof MappingStartEvent && isSection(name)) {
+            mapping(name);
+        } else if (value.getEventId() == Event.ID.SequenceStart) {
+            add(name, key, list(name));
+        } else {
+            throw wrong(value, "is nested too deeply: \"" + name + "\" takes a value, or a list of them");
+        }
+        Optional<Anchor> anchor = ((NodeEvent) value).getAnchor();
+        if (anchor.isPresent()) {
+            anchored.put(anchor.get().getValue(), new Anchored(name, List.copyOf(lines.subList(start, lines.size()))));
+        }
+    }
+
+    private static boolean isSection(String name) {
+        int depth = name.split("\\.", -1).length;
+        return depth == 1 || (depth < MAX_DEPTH && EtcdSettings.isInDiscovery(name));
+    }
+
+    private void add(String name, ScalarEvent key, String value) {
+        lines.add(new SettingsFile.Line(name, value, line(key.getStartMark())));
+    }
+
+    /** A list is what has commas between its parts on the command line. */
+    private String list(String name) throws UnreadableException {
+        List<String> parts = new ArrayList<>();
+        for (Event event = next(); event.getEventId() != Event.ID.SequenceEnd; event = next()) {
+            requirePlainNode(event);
+            if (!(event instanceof ScalarEvent part)) {
+                throw wrong(event, "is nested too deeply: \"" + name + "\" takes a list of values");
+            }
+            parts.add(text(part));
+        }
+        return String.join(",", parts);
+    }
+
+    private void requirePlainNode(Event event) throws UnreadableException {
+        if (event instanceof AliasEvent alias) {
+            String name = alias.getAlias().getValue();
+            // Without its anchor it is a text that begins with a star, as files of properties may have it.
+            throw new UnreadableException(
+                    "line " + line(event.getStartMark()) + " refers to another one (*" + name
+                            + "): write the value out, or put it in quotes",
+                    anchors.contains(name));
+        }
+        Optional<Anchor> anchor = ((NodeEvent) event).getAnchor();
+        anchor.ifPresent(name -> anchors.add(name.getValue()));
+        if (anchor.isPresent()
+                && event instanceof ScalarEvent scalar
+                && scalar.getValue().isEmpty()) {
+            throw new UnreadableException(
+                    "line " + line(event.getStartMark()) + " begins with & and has nothing else: put it in quotes",
+                    false);
+        }
+        Optional<String> tag = event instanceof ScalarEvent scalar
+                ? scalar.getTag()
+                : event instanceof CollectionStartEvent collection ? collection.getTag() : Optional.empty();
+        if (tag.filter(name -> !name.startsWith("tag:yaml.org,2002:")).isPresent()) {
+            throw new UnreadableException(
+                    "line " + line(event.getStartMark()) + " begins with !: put the value in quotes", false);
+        }
+    }
+
+    private String text(ScalarEvent scalar) throws UnreadableException {
+        String value = scalar.getValue();
+        if (!scalar.isPlain() || value.isEmpty()) {
+            return value;
+        }
+        if (TYPOGRAPHIC_QUOTES.indexOf(value.charAt(0)) >= 0) {
+            throw wrong(scalar, "has typographic quotes: write \"...\" or '...'");
+        }
+        return value.indexOf('\\') < 0 ? value : unescaped(scalar);
+    }
+
+    /** As properties files have it, for those that were written before the file was YAML; which has no escapes here. */
+    private String unescaped(ScalarEvent scalar) throws UnreadableException {
+        String source = text.substring(
+                index(scalar.getStartMark().orElseThrow()),
+                index(scalar.getEndMark().orElseThrow()));
+        if (!ESCAPED.matcher(source).matches()) {
+            throw wrong(scalar, "has a backslash in a value without quotes: put the value in single quotes, '...'");
+        }
+        Properties properties = new Properties();
+        try {
+            properties.load(new StringReader("v=" + source));
+        } catch (IOException e) {
+            throw new IllegalStateException("a string can be read", e);
+        }
+        return properties.getProperty("v", "");
+    }
+
+    /** Marks count characters, strings their halves. */
+    private int index(Mark mark) {
+        return text.offsetByCodePoints(0, mark.getIndex());
+    }
+
+    private static UnreadableException wrong(Event event, String what) {
+        return new UnreadableException("line " + line(event.getStartMark()) + " " + what, true);
+    }
+
+    private static int line(Optional<Mark> place) {
+        return place.map(Mark::getLine).orElse(0) + 1;
+    }
+}

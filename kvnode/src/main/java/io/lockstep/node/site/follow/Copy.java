@@ -1,0 +1,285 @@
+package io.lockstep.node.site.follow;
+
+import com.google.protobuf.ByteString;
+import io.grpc.Status;
+import io.lockstep.api.KVGrpc;
+import io.lockstep.api.RangeRequest;
+import io.lockstep.api.RangeResponse;
+import io.lockstep.api.mvcc.Event;
+import io.lockstep.api.mvcc.KeyValue;
+import io.lockstep.node.site.rules.SiteState;
+import io.lockstep.node.site.rules.SourceRules;
+import io.lockstep.node.site.source.Newest;
+import io.lockstep.node.site.source.SourceClient;
+import io.lockstep.proto.log.Command;
+import io.lockstep.proto.log.Follow;
+import io.lockstep.proto.log.Place;
+import io.lockstep.proto.log.SetSite;
+import io.lockstep.proto.range.RangeEnds;
+import io.lockstep.proto.site.SiteRecord;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Makes this site a copy of the source at one revision. This is needed when it can't follow change by change, for
+ * example because the source has compacted history that this site lacks.
+ *
+ * <p>Both sites list their keys without values, in the same order. A key with the same modRevision on both is skipped.
+ * Other keys are fetched, or deleted if the source lacks them. If an operator ordered a copy regardless of this site's
+ * content, equal revisions prove nothing, and all keys are fetched.
+ *
+ * <p>A source may compact its history more often than a copy takes. So a watch collects its changes from the start. When
+ * the copied revision is compacted, the copy stores those changes, which brings the keys that it already has to a newer
+ * revision, and continues at that revision where it was. Only if the watch has failed does it start over.
+ *
+ * <p>The copy runs on its own thread and blocks. An interrupt stops it.
+ */
+final class Copy {
+    private static final Logger LOG = LoggerFactory.getLogger(Copy.class);
+    private static final int PAGE_KEYS = 5_000;
+    private static final int UNDONE_AT_ONCE = 10_000;
+    private static final int MAX_STARTS = 3;
+    /** How often the copy waits for its requests and notes how far it is. A compaction costs at most this much work. */
+    private static final long CHECKPOINT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    private static final Comparator<ByteString> ORDER = ByteString.unsignedLexicographicalComparator();
+
+    private final Link link;
+    private final KeyTransfer transfer;
+    /** This site's revision before the copy. */
+    private final long ownRevision;
+    /** Whether keys here may have come from another store, so that equal revisions mean nothing. */
+    private final boolean fetchesAll;
+
+    /** All keys before this one are stored here as the source has them at the copied revision. */
+    private ByteString copiedUpTo = SourceClient.FIRST_KEY;
+
+    /** Whether the source has a key that this site had before the copy. */
+    private boolean isConfirmed;
+
+    private @Nullable EarlyWatch watch;
+
+    Copy(Link link) {
+        this.link = link;
+        this.transfer = new KeyTransfer(link);
+        this.ownRevision = link.here().revision();
+        this.fetchesAll = link.record().getCopyFirst()
+                && (link.record().getCopiedRevision() > 0 || link.here().keyCount() > 0);
+    }
+
+    /** @throws RuntimeException if the copy fails; {@link FollowException#describe} turns it into a message */
+    void run() throws InterruptedException {
+        int compactions = 0;
+        while (true) {
+            Newest newest = Blocking.on(link.here().verify(link.source()));
+            requireNewer(newest);
+            LOG.info("copying the keys of {} at revision {}", link.source().endpointUrl(), newest.revision());
+            try {
+                LOG.info("copied revision {} of the source", copyFrom(newest.revision()));
+                return;
+            } catch (RuntimeException failed) {
+                Status.Code code = SourceClient.codeOf(failed);
+                if (code == Status.Code.OUT_OF_RANGE) {
+                    LOG.info("the source has compacted revision {} while it was copied", newest.revision());
+                    if (++compactions == MAX_STARTS) {
+                        throw new FollowException("the copy starts over again and again, because the source compacts"
+                                + " its history faster than its changes arrive here: make it keep more history");
+                    }
+                } else if (code != Status.Code.RESOURCE_EXHAUSTED || !transfer.shrink()) {
+                    throw failed;
+                }
+            }
+        }
+    }
+
+    /**
+     * Returns the watch for changes after the copied revision, or null until {@link #run} has succeeded. The caller
+     * closes it.
+     */
+    @Nullable
+    EarlyWatch watch() {
+        return watch;
+    }
+
+    private void requireNewer(Newest newest) {
+        if (newest.revision() == ownRevision && !link.record().getCopyFirst()) {
+            throw new FollowException(""); // there is nothing to copy yet
+        }
+        if (newest.revision() <= link.here().revision()) {
+            throw new FollowException("the source is at revision " + newest.revision() + ", and this site already at "
+                    + link.here().revision() + ": revisions can't go back, so start this site again with empty data"
+                    + " directories");
+        }
+    }
+
+    /** Returns the revision at which the copy has ended. */
+    private long copyFrom(long first) throws InterruptedException {
+        CompletableFuture<Optional<List<Event>>> changes = RevisionChanges.at(first, link.source());
+        EarlyWatch early = EarlyWatch.begin(link.source(), first + 1);
+        try {
+            long revision = first;
+            copiedUpTo = SourceClient.FIRST_KEY;
+            transfer.begin(revision);
+            while (!completeAt(revision, changes, early)) {
+                List<Follow> newer = early.takeRevisions(SourceClient.ANSWER_TIMEOUT);
+                if (newer.isEmpty()) {
+                    throw Status.OUT_OF_RANGE.asRuntimeException();
+                }
+                revision += newer.size();
+                transfer.begin(revision);
+                transfer.apply(newer.stream()
+                        .flatMap(each -> each.getEventsList().stream())
+                        .toList());
+                changes.cancel(false);
+                changes = CompletableFuture.completedFuture(Optional.of(newer.get(newer.size() - 1))
+                        .filter(last -> last.getSerializedSize() <= RevisionChanges.MAX_BYTES)
+                        .map(Follow::getEventsList));
+            }
+            watch = early;
+            return revision;
+        } finally {
+            changes.cancel(false);
+            if (watch == null) {
+                early.close();
+            }
+        }
+    }
+
+    /** Returns false if the copy has to move on to a newer revision first. */
+    private boolean completeAt(long revision, CompletableFuture<Optional<List<Event>>> changes, EarlyWatch early)
+            throws InterruptedException {
+        try {
+            if (!copyRest(revision, early)) {
+                return false;
+            }
+            Optional<List<Event>> events = Blocking.on(changes);
+            requireSameHistory();
+            if (events.isPresent()) {
+                transfer.complete(events.get());
+            } else {
+                transfer.completeLargeRevision();
+            }
+            return true;
+        } catch (RuntimeException failed) {
+            if (SourceClient.codeOf(failed) != Status.Code.OUT_OF_RANGE) {
+                throw failed;
+            }
+            return false;
+        }
+    }
+
+    /** Copies the keys from {@link #copiedUpTo} on. Returns false if it has stopped early to empty the watch's buffer. */
+    private boolean copyRest(long revision, EarlyWatch early) throws InterruptedException {
+        OwnKeys own = new OwnKeys(link.here(), copiedUpTo);
+        RangeEnds ranges = new RangeEnds(copiedUpTo);
+        long checkpointNanos = System.nanoTime();
+        for (boolean isFirstPage = true; !ranges.isComplete(); isFirstPage = false) {
+            RangeResponse page = list(ranges, revision);
+            for (KeyValue key : page.getKvsList()) {
+                compare(key, own);
+                if (System.nanoTime() - checkpointNanos > CHECKPOINT_NANOS) {
+                    checkpoint(key);
+                    checkpointNanos = System.nanoTime();
+                    if (early.isFilling()) {
+                        return false;
+                    }
+                }
+            }
+            if (isFirstPage && page.getKvsCount() > 0) {
+                checkpoint(page.getKvs(page.getKvsCount() - 1)); // so that even a short scan makes progress
+            }
+            ranges.onPage(page, PAGE_KEYS);
+        }
+        deleteUpTo(null, own);
+        transfer.finish();
+        return true;
+    }
+
+    private void checkpoint(KeyValue last) throws InterruptedException {
+        transfer.finish();
+        copiedUpTo = SourceClient.keyAfter(last.getKey());
+    }
+
+    private RangeResponse list(RangeEnds ranges, long revision) throws InterruptedException {
+        RangeRequest page = RangeRequest.newBuilder()
+                .setKey(ranges.from())
+                .setRangeEnd(ranges.end())
+                .setRevision(revision)
+                .setLimit(PAGE_KEYS)
+                .setKeysOnly(true)
+                .build();
+        return Blocking.on(link.source().call(KVGrpc.getRangeMethod(), page, Blocking.TIMEOUT));
+    }
+
+    private void compare(KeyValue theirs, OwnKeys own) throws InterruptedException {
+        deleteUpTo(theirs.getKey(), own);
+        KeyValue ours = own.peek();
+        long revision = 0;
+        long created = 0;
+        if (ours != null && ours.getKey().equals(theirs.getKey())) {
+            revision = ours.getModRevision();
+            created = ours.getCreateRevision();
+            own.remove();
+        }
+        if (theirs.getCreateRevision() <= ownRevision && !link.record().getCopyFirst()) {
+            // With the same history, this site has seen the key's creation, and every change up to its own revision.
+            if (created != theirs.getCreateRevision()
+                    || (theirs.getModRevision() <= ownRevision && revision != theirs.getModRevision())) {
+                throw distrust("the source has a key of revision " + theirs.getCreateRevision()
+                        + " that this site never received");
+            }
+            isConfirmed = true;
+        }
+        if (revision == theirs.getModRevision() && !fetchesAll) {
+            transfer.skip();
+        } else {
+            transfer.fetch(theirs.getKey());
+        }
+    }
+
+    /** Deletes keys here that the source does not have. */
+    private void deleteUpTo(@Nullable ByteString end, OwnKeys own) throws InterruptedException {
+        KeyValue ours = own.peek();
+        while (ours != null && (end == null || ORDER.compare(ours.getKey(), end) < 0)) {
+            transfer.delete(ours.getKey());
+            own.remove();
+            ours = own.peek();
+        }
+    }
+
+    /**
+     * Checks that the source has not been replaced during the copy. Without timelines, only keys can show that it has
+     * this site's history, and a source that came back empty must not empty its standby.
+     */
+    private void requireSameHistory() throws InterruptedException {
+        Blocking.on(link.here().verify(link.source()));
+        boolean isProven = link.timeline() != 0 || link.record().getCopyFirst();
+        if (!isProven && !isConfirmed && link.here().keyCount() > 0) {
+            throw distrust(
+                    "the source has none of this site's keys, and has compacted the history that could tell why");
+        }
+    }
+
+    private FollowException distrust(String why) throws InterruptedException {
+        transfer.abandon();
+        undo();
+        SetSite change = SourceRules.distrust(link.here().site());
+        if (!change.equals(SiteState.NO_CHANGE)) {
+            Blocking.on(link.propose(Command.newBuilder().setSetSite(change)));
+        }
+        return new FollowException(why);
+    }
+
+    private void undo() throws InterruptedException {
+        SiteRecord now = link.record();
+        do {
+            now = link.place(Place.newBuilder().setUndoChanges(UNDONE_AT_ONCE));
+        } while (now.getCopiedRevision() != 0);
+    }
+}

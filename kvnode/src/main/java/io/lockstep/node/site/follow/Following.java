@@ -1,0 +1,269 @@
+package io.lockstep.node.site.follow;
+
+import com.google.protobuf.ByteString;
+import io.grpc.Status;
+import io.lockstep.api.WatchCreateRequest;
+import io.lockstep.api.WatchResponse;
+import io.lockstep.node.error.KvError;
+import io.lockstep.node.error.KvException;
+import io.lockstep.node.site.source.Newest;
+import io.lockstep.node.site.source.SourceClient;
+import io.lockstep.node.site.source.SourceWatch;
+import io.lockstep.proto.log.Command;
+import io.lockstep.proto.log.Follow;
+import io.lockstep.proto.log.SourceLease;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Watches the source for changes after this site's newest revision, and proposes the commands that {@link RevisionFeed}
+ * builds from them.
+ */
+final class Following implements ReplicationAttempt, SourceWatch.Listener {
+    private static final RevisionFeed.Limits LIMITS = new RevisionFeed.Limits(500, 16 << 20, 8 << 20);
+
+    /**
+     * If the source has newer revisions but the watched member sends nothing for this long, this site switches to
+     * another member.
+     */
+    private static final long STUCK_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    private final Link link;
+    private final Executor thread;
+    private final RevisionFeed feed;
+    private final long firstRevision;
+
+    /** The watch that the preceding copy started; null if there was none, or if it can't be continued. */
+    private @Nullable EarlyWatch early;
+
+    private final boolean mayCopy;
+
+    private @Nullable SourceWatch watch;
+    /** The source's newest timeline when its history was checked. */
+    private long sourceTimeline;
+
+    /** False behind a proxy that passes on only etcd's services: its watches name timelines that can't be looked up. */
+    private boolean namesTimelines;
+
+    /** Whether the source has accepted the watch. */
+    private boolean accepted;
+
+    /** Whether the source may send an answer now. */
+    private boolean awaitsAnswer = true;
+
+    private long movedNanos = System.nanoTime();
+    private long movedBytes;
+
+    /**
+     * Completes once all commands so far are proposed. It keeps them in order while each waits for the TTLs of its
+     * leases.
+     */
+    private CompletableFuture<?> order = CompletableFuture.completedFuture(null);
+
+    private @Nullable String failure;
+    private boolean stopped;
+
+    /**
+     * @param thread the thread that owns this object's state
+     * @param early the watch that ran during a copy; this attempt continues and closes it
+     * @param mayCopy whether to end with {@link RevisionFeed.End.TooMany} if too much of an etcd's history is missing
+     */
+    Following(Link link, Executor thread, @Nullable EarlyWatch early, boolean mayCopy) {
+        this.link = link;
+        this.thread = thread;
+        this.early = early;
+        this.mayCopy = mayCopy;
+        this.firstRevision = link.here().revision();
+        this.feed = new RevisionFeed(LIMITS, link.record().getEpoch(), firstRevision);
+        var unused = link.here().verify(link.source()).whenCompleteAsync(this::begin, thread);
+    }
+
+    private void begin(@Nullable Newest newest, @Nullable Throwable failed) {
+        if (stopped) {
+            return;
+        }
+        if (newest == null) {
+            interrupt(FollowException.describe(Objects.requireNonNull(failed)));
+            return;
+        }
+        sourceTimeline = newest.timeline();
+        namesTimelines = !newest.etcd();
+        watch = early == null ? null : early.continueFor(this, firstRevision + 1);
+        if (watch != null) {
+            accepted = true;
+            return;
+        }
+        early = null;
+        if (isTooLong(newest, link.here().keysPerRevision())) {
+            feed.endFor(new RevisionFeed.End.TooMany(newest.revision() - firstRevision));
+            return;
+        }
+        watch = link.source().watch(allFrom(firstRevision + 1), this);
+    }
+
+    private boolean isTooLong(Newest newest, double keysEach) {
+        return mayCopy
+                && newest.etcd()
+                && !new MissingHistory(link.here().revision(), newest.revision(), keysEach).isShort();
+    }
+
+    private void interrupt(String reason) {
+        feed.endFor(new RevisionFeed.End.Interrupted(reason));
+    }
+
+    static WatchCreateRequest allFrom(long revision) {
+        ByteString all = SourceClient.FIRST_KEY;
+        return WatchCreateRequest.newBuilder()
+                .setKey(all)
+                .setRangeEnd(all)
+                .setStartRevision(revision)
+                .setFragment(true)
+                .setWithTimeline(true)
+                .build();
+    }
+
+    @Override
+    public void onAnswer(SourceWatch from, WatchResponse answer) {
+        thread.execute(() -> {
+            if (!stopped) {
+                accepted |= !answer.getCanceled();
+                awaitsAnswer = false;
+                movedNanos = System.nanoTime();
+                if (namesTimelines && answer.getTimeline() != sourceTimeline) {
+                    interrupt(""); // the events may be of another history: the next attempt checks that first
+                }
+                feed.onAnswer(answer);
+                proceed();
+            }
+        });
+    }
+
+    @Override
+    public void onEnd(Status status) {
+        thread.execute(() -> interrupt(FollowException.describe(status.asRuntimeException())));
+    }
+
+    private void proceed() {
+        if (stopped) {
+            return;
+        }
+        feed.takeCommands().forEach(this::propose);
+        if (!awaitsAnswer && watch != null && feed.wantsMore()) {
+            awaitsAnswer = true;
+            if (early == null) {
+                watch.next();
+            } else {
+                early.next();
+            }
+        }
+    }
+
+    private void propose(Follow command) {
+        CompletableFuture<List<SourceLease>> leases = link.leases().ofChanges(command.getEventsList(), link.here());
+        CompletableFuture<CompletableFuture<?>> proposed = order.thenCombine(
+                leases,
+                (before, known) -> link.propose(Command.newBuilder()
+                        .setFollow(
+                                command.toBuilder().setTimeline(link.timeline()).addAllLeases(known))));
+        order = proposed;
+        var unused = proposed.thenCompose(outcome -> outcome)
+                .whenCompleteAsync((result, failed) -> onOutcome(failed), thread);
+    }
+
+    private void onOutcome(@Nullable Throwable failed) {
+        if (failed != null && Link.isTooBusy(failed)) {
+            feed.onRefusal(); // the command is proposed again on a later tick
+            return;
+        }
+        feed.onOutcome(failed == null);
+        if (failed != null && failure == null && !isConsequence(failed)) {
+            failure = FollowException.describe(failed);
+        }
+        proceed();
+    }
+
+    /**
+     * Whether the command failed only because an earlier one was lost, or because another member proposed the same
+     * revision.
+     */
+    private static boolean isConsequence(Throwable failed) {
+        return KvException.causeOf(failed) instanceof KvException known && known.error() == KvError.NOT_NEXT_REVISION;
+    }
+
+    @Override
+    public void onTick(long nowNanos) {
+        feed.proposeAgain();
+        proceed();
+        SourceWatch watched = watch;
+        if (watched == null || feed.end().isPresent()) {
+            return;
+        }
+        SourceClient.Heard heard = link.source().heard();
+        boolean isBehind = heard != null && heard.newest().revision() > feed.last();
+        if (!awaitsAnswer || !isBehind || watched.receivedBytes() != movedBytes) {
+            movedBytes = watched.receivedBytes();
+            movedNanos = nowNanos;
+        } else if (nowNanos - movedNanos > STUCK_NANOS) {
+            if (heard != null && isTooLong(heard.newest(), 0)) {
+                // The etcd may still be reading its history, and a new watch would make it start over.
+                feed.endFor(new RevisionFeed.End.TooMany(heard.newest().revision() - feed.last()));
+            }
+            interrupt("a member of the source sends nothing, although there are newer revisions");
+            watched.leave();
+        }
+    }
+
+    @Override
+    public void stop() {
+        stopped = true;
+        if (early != null) {
+            early.close();
+        }
+        SourceWatch watched = watch;
+        if (watched != null) {
+            if (feed.end().filter(RevisionFeed.End.OutOfOrder.class::isInstance).isPresent()) {
+                watched.leave(); // another member may have the revisions that this one skipped
+            } else {
+                watched.close();
+            }
+        }
+    }
+
+    @Override
+    public boolean isOver() {
+        return stopped || feed.isOver();
+    }
+
+    /** Whether the source is being watched, and this site has made progress or is up to date. */
+    boolean isConnected() {
+        SourceClient.Heard heard = link.source().heard();
+        return watch != null
+                && accepted
+                && feed.end().isEmpty()
+                && (hasMoved() || (heard != null && heard.newest().revision() <= firstRevision));
+    }
+
+    /** Whether this site's revision has advanced since the attempt began. */
+    boolean hasMoved() {
+        return link.here().revision() > firstRevision;
+    }
+
+    /** Returns why the watch can't continue. Empty if it can, or if a command failed: see {@link #failure}. */
+    Optional<RevisionFeed.End> end() {
+        return feed.end();
+    }
+
+    /**
+     * Returns why a command failed. Null if none did, apart from those refused for overload or for not being the next
+     * revision.
+     */
+    @Nullable
+    String failure() {
+        return failure;
+    }
+}

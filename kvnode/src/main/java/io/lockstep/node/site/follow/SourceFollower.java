@@ -1,0 +1,293 @@
+package io.lockstep.node.site.follow;
+
+import io.lockstep.api.CompactionRequest;
+import io.lockstep.node.loops.DaemonThreads;
+import io.lockstep.node.site.follow.RevisionFeed.End;
+import io.lockstep.node.site.source.FollowedSite;
+import io.lockstep.node.site.source.SourceClient;
+import io.lockstep.proto.log.Command;
+import io.lockstep.proto.site.SiteRecord;
+import io.lockstep.proto.site.SiteRecord.Role;
+import io.lockstep.proto.site.SourceLink;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Replicates the source's changes while this node is the leader of a standby. It follows change by change
+ * ({@link Following}), or copies the keys ({@link Copying}) if that is not possible. After any failure it restarts from
+ * this site's newest revision, so no position has to be stored.
+ *
+ * <p>The thread {@code lockstep-site} drives this class, and runs only while the record names a source. A copy has its
+ * own thread.
+ */
+public final class SourceFollower implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(SourceFollower.class);
+    private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long MIN_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long MAX_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long IDLE_SECONDS = 10;
+    /**
+     * Limits the copies made to spare an etcd a long watch. The second copy has less to fetch, so fewer changes pile up
+     * while it runs. A third would gain little.
+     */
+    private static final int MAX_COPIES_IN_ROW = 2;
+
+    private static final long COMPACTION_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    /**
+     * The source counts as disconnected after this long without an answer. Each member calls it every second to bound
+     * its own staleness.
+     */
+    private static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    private final FollowedSite site;
+    private final Standby here;
+    /** The pool's queue is bounded by what may be in flight: one tick, one check, one watch answer, and command outcomes. */
+    private final ThreadPoolExecutor pool = new ThreadPoolExecutor(
+            1,
+            1,
+            IDLE_SECONDS,
+            TimeUnit.SECONDS,
+            new LinkedBlockingQueue<>(),
+            task -> DaemonThreads.newThread(task, "lockstep-site"),
+            new ThreadPoolExecutor.DiscardPolicy());
+
+    private final Executor thread =
+            task -> pool.execute(DaemonThreads.loggingFailure(LOG, "following another site has failed", task));
+
+    /** Whether a tick is queued. Set by the clock thread, cleared by {@code lockstep-site}. */
+    private final AtomicBoolean ticking = new AtomicBoolean();
+
+    /** Only the clock thread uses this field. */
+    private long tickedNanos = System.nanoTime();
+
+    private @Nullable Link link;
+    /** Written by {@code lockstep-site}, read by any thread. */
+    private volatile @Nullable ReplicationAttempt attempt;
+
+    /** The watch that the last copy started, until a {@link Following} takes it over. */
+    private @Nullable EarlyWatch early;
+
+    private boolean copyNext;
+    /** The number of copies completed since this site last made progress change by change. */
+    private int copiesInRow;
+
+    private long pauseNanos = MIN_PAUSE_NANOS;
+    private long pausedUntilNanos = System.nanoTime();
+    private long compactedNanos = System.nanoTime() - COMPACTION_NANOS;
+
+    /** Why replication is stalled; empty if it is not. Written by {@code lockstep-site}, read by any thread. */
+    private volatile String problem = "";
+
+    /** The number of completed copies. Written by {@code lockstep-site}, read by any thread. */
+    private final AtomicLong copies = new AtomicLong();
+
+    public SourceFollower(FollowedSite site, Standby here) {
+        this.site = site;
+        this.here = here;
+        pool.allowCoreThreadTimeOut(true);
+    }
+
+    /** Called by the clock thread on each tick. */
+    public void onTick(long nowNanos) {
+        boolean needed = attempt != null || site.client().isPresent();
+        if (needed && nowNanos - tickedNanos >= TICK_NANOS && ticking.compareAndSet(false, true)) {
+            tickedNanos = nowNanos;
+            thread.execute(() -> {
+                ticking.set(false);
+                tick(nowNanos);
+            });
+        }
+    }
+
+    private void tick(long nowNanos) {
+        Link known = link;
+        ReplicationAttempt current = attempt;
+        SiteRecord record = site.record();
+        boolean follows = here.leads() && record.getRole() == Role.FOLLOWS;
+        if (current != null && known != null) {
+            if (!follows || !known.isCurrent(record)) {
+                current.stop();
+                attempt = current.isOver() ? null : current;
+                return;
+            }
+            current.onTick(nowNanos);
+            if (current.isOver()) {
+                attempt = null;
+                end(current, known, nowNanos);
+            } else if (current instanceof Following following) {
+                follow(following, known, nowNanos);
+            }
+        } else if (!follows) {
+            problem = "";
+            keep(null);
+        } else if (nowNanos - pausedUntilNanos >= 0) {
+            site.client().ifPresent(source -> begin(source, record));
+        }
+    }
+
+    private void follow(Following following, Link known, long nowNanos) {
+        if (following.isConnected()) {
+            problem = "";
+        }
+        if (nowNanos - compactedNanos >= COMPACTION_NANOS) {
+            compactedNanos = nowNanos;
+            compactLike(known);
+        }
+    }
+
+    private void begin(SourceClient source, SiteRecord record) {
+        Link fresh = new Link(here, source, record, new LeaseTtls(source));
+        boolean isSame = link != null && link.isCurrent(record);
+        copyNext &= isSame;
+        problem = isSame ? problem : "";
+        link = fresh;
+        if (copyNext || record.getCopyFirst() || record.getCopiedRevision() != 0) {
+            keep(null);
+            attempt = new Copying(fresh);
+        } else {
+            attempt = new Following(fresh, thread, early, copiesInRow < MAX_COPIES_IN_ROW);
+            early = null;
+        }
+    }
+
+    private void keep(@Nullable EarlyWatch next) {
+        if (early != null) {
+            early.close();
+        }
+        early = next;
+    }
+
+    private void end(ReplicationAttempt ended, Link known, long nowNanos) {
+        ended.stop();
+        if (ended instanceof Copying copying) {
+            copyNext = copying.failure() != null;
+            if (copying.failure() == null) {
+                keep(copying.watch());
+                copiesInRow++;
+                copies.incrementAndGet();
+                problem = "";
+            }
+            pause(copying.failure(), copying.failure() == null, nowNanos);
+        } else if (ended instanceof Following following) {
+            copiesInRow = following.hasMoved() ? 0 : copiesInRow;
+            boolean onlyWaits = following.end().equals(Optional.of(new End.Interrupted("")));
+            pause(following.failure(), following.hasMoved() || onlyWaits, nowNanos);
+            following.end().ifPresent(why -> end(why, known));
+        }
+    }
+
+    private void end(End why, Link known) {
+        if (why instanceof End.TooMany many) {
+            LOG.info("{} revisions of the source are missing here: its keys are copied", many.revisions());
+            copyNext = true;
+        } else if (why instanceof End.TooFarBehind behind) {
+            LOG.info(
+                    "the source has compacted its history up to revision {}: its keys are copied",
+                    behind.compactRevision());
+            copyNext = true;
+        } else if (why instanceof End.TooLarge large) {
+            LOG.info("revision {} is too large for one command: the source's keys are copied", large.revision());
+            copyNext = true;
+        } else if (why instanceof End.OutOfOrder gap && wasSkipped(gap.expected(), known.record())) {
+            LOG.info("the source has skipped revision {}: its keys are copied", gap.expected());
+            copyNext = true;
+        } else if (why instanceof End.OutOfOrder gap) {
+            // A gap can also mean that the source compacted its history while the watch was reading it.
+            var unused = CompactRevision.of(known.source(), gap.expected() - 1)
+                    .thenAcceptAsync(
+                            compacted -> {
+                                if (compacted >= gap.expected()) {
+                                    copyNext = true;
+                                } else {
+                                    stand("the source has sent revision " + gap.found() + " instead of "
+                                            + gap.expected()
+                                            + ": its watch loses changes; update it, or follow it again with"
+                                            + " --force to copy its keys");
+                                }
+                            },
+                            thread);
+        } else if (why instanceof End.Interrupted interrupted) {
+            stand(interrupted.reason());
+        }
+    }
+
+    private static boolean wasSkipped(long revision, SiteRecord record) {
+        return record.getTimelinesList().stream()
+                .anyMatch(
+                        timeline -> timeline.getParentRevision() < revision && revision < timeline.getFirstRevision());
+    }
+
+    /** Checks the source's history once more, and notes what has changed there. Any thread may call. */
+    public CompletableFuture<?> verify(SourceClient source) {
+        return CompletableFuture.supplyAsync(() -> here.verify(source), pool)
+                .thenCompose(Function.identity())
+                .handle((newest, refused) -> null);
+    }
+
+    private void pause(@Nullable String failure, boolean hasMoved, long nowNanos) {
+        if (failure != null) {
+            stand(failure);
+        }
+        pauseNanos = hasMoved ? MIN_PAUSE_NANOS : Math.min(2 * pauseNanos, MAX_PAUSE_NANOS);
+        pausedUntilNanos = nowNanos + pauseNanos;
+    }
+
+    /** Records why replication is stalled, and logs the reason if it has changed. */
+    private void stand(String why) {
+        if (!why.equals(problem) && !why.isEmpty()) {
+            LOG.warn("the other site can't be followed: {}", why);
+        }
+        problem = why;
+    }
+
+    /** Compacts up to the source's compact revision, so that both sites keep the same history. */
+    private void compactLike(Link known) {
+        long before = here.compactRevision();
+        var unused = CompactRevision.of(known.source(), before).thenAccept(revision -> {
+            if (revision > before && revision <= here.revision()) {
+                var unusedToo = known.propose(Command.newBuilder()
+                        .setCompaction(CompactionRequest.newBuilder().setRevision(revision)));
+            }
+        });
+    }
+
+    /** Returns this member's view of the link to the source. Any thread may call it. */
+    public SourceLink status() {
+        SourceLink.Builder status = SourceLink.newBuilder()
+                .setFollows(attempt != null)
+                .setProblem(site.record().getRole() == Role.FOLLOWS ? problem : "")
+                .setCopies(copies.get())
+                .setReceivedBytes(site.receivedBytes());
+        site.client().map(SourceClient::heard).ifPresent(heard -> {
+            long silentNanos = System.nanoTime() - heard.nanos();
+            status.setNewestRevision(heard.newest().revision())
+                    .setEtcd(heard.newest().etcd())
+                    .setHeardMillisAgo(TimeUnit.NANOSECONDS.toMillis(silentNanos))
+                    .setConnected(silentNanos < SILENCE_NANOS);
+        });
+        return status.build();
+    }
+
+    @Override
+    public void close() {
+        pool.shutdownNow();
+        ReplicationAttempt last = attempt;
+        if (last != null) {
+            last.stop();
+        }
+        if (last instanceof Copying copying) {
+            copying.join();
+        }
+    }
+}

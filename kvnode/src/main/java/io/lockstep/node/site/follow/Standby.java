@@ -1,0 +1,55 @@
+package io.lockstep.node.site.follow;
+
+import com.google.protobuf.ByteString;
+import io.lockstep.api.mvcc.KeyValue;
+import io.lockstep.node.apply.CommandResult;
+import io.lockstep.node.site.source.Newest;
+import io.lockstep.node.site.source.SourceClient;
+import io.lockstep.proto.log.Command;
+import io.lockstep.proto.site.SiteRecord;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** What {@link SourceFollower} needs from its node. Any thread may call these methods. */
+public interface Standby {
+    /** Whether this member leads its cluster. Only the leader replicates the source's changes. */
+    boolean leads();
+
+    /** The newest revision here. */
+    long revision();
+
+    /** Up to which revision history is compacted here. */
+    long compactRevision();
+
+    /**
+     * Returns the average number of keys that recent revisions changed, or 0 if too little history is kept to tell.
+     * Reads the disk.
+     */
+    double keysPerRevision();
+
+    /** Returns this site's record as of the newest view. */
+    SiteRecord site();
+
+    /** Proposes a command: see {@link io.lockstep.node.propose.Proposer#propose}. */
+    CompletableFuture<CommandResult> propose(Command.Builder command, long deadlineNanos);
+
+    /** Whether this site has the lease with another TTL. */
+    boolean hasOtherTtl(long id, long ttlSeconds);
+
+    /** Whether commands of level 3 may be proposed. Until then, the members must be able to go back to an older release. */
+    boolean hasFinishedUpgrade();
+
+    /** Checks that the source has this site's history: see {@code HistoryCheck.verify}. */
+    CompletableFuture<Newest> verify(SourceClient source);
+
+    /** How many keys readers see. */
+    long keyCount();
+
+    /**
+     * Lists keys in order, without their values. Includes the keys of an incomplete copy, which readers don't see yet.
+     * Reads the disk.
+     *
+     * @param from the key to start at, inclusive
+     */
+    List<KeyValue> keys(ByteString from, int limit);
+}

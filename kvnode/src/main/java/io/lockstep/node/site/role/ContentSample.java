@@ -1,0 +1,84 @@
+package io.lockstep.node.site.role;
+
+import io.lockstep.api.KVGrpc;
+import io.lockstep.api.RangeRequest;
+import io.lockstep.api.mvcc.KeyValue;
+import io.lockstep.node.error.KvError;
+import io.lockstep.node.error.KvException;
+import io.lockstep.node.mvcc.ChangeChunk;
+import io.lockstep.node.mvcc.EveryChange;
+import io.lockstep.node.mvcc.ReadView;
+import io.lockstep.node.site.rules.SourceRules.Content;
+import io.lockstep.node.site.source.CallFailure;
+import io.lockstep.node.site.source.SourceClient;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BinaryOperator;
+import java.util.stream.Stream;
+
+/**
+ * A few keys of this site at its newest revision: some that the revision changed, and the first ones in order. A source
+ * with the same history has them alike at that revision. This tells stores apart that have no timelines, and notices a
+ * source whose disks were rolled back together with its timelines.
+ */
+final class ContentSample {
+    private static final int CHANGED_KEYS = 4;
+    private static final int FIRST_KEYS = 8;
+    private static final ChangeChunk.Limit CHANGES = new ChangeChunk.Limit(CHANGED_KEYS, 2 << 20, 2 << 20);
+
+    /** A read, and what this site answers to it. */
+    private record Probe(RangeRequest.Builder read, List<KeyValue> expected) {}
+
+    private final long revision;
+    private final List<Probe> probes = new ArrayList<>();
+
+    /** Reads the disk. */
+    ContentSample(ReadView view) {
+        revision = view.revision();
+        List<KeyValue> first = new ArrayList<>(
+                view.range(firstKeys(FIRST_KEYS).build()).toResponse().getKvsList());
+        RangeRequest.Builder read = firstKeys(FIRST_KEYS + 1);
+        if (first.size() == FIRST_KEYS) {
+            // An etcd counts all keys of a range, whatever the limit.
+            read.setRangeEnd(SourceClient.keyAfter(first.get(FIRST_KEYS - 1).getKey()));
+        }
+        probes.add(new Probe(read, first));
+        if (revision > view.compactRevision()) {
+            view.changes(revision, CHANGES, new EveryChange()).changes().stream()
+                    .limit(CHANGED_KEYS)
+                    .forEach(change -> probes.add(new Probe(
+                            RangeRequest.newBuilder().setKey(change.key()),
+                            Stream.ofNullable(change.put()).toList())));
+        }
+    }
+
+    static RangeRequest.Builder firstKeys(int limit) {
+        return RangeRequest.newBuilder()
+                .setKey(SourceClient.FIRST_KEY)
+                .setRangeEnd(SourceClient.FIRST_KEY)
+                .setKeysOnly(true)
+                .setLimit(limit);
+    }
+
+    /** @return fails if the source does not answer */
+    CompletableFuture<Content> compareWith(SourceClient source) {
+        CompletableFuture<Content> all = CompletableFuture.completedFuture(Content.NOT_COMPARED);
+        for (Probe probe : probes) {
+            all = all.thenCombine(compare(probe, source), BinaryOperator.maxBy(Comparator.<Content>naturalOrder()));
+        }
+        return all;
+    }
+
+    private CompletableFuture<Content> compare(Probe probe, SourceClient source) {
+        // A source that has yielded answers no linearizable read, and a past revision needs none.
+        RangeRequest read =
+                probe.read().setRevision(revision).setSerializable(true).build();
+        return source.call(KVGrpc.getRangeMethod(), read, SourceClient.ANSWER_TIMEOUT)
+                .thenApply(answer -> answer.getKvsList().equals(probe.expected()) ? Content.SAME : Content.DIFFERENT)
+                .exceptionallyCompose(failure -> CallFailure.reason(failure).equals(KvError.COMPACTED.text())
+                        ? CompletableFuture.completedFuture(Content.NOT_COMPARED)
+                        : CompletableFuture.failedFuture(KvException.causeOf(failure)));
+    }
+}

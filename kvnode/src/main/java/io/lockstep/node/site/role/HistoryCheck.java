@@ -1,0 +1,101 @@
+package io.lockstep.node.site.role;
+
+import io.lockstep.node.mvcc.ReadView;
+import io.lockstep.node.site.follow.FollowException;
+import io.lockstep.node.site.rules.SiteAnswer;
+import io.lockstep.node.site.rules.SiteState;
+import io.lockstep.node.site.rules.SourceRules;
+import io.lockstep.node.site.rules.SourceRules.Step;
+import io.lockstep.node.site.source.FollowedSite;
+import io.lockstep.node.site.source.Introduction;
+import io.lockstep.node.site.source.Newest;
+import io.lockstep.node.site.source.SiteQuery;
+import io.lockstep.node.site.source.SourceClient;
+import io.lockstep.proto.timeline.Timelines;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Checks that the store at the source's address has this site's history, before any change is taken from it. This is
+ * the shell around {@link SourceRules}.
+ *
+ * <p>It also registers this site there. So a standby that has data to be promoted with is known to its source, unless the source
+ * has refused that or did not answer.
+ */
+public final class HistoryCheck {
+    private static final long UNDO_NANOS = TimeUnit.MINUTES.toNanos(10);
+
+    private final ThisSite self;
+    private final Introduction introduction;
+
+    public HistoryCheck(ThisSite self, FollowedSite others) {
+        this.self = self;
+        this.introduction = others.introduction();
+    }
+
+    /**
+     * Reads the disk on the calling thread, and then asks the source.
+     *
+     * @return the source's newest revision and timeline. Fails with {@link FollowException} if nothing may be taken
+     */
+    public CompletableFuture<Newest> verify(SourceClient client) {
+        SiteState here;
+        ContentSample sample;
+        try (ReadView view = self.views().get()) {
+            here = self.stateIn(view);
+            sample = new ContentSample(view);
+        }
+        return SiteQuery.look(client, here.record().getSource().getEndpointsList(), SourceClient.ANSWER_TIMEOUT)
+                .thenCompose(look -> {
+                    SiteState source = look.site();
+                    if (source == null) {
+                        throw new FollowException(look.failure());
+                    }
+                    Step step = SourceRules.check(here, source, look.serves());
+                    boolean hasContent =
+                            here.revision() > Timelines.EMPTY && !here.record().getCopyFirst();
+                    CompletableFuture<Newest> checked = step instanceof Step.Proceed && hasContent
+                            ? sample.compareWith(client)
+                                    .thenCompose(found -> take(withContent(here, look, found), here, source))
+                            : take(step, here, source);
+                    return Introduction.isPossibleAt(source)
+                            ? checked.thenCompose(newest -> introduction
+                                    .introduce(here.site(), client, source.record())
+                                    .thenApply(registered -> newest))
+                            : checked;
+                });
+    }
+
+    private static Step withContent(SiteState here, SiteAnswer look, SourceRules.Content found) {
+        return SourceRules.check(here, Objects.requireNonNull(look.site()), look.serves(), found);
+    }
+
+    private CompletableFuture<Newest> take(Step step, SiteState here, SiteState source) {
+        if (step instanceof Step.Refuse refused) {
+            return self.propose(refused.change()).thenCompose(done -> fail(refused.why()));
+        }
+        if (step instanceof Step.UndoCopy) {
+            return self.undoCopy(here.record(), System.nanoTime() + UNDO_NANOS).thenCompose(done -> fail(""));
+        }
+        if (!(step instanceof Step.Proceed proceed)) {
+            return fail("");
+        }
+        if (!proceed.change().equals(SiteState.NO_CHANGE)) {
+            // The next attempt starts from the new record. If the change is rejected, the record has changed too.
+            return self.propose(proceed.change())
+                    .handle((done, rejected) -> null)
+                    .thenCompose(done -> fail(""));
+        }
+        return CompletableFuture.completedFuture(new Newest(
+                source.revision(),
+                source.clusterId(),
+                source.epoch(),
+                source.software() == SiteState.Software.ETCD,
+                Timelines.newestId(source.timelines())));
+    }
+
+    private static CompletableFuture<Newest> fail(String why) {
+        return CompletableFuture.failedFuture(new FollowException(why));
+    }
+}

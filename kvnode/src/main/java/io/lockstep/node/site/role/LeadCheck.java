@@ -1,0 +1,187 @@
+package io.lockstep.node.site.role;
+
+import io.lockstep.node.apply.SiteRecords;
+import io.lockstep.node.error.KvError;
+import io.lockstep.node.error.KvException;
+import io.lockstep.node.error.SiteRefusal;
+import io.lockstep.node.site.rules.Advice;
+import io.lockstep.node.site.rules.Fence;
+import io.lockstep.node.site.rules.OtherSite;
+import io.lockstep.node.site.source.FollowedSite;
+import io.lockstep.proto.site.Site;
+import io.lockstep.proto.site.SiteRecord;
+import io.lockstep.proto.site.SiteRecord.Role;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongFunction;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps this site from serving after another one has taken over. While the site leads, each member asks the sites that
+ * the record names ({@link PeerSite}): before its first write or linearizable read, and then once a second.
+ *
+ * <p>While none of them is reachable, the site continues to serve, unless a {@link Fence} is set.
+ */
+public final class LeadCheck implements AutoCloseable {
+    private static final long EVERY_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private final ThisSite self;
+    private final FollowedSite others;
+    private final LongFunction<? extends CompletableFuture<?>> catchUp;
+    private final Fence fence;
+
+    /** This field and the next two are guarded by this: the clock thread and clients' calls both start polls. */
+    private final Map<Site, PeerSite> peers = new HashMap<>();
+
+    private long askedNanos = System.nanoTime();
+    private boolean closed;
+
+    /** Whether the first check is done. Set by the thread that completes it, read by the threads of all calls. */
+    private volatile boolean checked;
+
+    /**
+     * @param catchUp takes a deadline, and completes once this member has applied everything committed before the call;
+     *     fails without a leader. Only then is the member's record current
+     */
+    public LeadCheck(ThisSite self, FollowedSite others, LongFunction<? extends CompletableFuture<?>> catchUp) {
+        this.self = self;
+        this.others = others;
+        this.catchUp = catchUp;
+        this.fence = new Fence(self.setup().lease().toMillis());
+    }
+
+    /**
+     * Runs the work. Until this member has asked the other sites once, the work waits for it to catch up with the log,
+     * and then up to 2 s for their answers.
+     */
+    public <T> CompletableFuture<T> afterFirstCheck(long deadlineNanos, Supplier<CompletableFuture<T>> work) {
+        return checked
+                ? work.get()
+                : catchUp.apply(deadlineNanos)
+                        .thenCompose(there -> firstCheck())
+                        .thenCompose(done -> work.get());
+    }
+
+    private CompletableFuture<?> firstCheck() {
+        return checked ? CompletableFuture.completedFuture(null) : askAll().thenRun(() -> checked = true);
+    }
+
+    /** Runs a change of keys or leases. Behind a fence it needs the standbys' confirmations before and after. */
+    public <T> CompletableFuture<T> write(long deadlineNanos, Supplier<CompletableFuture<T>> write) {
+        if (!fence.isOn()) {
+            return afterFirstCheck(deadlineNanos, write);
+        }
+        return afterFirstCheck(
+                deadlineNanos,
+                () -> confirmed().thenCompose(done -> {
+                    SiteRecord before = others.record();
+                    return write.get().thenApply(result -> {
+                        long nowNanos = System.nanoTime();
+                        if (fence.unconfirmed(before, nowNanos) != null
+                                || fence.unconfirmed(others.record(), nowNanos) != null) {
+                            throw new KvException.Unknown(KvError.TIMEOUT);
+                        }
+                        return result;
+                    });
+                }));
+    }
+
+    /** Holds back a linearizable read, whose gate has to open first. */
+    public CompletableFuture<?> read(CompletableFuture<?> gate) {
+        if (checked && !fence.isOn()) {
+            return gate;
+        }
+        return gate.thenCompose(open -> firstCheck())
+                .thenCompose(done -> confirmed())
+                .thenRun(() -> {
+                    SiteRecord record = others.record();
+                    if (record.getRole() == Role.SUPERSEDED) {
+                        SiteRefusal.requireLeading(record);
+                    }
+                });
+    }
+
+    private CompletableFuture<?> confirmed() {
+        if (unconfirmed() == null) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return askAll().thenRun(() -> {
+            Site standby = unconfirmed();
+            if (standby != null) {
+                throw new KvException.Failed(KvError.SITE_UNCONFIRMED, OtherSite.name(standby));
+            }
+        });
+    }
+
+    private @Nullable Site unconfirmed() {
+        return fence.unconfirmed(others.record(), System.nanoTime());
+    }
+
+    /** Called by the clock thread on each tick. */
+    public synchronized void onTick(long nowNanos) {
+        if (nowNanos - askedNanos >= EVERY_NANOS) {
+            askedNanos = nowNanos;
+            var unused = askAll();
+        }
+    }
+
+    private synchronized CompletableFuture<Void> askAll() {
+        SiteRecord record = others.record();
+        List<Site> named = record.getRole() == Role.LEADS && !closed ? SiteRecords.sitesKnownTo(record) : List.of();
+        for (Site gone : List.copyOf(peers.keySet())) {
+            if (!named.contains(gone)) {
+                Objects.requireNonNull(peers.remove(gone)).close();
+            }
+        }
+        long nowNanos = System.nanoTime();
+        return CompletableFuture.allOf(named.stream()
+                .filter(site -> site.getEndpointsCount() > 0)
+                .map(site -> peers.computeIfAbsent(site, this::connect).ask(nowNanos))
+                .toArray(CompletableFuture[]::new));
+    }
+
+    private PeerSite connect(Site site) {
+        return new PeerSite(self, fence, site, others.clientOf(site.getEndpointsList()));
+    }
+
+    private synchronized List<PeerSite.Seen> seen() {
+        return others.record().getRole() == Role.LEADS
+                ? peers.values().stream().map(PeerSite::seen).toList()
+                : List.of();
+    }
+
+    /** Whether this site leads, and knows of another one that accepts writes too. */
+    public boolean hasRival() {
+        return seen().stream().anyMatch(PeerSite.Seen::leadsToo);
+    }
+
+    /** Whether the fence keeps this site from serving. */
+    public boolean isFenced() {
+        return unconfirmed() != null;
+    }
+
+    /** Returns a line for the operator of a leading site, or an empty string if all is well. */
+    public String problem() {
+        Site standby = unconfirmed();
+        if (standby != null) {
+            return Advice.ofFence(self.state(), standby);
+        }
+        return seen().stream()
+                .filter(seen -> !seen.problem().isEmpty())
+                .max(Comparator.comparing(PeerSite.Seen::leadsToo))
+                .map(PeerSite.Seen::problem)
+                .orElse("");
+    }
+
+    @Override
+    public synchronized void close() {
+        closed = true;
+        var unused = askAll();
+    }
+}

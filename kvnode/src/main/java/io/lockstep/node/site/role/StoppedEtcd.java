@@ -1,0 +1,85 @@
+package io.lockstep.node.site.role;
+
+import io.lockstep.node.error.KvError;
+import io.lockstep.node.error.KvException;
+import io.lockstep.node.mvcc.ChangeChunk;
+import io.lockstep.node.mvcc.EveryChange;
+import io.lockstep.node.mvcc.KeyChange;
+import io.lockstep.node.mvcc.ReadView;
+import io.lockstep.node.site.rules.OtherSite;
+import io.lockstep.node.site.rules.SiteState;
+import io.lockstep.node.site.source.Newest;
+import io.lockstep.node.site.source.SourceClient;
+import io.lockstep.proto.site.Site;
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/**
+ * Finds out whether the writers of a plain etcd have stopped. An etcd can't yield, so its revision must stay the same
+ * for 5 s instead.
+ */
+final class StoppedEtcd {
+    private static final Duration ANSWER = Duration.ofSeconds(1);
+    private static final long PAUSE_MILLIS = 200;
+    /** The error message names this many keys, which is enough to recognise a writer. */
+    private static final int NAMED_KEYS = 3;
+
+    private static final ChangeChunk.Limit NEWEST_CHANGES = new ChangeChunk.Limit(100, 1 << 20, 1 << 20);
+
+    private final ThisSite self;
+    private final EtcdLeases leases = new EtcdLeases();
+
+    private final Standstill standstill = new Standstill();
+
+    StoppedEtcd(ThisSite self) {
+        this.self = self;
+    }
+
+    /** @return fails with {@link KvException.Failed} once the time is up */
+    CompletableFuture<TakeOver.Yielded> stopped(SourceClient etcd, long deadlineNanos) {
+        long askedNanos = System.nanoTime();
+        return etcd.newest(ANSWER)
+                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(TakeOver.unreachable(failure)))
+                .thenCompose(newest -> {
+                    long now = System.nanoTime();
+                    if (standstill.isOver(newest.revision(), askedNanos, now)) {
+                        return leases.of(etcd, self)
+                                .exceptionallyCompose(
+                                        failure -> CompletableFuture.failedFuture(TakeOver.unreachable(failure)))
+                                .thenApply(found -> new TakeOver.Yielded(stateOf(newest), found));
+                    }
+                    if (deadlineNanos - now < TimeUnit.MILLISECONDS.toNanos(PAUSE_MILLIS)) {
+                        return CompletableFuture.failedFuture(new KvException.Failed(
+                                KvError.SITE_NOT_READY,
+                                "etcd has to be without writes for 5 s, and its newest revision " + newest.revision()
+                                        + " is only " + standstill.millis(now) + " ms old" + writers()));
+                    }
+                    return CompletableFuture.supplyAsync(() -> stopped(etcd, deadlineNanos), self.after(PAUSE_MILLIS))
+                            .thenCompose(Function.identity());
+                });
+    }
+
+    private static SiteState stateOf(Newest etcd) {
+        return OtherSite.etcd(Site.newBuilder().setClusterId(etcd.clusterId()).build(), etcd.revision());
+    }
+
+    /** Names the most recently written keys, as a hint to which client is still writing. */
+    private String writers() {
+        Set<String> keys = new LinkedHashSet<>();
+        try (ReadView view = self.views().get()) {
+            long from = Math.max(view.compactRevision() + 1, view.revision() - NAMED_KEYS + 1);
+            for (KeyChange change :
+                    view.changes(from, NEWEST_CHANGES, new EveryChange()).changes()) {
+                keys.add(change.key().toStringUtf8());
+            }
+        }
+        return keys.isEmpty()
+                ? ""
+                : keys.stream().limit(NAMED_KEYS).collect(Collectors.joining("\", \"", "; written last: \"", "\""));
+    }
+}

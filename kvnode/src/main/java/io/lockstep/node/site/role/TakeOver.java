@@ -1,0 +1,160 @@
+package io.lockstep.node.site.role;
+
+import io.grpc.Status;
+import io.lockstep.node.error.KvError;
+import io.lockstep.node.error.KvException;
+import io.lockstep.node.site.rules.AdvisedCommands;
+import io.lockstep.node.site.rules.OtherSite;
+import io.lockstep.node.site.rules.SiteState;
+import io.lockstep.node.site.rules.SiteState.Software;
+import io.lockstep.node.site.rules.SwitchRules;
+import io.lockstep.node.site.source.CallFailure;
+import io.lockstep.node.site.source.FollowedSite;
+import io.lockstep.node.site.source.SourceClient;
+import io.lockstep.proto.log.SetSite;
+import io.lockstep.proto.log.SourceLease;
+import io.lockstep.proto.site.Site;
+import io.lockstep.proto.site.SiteFitness;
+import io.lockstep.proto.site.SiteLeasesRequest;
+import io.lockstep.proto.site.SiteLeasesResponse;
+import io.lockstep.proto.site.SiteRecord.Role;
+import io.lockstep.proto.site.SitesGrpc;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/**
+ * Prepares the second half of a planned switch: see {@link SwitchRules}. Any member can do that, and several may do so
+ * at once: the first command wins, and the others are rejected.
+ */
+public final class TakeOver {
+    private static final Duration ANSWER = Duration.ofSeconds(3);
+
+    private final ThisSite self;
+    private final FollowedSite others;
+    private final StoppedEtcd etcd;
+
+    public TakeOver(ThisSite self, FollowedSite others) {
+        this.self = self;
+        this.others = others;
+        this.etcd = new StoppedEtcd(self);
+    }
+
+    /**
+     * The final state of a source that has stopped writing.
+     *
+     * @param leases the source's leases that have no keys
+     */
+    record Yielded(SiteState source, List<SourceLease> leases) {}
+
+    /**
+     * Waits until this site has all of the source's changes.
+     *
+     * @return the change to propose; fails with {@link KvException.Rejected} SITE_REFUSED if the source has not yielded
+     *     to this site, or with {@link KvException.Failed} if the source is unreachable or the deadline passes
+     */
+    public CompletableFuture<SetSite> prepare(long deadlineNanos) {
+        SiteState here = self.state();
+        if (here.leads()) {
+            return CompletableFuture.completedFuture(SiteState.NO_CHANGE);
+        }
+        if (here.record().getRole() == Role.SUPERSEDED) {
+            Site leader = here.record().getSource();
+            return OtherSite.refused(OtherSite.name(leader) + " has taken over from this site: make it a standby first,"
+                    + " with " + AdvisedCommands.follow(here.site(), leader, true));
+        }
+        return others.client()
+                .map(source -> ask(source, here, deadlineNanos))
+                .orElseGet(() -> CompletableFuture.failedFuture(new KvException.Failed(KvError.SOURCE_UNREACHABLE)));
+    }
+
+    private CompletableFuture<SetSite> ask(SourceClient source, SiteState here, long deadlineNanos) {
+        return source.call(SitesGrpc.getLeasesMethod(), SiteLeasesRequest.getDefaultInstance(), ANSWER)
+                .handle((answer, failure) -> {
+                    if (failure == null) {
+                        return decide(source, here, yielded(answer, here), deadlineNanos);
+                    }
+                    if (!isSame(self.state(), here)) {
+                        return prepare(deadlineNanos); // another call was faster, and the client is closed
+                    }
+                    return SourceClient.codeOf(failure) == Status.Code.UNIMPLEMENTED
+                            ? fromEtcd(source, here, deadlineNanos)
+                            : CompletableFuture.<SetSite>failedFuture(unreachable(failure));
+                })
+                .thenCompose(Function.identity());
+    }
+
+    private CompletableFuture<SetSite> fromEtcd(SourceClient source, SiteState here, long deadlineNanos) {
+        return etcd.stopped(source, deadlineNanos)
+                .thenCompose(last -> here.follows(last.source())
+                        ? complete(last, here, deadlineNanos)
+                        : OtherSite.refused("the etcd that answers is not the one whose changes this site has"));
+    }
+
+    static KvException unreachable(Throwable failure) {
+        return new KvException.Failed(KvError.SOURCE_UNREACHABLE, CallFailure.reason(failure));
+    }
+
+    private static Yielded yielded(SiteLeasesResponse answer, SiteState here) {
+        Site site = here.record().getSource().toBuilder()
+                .setClusterId(answer.getHeader().getClusterId())
+                .build();
+        return new Yielded(
+                new SiteState(
+                        site,
+                        answer.getHeader().getRevision(),
+                        answer.getRecord(),
+                        SiteFitness.getDefaultInstance(),
+                        Software.OLD),
+                answer.getLeasesList().stream()
+                        .map(lease -> SourceLease.newBuilder()
+                                .setId(lease.getId())
+                                .setTtl(lease.getTtl())
+                                .build())
+                        .toList());
+    }
+
+    private CompletableFuture<SetSite> decide(SourceClient client, SiteState here, Yielded last, long deadlineNanos) {
+        SiteState source = last.source();
+        if (source.hasYieldedTo(here)) {
+            // The source's users are final too. If they can't be fetched, those of a second ago are better than no
+            // leader.
+            CompletableFuture<?> users = source.record().getDeclined()
+                    ? CompletableFuture.completedFuture(null)
+                    : SourceUsers.copy(self, client);
+            return users.thenCompose(copied -> complete(last, here, deadlineNanos));
+        }
+        if (!source.leads() && !source.follows(here)) {
+            return OtherSite.refused("the site that this one follows does not lead: " + OtherSite.whoLeads(source));
+        }
+        if (here.hasYieldedTo(source)) {
+            return OtherSite.refused("this site has yielded to " + source.name() + ", or has taken the switch back");
+        }
+        // The member that answered may lag behind, so a linearizable call checks whether the source still leads.
+        return client.newest(ANSWER)
+                .handle((newest, notLeading) -> newest != null
+                        ? OtherSite.<SetSite>refused("the site that this one follows still takes writes: have it"
+                                + " yield first, as \"kv site switch\" does")
+                        : self.later(deadlineNanos, "the source is just changing", () -> prepare(deadlineNanos)))
+                .thenCompose(Function.identity());
+    }
+
+    private static boolean isSame(SiteState now, SiteState before) {
+        return now.record().getRole() == before.record().getRole() && now.epoch() == before.epoch();
+    }
+
+    /** Waits for the source's last revision to be applied here, then returns the change that makes this site lead. */
+    private CompletableFuture<SetSite> complete(Yielded last, SiteState before, long deadlineNanos) {
+        SiteState here = self.state();
+        if (!isSame(here, before)) {
+            return prepare(deadlineNanos);
+        }
+        return SwitchRules.takeOver(here, last.source(), last.leases(), ThisSite.freshTimeline())
+                .map(CompletableFuture::completedFuture)
+                .orElseGet(() -> self.later(
+                        deadlineNanos,
+                        (last.source().revision() - here.revision()) + " revisions of the source are not here yet",
+                        () -> complete(last, before, deadlineNanos)));
+    }
+}

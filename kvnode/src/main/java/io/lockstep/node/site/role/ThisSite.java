@@ -1,0 +1,157 @@
+package io.lockstep.node.site.role;
+
+import io.lockstep.node.apply.ClusterLevel;
+import io.lockstep.node.apply.CommandResult;
+import io.lockstep.node.apply.FeatureLevel;
+import io.lockstep.node.apply.MemberRules;
+import io.lockstep.node.error.KvError;
+import io.lockstep.node.error.KvException;
+import io.lockstep.node.mvcc.ReadView;
+import io.lockstep.node.site.rules.OtherSite;
+import io.lockstep.node.site.rules.SiteState;
+import io.lockstep.node.site.rules.SiteState.Software;
+import io.lockstep.proto.log.Command;
+import io.lockstep.proto.log.MemberRecord;
+import io.lockstep.proto.log.Place;
+import io.lockstep.proto.log.SetSite;
+import io.lockstep.proto.site.Site;
+import io.lockstep.proto.site.SiteFitness;
+import io.lockstep.proto.site.SiteRecord;
+import io.lockstep.proto.site.Timeline;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * Gives the classes that decide this site's role access to its state and log. Any thread may use it.
+ *
+ * @param views supplies the newest view, which the caller closes
+ * @param timers supplies executors for delayed tasks, which must not block
+ */
+public record ThisSite(
+        ThisSite.Setup setup, Supplier<ReadView> views, Proposing log, Supplier<ScheduledExecutorService> timers) {
+    /** A copy is undone in steps of this many changes, so that other commands can run in between. */
+    private static final int UNDONE_AT_ONCE = 10_000;
+
+    private static final long PROPOSAL_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final SecureRandom RANDOM = new SecureRandom();
+
+    /**
+     * @param lease the setting {@code site-lease}; zero if it is off
+     * @param bootstrapRevision the revision with which this member bootstrapped its cluster; 0 if it has joined, or if
+     *     an older release did that
+     */
+    public record Setup(long clusterId, Duration lease, long bootstrapRevision, Supplier<ClusterLevel> level) {}
+
+    /** Proposes a command. The future completes once this node has applied it. */
+    @FunctionalInterface
+    public interface Proposing {
+        CompletableFuture<CommandResult> propose(Command.Builder command, long deadlineNanos);
+    }
+
+    SiteState state() {
+        try (ReadView view = views.get()) {
+            return stateIn(view);
+        }
+    }
+
+    SiteState stateIn(ReadView view) {
+        Site site = Site.newBuilder()
+                .setClusterId(setup.clusterId())
+                .addAllEndpoints(MemberRules.staying(view.members())
+                        .map(MemberRecord::getClientUrlsList)
+                        .flatMap(List::stream)
+                        .toList())
+                .build();
+        SiteFitness fitness = SiteFitness.newBuilder()
+                .setAuthEnabled(view.permissions().enabled())
+                .setAlarm(
+                        view.alarms().isEmpty()
+                                ? ""
+                                : view.alarms().get(0).getAlarm().name())
+                .setLeaseMillis(setup.lease().toMillis())
+                .build();
+        return new SiteState(site, view.revision(), view.site(), fitness, software());
+    }
+
+    Software software() {
+        ClusterLevel level = setup.level().get();
+        if (!level.allows(FeatureLevel.TIMELINES)) {
+            return Software.OLD;
+        }
+        return level.inUse() >= FeatureLevel.TIMELINES || setup.bootstrapRevision() > 0
+                ? Software.CURRENT
+                : Software.UPGRADED;
+    }
+
+    public boolean hasFinishedUpgrade() {
+        return software() == Software.CURRENT;
+    }
+
+    /** Draws the id of a new timeline, and notes the time. */
+    static Timeline freshTimeline() {
+        return Timeline.newBuilder()
+                .setId(RANDOM.nextLong() | 1) // 0 means that there is none
+                .setStartedMillis(System.currentTimeMillis())
+                .build();
+    }
+
+    /** Returns the change that gives a leading site a timeline with an id, if it has none. */
+    SetSite begin() {
+        return state().change()
+                .setBegin(freshTimeline().toBuilder().setParentRevision(setup.bootstrapRevision()))
+                .build();
+    }
+
+    /** Proposes a change that no operator waits for. The future fails if the change is rejected. */
+    CompletableFuture<?> propose(SetSite change) {
+        return change.equals(SiteState.NO_CHANGE)
+                ? CompletableFuture.completedFuture(null)
+                : propose(Command.newBuilder().setSetSite(change));
+    }
+
+    CompletableFuture<?> propose(Command.Builder command) {
+        return log.propose(command.setByCluster(true), System.nanoTime() + PROPOSAL_NANOS)
+                .thenAccept(CommandResult::requireAccepted);
+    }
+
+    /** Rolls back an incomplete copy, if there is one. If the future fails, the copy may be partly undone. */
+    CompletableFuture<?> undoCopy(SiteRecord site, long deadlineNanos) {
+        if (site.getCopiedRevision() == 0) {
+            return CompletableFuture.completedFuture(null);
+        }
+        if (deadlineNanos - System.nanoTime() < 0) {
+            return CompletableFuture.failedFuture(new KvException.Failed(
+                    KvError.SITE_NOT_READY, "the incomplete copy is being undone: repeat the request to continue"));
+        }
+        Place undo = Place.newBuilder()
+                .setEpoch(site.getEpoch())
+                .setCopiedRevision(site.getCopiedRevision())
+                .setUndoChanges(UNDONE_AT_ONCE)
+                .build();
+        return log.propose(Command.newBuilder().setByCluster(true).setPlace(undo), deadlineNanos)
+                .thenCompose(done -> done.response() instanceof SiteRecord after
+                        ? undoCopy(after, deadlineNanos)
+                        : OtherSite.refused("this site has changed meanwhile: repeat the request"));
+    }
+
+    /** Tries again after a short pause, or fails with SITE_NOT_READY if the deadline would pass. */
+    <T> CompletableFuture<T> later(long deadlineNanos, String missing, Supplier<CompletableFuture<T>> next) {
+        long pauseMillis = 20;
+        if (deadlineNanos - System.nanoTime() < TimeUnit.MILLISECONDS.toNanos(pauseMillis)) {
+            return CompletableFuture.failedFuture(new KvException.Failed(KvError.SITE_NOT_READY, missing));
+        }
+        return CompletableFuture.supplyAsync(next, after(pauseMillis)).thenCompose(Function.identity());
+    }
+
+    /** Returns an executor that runs each task after the given delay. */
+    Executor after(long millis) {
+        return task -> timers.get().schedule(task, millis, TimeUnit.MILLISECONDS);
+    }
+}

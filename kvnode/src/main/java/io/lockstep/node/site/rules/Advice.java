@@ -1,0 +1,187 @@
+package io.lockstep.node.site.rules;
+
+import io.lockstep.node.apply.SiteRecords;
+import io.lockstep.node.site.rules.SiteState.Software;
+import io.lockstep.node.site.rules.SourceRules.Step;
+import io.lockstep.proto.site.Site;
+import io.lockstep.proto.site.SiteRecord.Role;
+import io.lockstep.proto.timeline.Relation;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tells the operator of a site what is wrong, and what to do. Pure. Whenever no site may be accepting writes, the last
+ * command in a line ends that (invariant T5).
+ *
+ * @param look what the source of this site answered
+ * @param others what the sites of {@link NextSource#candidates} answered
+ * @param heardRevision see {@link PromotionRules#objection}
+ */
+public record Advice(SiteState here, SiteAnswer look, List<SiteAnswer> others, long heardRevision) {
+    /**
+     * Returns the line for a site that does not lead; empty if all is well.
+     *
+     * @param stalled why no changes arrive, as far as replication has noticed; empty if it has not
+     */
+    public String problem(String stalled) {
+        SiteState source = look.site();
+        if (here.record().getPromoting()) {
+            return "this site is being promoted, and leads once the lease of its source has ended";
+        }
+        if (here.record().getRole() == Role.SUPERSEDED) {
+            return ofSuperseded();
+        }
+        Optional<SiteState> leader = leader();
+        if (leader.isPresent()) {
+            return NextSource.follow(here, look, leader.get()).equals(SiteState.NO_CHANGE)
+                    ? "the source does not lead any more, but " + leader.get().name() + " does: "
+                            + rejoin(leader.get().site())
+                    : leader.get().name() + " has taken over from the source, and this site is about to follow it";
+        }
+        if (source == null) {
+            return (stalled.isEmpty() ? look.failure() : stalled)
+                    + (look.reach() == SiteAnswer.Reach.SILENT ? ifItIsLost() : "");
+        }
+        if (source.follows(here)) {
+            return ofUnfinishedSwitch(source);
+        }
+        if (!source.leads()) {
+            return "the source does not lead any more, and "
+                    + OtherSite.name(source.record().getSource())
+                    + " does not lead yet or can't be reached from here; if no other site leads, run " + promote();
+        }
+        if (!look.serves()) {
+            return "the source has lost its majority" + ifItIsLost();
+        }
+        return SourceRules.check(here, source, true) instanceof Step.Refuse refused
+                ? refused.why() + choice(source)
+                : stalled;
+    }
+
+    /** Whether a store leads at the source's address, and this site takes nothing from it. */
+    public boolean refusesSource() {
+        SiteState source = look.site();
+        return source != null
+                && source.leads()
+                && look.serves()
+                && SourceRules.check(here, source, true) instanceof Step.Refuse;
+    }
+
+    public Optional<SiteState> leader() {
+        return NextSource.leader(here, look, others);
+    }
+
+    private String promote() {
+        return AdvisedCommands.promote(
+                here.site(),
+                PromotionRules.objection(here, look, heardRevision).isPresent()
+                        || PromotionRules.objection(here, others).isPresent());
+    }
+
+    private String ifItIsLost() {
+        return "; if it is lost, run " + promote();
+    }
+
+    /** This site may be the last good copy, so the last advice is to keep it, unless the source has taken over. */
+    private String choice(SiteState source) {
+        boolean hasTakenOver = here.relationTo(source).kind() == Relation.Kind.PARTED
+                && source.record().getPromotedEpoch() > 0;
+        if (hasTakenOver) {
+            return ": " + rejoin(source.site());
+        }
+        String giveUp = source.revision() > here.revision()
+                ? "run " + AdvisedCommands.follow(here.site(), source.site(), true)
+                : "start this site again with empty data directories";
+        return ": if the source is right, " + giveUp + "; to keep this site's data and lead with it, run " + promote();
+    }
+
+    private String rejoin(Site leader) {
+        return AdvisedCommands.lost(here.site()) + " lists the changes that only this site has, and "
+                + AdvisedCommands.follow(here.site(), leader, true) + " saves them and makes it a standby";
+    }
+
+    private String ofSuperseded() {
+        SiteState source = look.site();
+        String name = OtherSite.name(here.record().getSource());
+        if (source != null && look.serves()) {
+            return name + " has taken over: " + rejoin(source.site());
+        }
+        if (look.reach() == SiteAnswer.Reach.REFUSES) {
+            return name + " has taken over, and refuses this site (" + look.why() + "); once that is corrected, "
+                    + rejoin(here.record().getSource());
+        }
+        Optional<SiteState> leader = leader();
+        if (leader.isPresent()) {
+            return name + " has taken over, and now " + leader.get().name() + " leads: "
+                    + rejoin(leader.get().site());
+        }
+        return name + " has taken over, but "
+                + (source == null ? "can't be asked (" + look.why() + ")" : "does not lead")
+                + "; if no other site leads, run " + promote();
+    }
+
+    private String ofUnfinishedSwitch(SiteState source) {
+        if (source.hasYieldedTo(here)) {
+            return SwitchRules.obstacle(here, source)
+                    .map(why ->
+                            "no site accepts writes, and " + why + "; to lead with this site's data, run " + promote())
+                    .orElseGet(() -> ofSuccessor(here, source));
+        }
+        if (here.hasYieldedTo(source) && SwitchRules.obstacle(source, here).isEmpty()) {
+            return ofSuccessor(source, here);
+        }
+        return "no site accepts writes, because this site and " + source.name()
+                + " follow each other; to lead with this site's data, run " + promote();
+    }
+
+    private static String ofSuccessor(SiteState successor, SiteState yielded) {
+        String unfinished = "a switch is unfinished, so no site accepts writes until " + successor.name();
+        return successor.revision() < yielded.revision() || successor.isCopying()
+                ? unfinished + " has all changes; to take it back, run " + AdvisedCommands.abort(yielded.site())
+                : unfinished + " takes over; if it can't reach the other site, run "
+                        + AdvisedCommands.promote(successor.site(), true);
+    }
+
+    /** Returns the line for a leading site that knows another one to accept writes as well. */
+    public static String ofRival(SiteState here, Site listed, SiteState other, String refusal) {
+        return other.name() + " accepts writes as well, which nobody merges"
+                + (refusal.isEmpty() ? "" : " (it does not let this site stop it: " + refusal + ")")
+                + ": make it a standby with " + AdvisedCommands.follow(other.site(), here.site(), true)
+                + ", or if it is another cluster by now, run " + AdvisedCommands.forget(here.site(), listed);
+    }
+
+    /** Returns the line for a leading site whose standby has turned to another site. */
+    public static String ofStrayStandby(SiteState here, Site listed, SiteState standby) {
+        return "the standby " + standby.name() + " does not follow this site: " + OtherSite.whoLeads(standby)
+                + "; if that is intended, run " + AdvisedCommands.forget(here.site(), listed);
+    }
+
+    /** Returns the line for a leading site that {@link Fence} keeps from serving. */
+    public static String ofFence(SiteState here, Site standby) {
+        return "this site accepts no writes, because its standby " + OtherSite.name(standby)
+                + " has not confirmed it within --site-lease; if that site is not being promoted, run "
+                + AdvisedCommands.forget(here.site(), standby);
+    }
+
+    /** Returns what the operator should know before the next switch or promotion. */
+    public static List<String> warnings(SiteState here, @Nullable SiteState source) {
+        List<String> warnings = new ArrayList<>();
+        boolean knowsOthers = here.record().hasSource()
+                || !SiteRecords.sitesKnownTo(here.record()).isEmpty();
+        if (knowsOthers && here.software() != Software.CURRENT) {
+            warnings.add(
+                    "this site has no timelines, so it tells histories apart only by samples of their content; once"
+                            + " all its members are upgraded for good, run "
+                            + AdvisedCommands.finishUpgrade(here.site()));
+        }
+        if (source != null
+                && source.fitness().getAuthEnabled()
+                && !here.fitness().getAuthEnabled()) {
+            warnings.add("the source has auth on and this site has not, so anybody can read all keys here: enable it,"
+                    + " or copy the users with " + AdvisedCommands.followWithUsers(here.site(), source.site()));
+        }
+        return warnings;
+    }
+}

@@ -1,0 +1,47 @@
+package io.lockstep.node.site.rules;
+
+import io.lockstep.proto.site.Site;
+
+/**
+ * The commands that messages advise. Each names the site to run it at, because without {@code --endpoints} it would go
+ * to whichever site the operator's environment names.
+ */
+public final class AdvisedCommands {
+    private AdvisedCommands() {}
+
+    static String promote(Site at, boolean force) {
+        return command("promote" + (force ? " --force" : ""), at);
+    }
+
+    public static String follow(Site at, Site source, boolean force) {
+        return command("follow " + OtherSite.name(source) + (force ? " --force" : ""), at);
+    }
+
+    static String followWithUsers(Site at, Site source) {
+        return command("follow " + OtherSite.name(source) + " --with-users", at);
+    }
+
+    static String switchTo(Site at) {
+        return command("switch", at);
+    }
+
+    static String abort(Site at) {
+        return command("switch --abort", at);
+    }
+
+    static String lost(Site at) {
+        return command("lost", at);
+    }
+
+    public static String forget(Site at, Site other) {
+        return command("forget " + other.getEndpoints(0), at);
+    }
+
+    static String finishUpgrade(Site at) {
+        return "\"kv upgrade finish --endpoints " + OtherSite.name(at) + "\"";
+    }
+
+    private static String command(String words, Site at) {
+        return "\"kv site " + words + " --endpoints " + OtherSite.name(at) + "\"";
+    }
+}

@@ -1,0 +1,86 @@
+package io.lockstep.node.site.rules;
+
+import io.lockstep.proto.site.Site;
+import io.lockstep.proto.site.SiteRecord;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps a leading site from serving while one of its standbys may have been promoted.
+ *
+ * <p><b>Rule.</b> The site serves only while each registered standby has confirmed it, in the answer to a question that
+ * was asked less than one lease ago. A standby that is being promoted first commits that it confirms no more, and then
+ * waits for a lease. So the last confirmation has run out before the promoted site accepts a write.
+ *
+ * <p>The caller passes in the time. Any thread may call.
+ */
+public final class Fence {
+    private final long leaseMillis;
+
+    /** By the standby's cluster id. Event loops write it, and the threads of clients' calls read it. */
+    private final Map<Long, Confirmation> confirmations = new ConcurrentHashMap<>();
+
+    private record Confirmation(long epoch, long askedNanos) {}
+
+    /** @param leaseMillis 0 turns the fence off */
+    public Fence(long leaseMillis) {
+        this.leaseMillis = leaseMillis;
+    }
+
+    public boolean isOn() {
+        return leaseMillis > 0;
+    }
+
+    /** Returns how long a promotion waits. It adds a tenth, because the clocks of two sites run at different rates. */
+    public static long waitNanos(SiteRecord standby) {
+        return TimeUnit.MILLISECONDS.toNanos(standby.getLeaseMillis() + standby.getLeaseMillis() / 10);
+    }
+
+    /** Whether the standby would wait for this site's lease before it leads. */
+    static boolean confirms(SiteState standby, SiteState here) {
+        return standby.follows(here)
+                && !standby.record().getPromoting()
+                && standby.record().getLeaseMillis() >= here.fitness().getLeaseMillis();
+    }
+
+    /**
+     * Returns why a site can't become a registered standby; empty if it can. One that does not confirm this site would
+     * stop all writes here, and register again whenever the operator has removed it.
+     */
+    public static Optional<String> objection(SiteState here, SiteAnswer look) {
+        SiteState standby = look.site();
+        if (standby == null) {
+            return Optional.of("it has --site-lease, and can't ask this site for confirmations: " + look.why());
+        }
+        return confirms(standby, here)
+                ? Optional.empty()
+                : Optional.of("it has --site-lease, and this site gives no confirmations: all its members need 0.3.0");
+    }
+
+    /** @param standby as a linearizable read at that site found it after {@code askedNanos} */
+    public void onAnswer(SiteState here, SiteState standby, long askedNanos) {
+        List<Long> registered =
+                here.record().getStandbysList().stream().map(Site::getClusterId).toList();
+        if (confirms(standby, here)) {
+            confirmations.put(standby.clusterId(), new Confirmation(here.epoch(), askedNanos));
+        }
+        confirmations.keySet().retainAll(registered);
+    }
+
+    /** Returns the first standby whose confirmation is missing or too old, or null if this site may serve. */
+    public @Nullable Site unconfirmed(SiteRecord here, long nowNanos) {
+        for (int i = 0; isOn() && i < here.getStandbysCount(); i++) {
+            Confirmation last = confirmations.get(here.getStandbys(i).getClusterId());
+            if (last == null
+                    || last.epoch() != here.getEpoch()
+                    || nowNanos - last.askedNanos() >= TimeUnit.MILLISECONDS.toNanos(leaseMillis)) {
+                return here.getStandbys(i);
+            }
+        }
+        return null;
+    }
+}

@@ -1,0 +1,115 @@
+package io.lockstep.node.site.rules;
+
+import io.lockstep.node.site.rules.SiteState.Software;
+import io.lockstep.proto.log.FollowSource;
+import io.lockstep.proto.log.FollowTerms;
+import io.lockstep.proto.log.SetSite;
+import io.lockstep.proto.site.FollowSiteRequest;
+import io.lockstep.proto.site.SiteRecord.Role;
+import io.lockstep.proto.timeline.Relation;
+
+/** Decides whether this site may follow the one that an operator names, and whether it has to become a copy first. Pure. */
+public final class FollowRules {
+    private FollowRules() {}
+
+    /**
+     * Checks an operator's request to follow a site.
+     *
+     * @throws KvException.Rejected SITE_REFUSED
+     */
+    public static SetSite follow(SiteState here, SiteState source, FollowSiteRequest request, boolean hasKeys) {
+        requirePossible(here, source, request);
+        boolean force = request.getForce() || request.getKeepChanges();
+        boolean copyFirst = needsCopy(here, source, force);
+        boolean isOrdered = copyFirst && (force || !continuesOrderedCopy(here, source));
+        if (isOrdered) {
+            requireCopyIsPossible(here, source, force, hasKeys);
+        }
+        if (request.getKeepChanges()) {
+            return copyFirst && here.leads()
+                    ? Rivals.giveWay(here, source.site(), source.epoch())
+                    : SiteState.NO_CHANGE;
+        }
+        FollowSource.Builder follow = FollowSource.newBuilder()
+                .setSource(source.site())
+                .setEpoch(Math.max(here.epoch(), source.epoch()))
+                .setCopyFirst(copyFirst);
+        if (here.software() == Software.CURRENT || request.getWithUsers()) {
+            FollowTerms.Builder terms = here.terms();
+            if (request.hasWithUsers()) {
+                terms.setCopiesUsers(request.getWithUsers());
+            }
+            follow.setTerms(isOrdered ? terms.setOrderedCopy(source.history()) : terms);
+        }
+        return here.change().setFollow(follow).build();
+    }
+
+    private static void requirePossible(SiteState here, SiteState source, FollowSiteRequest request) {
+        if (source.clusterId() == here.clusterId()) {
+            throw OtherSite.refusal(source.name() + " is this site itself");
+        }
+        if (!source.leads()) {
+            throw OtherSite.refusal(source.name() + " does not lead: " + OtherSite.whoLeads(source));
+        }
+        if (request.getWithUsers() && !source.software().knowsTimelines()) {
+            throw OtherSite.refusal("users can be copied only from Lockstep 0.3.0 or newer, which " + source.name()
+                    + " is not: follow it without --with-users, and create the users at this site");
+        }
+    }
+
+    private static boolean needsCopy(SiteState here, SiteState source, boolean force) {
+        boolean isKnown = isSource(here, source);
+        if (isKnown && force && source.revision() > here.revision()) {
+            return true; // replication may be stalled for a reason that only a copy fixes
+        }
+        if (continuesOrderedCopy(here, source)) {
+            return true;
+        }
+        Relation.Kind kind = here.relationTo(source).kind();
+        if (kind == Relation.Kind.BEHIND) {
+            // The keys of an unfinished copy may be those of another store, unless this site's timelines describe them.
+            boolean areDescribed = !here.record().getCopyFirst() && (isKnown || here.sharesTimelineWith(source));
+            return here.record().getCopiedRevision() > 0 && !areDescribed;
+        }
+        return kind != Relation.Kind.UNKNOWN
+                || !isKnown
+                || here.record().getCopyFirst()
+                || source.revision() < here.revision();
+    }
+
+    private static boolean isSource(SiteState here, SiteState source) {
+        return here.record().getRole() == Role.FOLLOWS
+                && here.record().getSource().getClusterId() == source.clusterId();
+    }
+
+    private static boolean continuesOrderedCopy(SiteState here, SiteState source) {
+        return here.record().getCopyFirst()
+                && isSource(here, source)
+                && source.revision() > here.revision()
+                && !Relation.of(here.record().getOrderedCopy(), source.history())
+                        .hasOwnChanges();
+    }
+
+    private static void requireCopyIsPossible(SiteState here, SiteState source, boolean force, boolean hasKeys) {
+        Relation relation = here.relationTo(source);
+        boolean hasOwn = relation.sharedRevision() > 0 ? relation.hasOwnChanges() : hasKeys;
+        if (hasOwn && !force) {
+            throw OtherSite.refusal("this site has keys of its own" + afterWhich(relation)
+                    + "; with --force it saves them in a file, and becomes a copy of " + source.name());
+        }
+        if (source.revision() == here.revision()) {
+            throw OtherSite.refusal("both sites are at revision " + here.revision()
+                    + ", and a copy needs a newer one: write any key at " + source.name() + " first");
+        }
+        if (source.revision() < here.revision()) {
+            throw OtherSite.refusal("revisions can't go back: this site is at " + here.revision() + ", the other one"
+                    + " only at " + source.revision()
+                    + "; wait until that one is ahead, or save this site's data with \"kv snapshot save\", and start it"
+                    + " again with empty data directories");
+        }
+    }
+
+    private static String afterWhich(Relation relation) {
+        return relation.sharedRevision() == 0 ? "" : ", which changed after revision " + relation.sharedRevision();
+    }
+}

@@ -1,0 +1,83 @@
+package io.lockstep.node.site.rules;
+
+import io.lockstep.node.apply.SiteRecords;
+import io.lockstep.proto.log.FollowSource;
+import io.lockstep.proto.log.SetSite;
+import io.lockstep.proto.site.Site;
+import io.lockstep.proto.site.SiteRecord;
+import io.lockstep.proto.site.SiteRecord.Role;
+import io.lockstep.proto.timeline.Relation;
+import io.lockstep.proto.timeline.Timelines;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the site that leads in place of a source that does not serve, and moves a standby there if that loses nothing. Pure. */
+public final class NextSource {
+    private NextSource() {}
+
+    /** Returns the sites to ask: the one that the source names, and the others that this site knows. */
+    public static List<Site> candidates(SiteState here, SiteAnswer look) {
+        SiteState source = look.site();
+        if (look.serves() || (source != null && source.follows(here))) {
+            return List.of();
+        }
+        List<Site> sites = new ArrayList<>();
+        if (source != null && !source.leads()) {
+            sites.add(source.record().getSource());
+        }
+        sites.addAll(SiteRecords.sitesKnownTo(here.record()));
+        return SiteRecords.distinct(sites, here.clusterId());
+    }
+
+    /** Returns the candidate that the source has made way for, or that has taken over later in the same history. */
+    static Optional<SiteState> leader(SiteState here, SiteAnswer look, List<SiteAnswer> candidates) {
+        return candidates.stream()
+                .filter(SiteAnswer::serves)
+                .flatMap(candidate -> Stream.ofNullable(candidate.site()))
+                .filter(other ->
+                        isNamedBy(look.site(), other) || (isRelated(here, other) && other.epoch() > here.epoch()))
+                .findFirst();
+    }
+
+    private static boolean isNamedBy(@Nullable SiteState source, SiteState other) {
+        return source != null && !source.leads() && source.record().getSource().getClusterId() == other.clusterId();
+    }
+
+    static boolean isRelated(SiteState here, SiteState other) {
+        return here.sharesTimelineWith(other) && !Timelines.areIndependent(here.timelines(), other.timelines());
+    }
+
+    /** Returns the change that makes this site follow the leader, or none if an operator has to decide. */
+    public static SetSite follow(SiteState here, SiteAnswer look, SiteState leader) {
+        SiteRecord record = here.record();
+        if (record.getRole() != Role.FOLLOWS
+                || record.getPromoting()
+                || record.getCopyFirst()
+                || !hasAllOf(here, look.site(), leader)) {
+            return SiteState.NO_CHANGE;
+        }
+        return here.change()
+                .setFollow(FollowSource.newBuilder()
+                        .setSource(leader.site())
+                        .setEpoch(Math.max(here.epoch(), leader.epoch())))
+                .build();
+    }
+
+    /** Without timelines this is likely only after a planned switch. The content is compared before the first change. */
+    private static boolean hasAllOf(SiteState here, @Nullable SiteState source, SiteState leader) {
+        Relation relation = here.relationTo(leader);
+        if (here.sharesTimelineWith(leader)) {
+            return isRelated(here, leader) && relation.kind() == Relation.Kind.BEHIND;
+        }
+        return source != null
+                && here.follows(source)
+                && source.follows(leader)
+                && !source.isCopying()
+                && !here.isCopying()
+                && !relation.hasOwnChanges()
+                && leader.revision() >= here.revision();
+    }
+}

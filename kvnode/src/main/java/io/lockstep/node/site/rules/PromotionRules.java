@@ -1,0 +1,140 @@
+package io.lockstep.node.site.rules;
+
+import io.lockstep.proto.log.Lead;
+import io.lockstep.proto.log.SetSite;
+import io.lockstep.proto.site.SiteRecord.Role;
+import io.lockstep.proto.site.Timeline;
+import io.lockstep.proto.timeline.Timelines;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/**
+ * Decides how a site begins to lead without its source: by a promotion, because the source is lost, or by a detach,
+ * which leaves the source leading too. Pure.
+ *
+ * <p><b>Problem.</b> A lost source may have used the next revisions for changes that never arrived, and another standby
+ * may be promoted later. Clients use revisions as fencing tokens, so no number may name two changes.
+ *
+ * <p><b>Rule.</b> A promoted site continues at the microseconds since 1970, plus a billion for each epoch. No site
+ * writes a million revisions a second, so a later promotion starts above all that an earlier one has written, as long as
+ * the clocks of both differ by less than half the time between them. The number stays below 2^53 until the year 2255.
+ */
+public final class PromotionRules {
+    /** The least gap. It exceeds the revisions that a source can write after its last contact with this site. */
+    private static final long MIN_SKIPPED = 1_000_000_000;
+
+    /** Leaves space for a trillion writes below 2^53, above which JavaScript and Lua round a number. */
+    private static final long MAX_START = (1L << 53) - 1_000_000_000_000L;
+
+    private PromotionRules() {}
+
+    /**
+     * Returns why a promotion needs force; empty if it does not.
+     *
+     * @param heardRevision the newest revision that the source has reported; 0 if it has not
+     */
+    public static Optional<String> objection(SiteState here, SiteAnswer look, long heardRevision) {
+        SiteState source = look.site();
+        if (here.isCopying()) {
+            return Optional.of("the copy of the other site is incomplete; with --force it is undone, and this site"
+                    + " leads with what it had before");
+        }
+        if (here.record().getRole() == Role.FOLLOWS
+                && here.revision() <= Timelines.EMPTY
+                && heardRevision != Timelines.EMPTY) {
+            return Optional.of("this site has received nothing from its source; with --force it leads without any key");
+        }
+        if (look.reach() == SiteAnswer.Reach.REFUSES) {
+            return Optional.of("the site that this one follows still answers (" + look.why()
+                    + "); with --force this site leads all the same");
+        }
+        if (source == null || (source.leads() && !look.serves())) {
+            return Optional.empty(); // a surviving member of a lost site also reports that its site leads
+        }
+        if (!source.leads()) {
+            return Optional.of("the site that this one follows answers, but does not lead: "
+                    + OtherSite.whoLeads(source) + "; with --force this site leads all the same");
+        }
+        boolean canSwitch = here.follows(source) && !here.relationTo(source).hasOwnChanges();
+        return Optional.of("the site that this one follows still answers (revision " + source.revision() + ")"
+                + (canSwitch ? ": switch without loss by " + AdvisedCommands.switchTo(here.site()) : "")
+                + "; with --force this site leads, and that one stops accepting writes");
+    }
+
+    /** Returns the change that ends this site's confirmations of its source, if its source may rely on them. */
+    public static SetSite stopConfirming(SiteState here) {
+        return here.record().getLeaseMillis() == 0 || here.record().getPromoting()
+                ? SiteState.NO_CHANGE
+                : here.change().setPromoting(true).build();
+    }
+
+    /** Returns why a promotion needs force, given what the sites other than the source have answered; empty if it does not. */
+    public static Optional<String> objection(SiteState here, List<SiteAnswer> others) {
+        Optional<String> leads = others.stream()
+                .filter(SiteAnswer::serves)
+                .flatMap(look -> Stream.ofNullable(look.site()))
+                .filter(other -> NextSource.isRelated(here, other))
+                .findFirst()
+                .map(leader -> leader.name() + " leads already: follow it with "
+                        + AdvisedCommands.follow(
+                                here.site(),
+                                leader.site(),
+                                here.relationTo(leader).hasOwnChanges())
+                        + "; with --force this site leads, and that one stops accepting writes");
+        boolean isInDoubt =
+                here.record().getLeaseMillis() > 0 && others.stream().anyMatch(look -> look.site() == null);
+        return leads.or(() -> isInDoubt
+                ? Optional.of(
+                        "another site of the same source can't be asked, and may have been promoted; make sure that"
+                                + " it accepts no writes, and use --force")
+                : Optional.empty());
+    }
+
+    /**
+     * @param looks what the source and the other known sites have answered. The new epoch exceeds theirs
+     * @param fresh the id and start of a new timeline
+     */
+    public static SetSite promote(SiteState here, List<SiteAnswer> looks, Timeline fresh) {
+        long epoch = 1
+                + looks.stream()
+                        .flatMap(look -> Stream.ofNullable(look.site()))
+                        .mapToLong(PromotionRules::highestEpoch)
+                        .reduce(highestEpoch(here), Math::max);
+        long start = TimeUnit.MILLISECONDS.toMicros(fresh.getStartedMillis()) + epoch * MIN_SKIPPED;
+        // A clock that is centuries ahead must not use up the numbers.
+        long skipped = start > MAX_START ? MIN_SKIPPED : Math.max(MIN_SKIPPED, start - here.revision());
+        Lead.Builder lead = Lead.newBuilder().setEpoch(epoch).setSkippedRevisions(skipped);
+        lead.setAllLeases(true); // the source may have revoked the leases that have no keys here
+        if (here.software().knowsTimelines()) {
+            lead.setTimeline(fresh.toBuilder().setCause(Timeline.Cause.PROMOTION));
+        }
+        return here.change().setLead(lead).build();
+    }
+
+    private static long highestEpoch(SiteState site) {
+        return site.timelines().stream().mapToLong(Timeline::getEpoch).reduce(site.epoch(), Math::max);
+    }
+
+    /**
+     * Makes this site independent. It skips no revisions, so that it can follow its source again after a drill.
+     *
+     * @throws KvException.Rejected SITE_REFUSED
+     */
+    public static SetSite detach(SiteState here, Timeline fresh) {
+        if (here.leads()) {
+            return SiteState.NO_CHANGE;
+        }
+        if (here.isCopying()) {
+            throw OtherSite.refusal("the copy of the other site is incomplete: wait until \"kv site status\" shows"
+                    + " that it is done");
+        }
+        return here.change()
+                .setLead(Lead.newBuilder()
+                        .setEpoch(here.epoch())
+                        .setAllLeases(true)
+                        .setTimeline(fresh.toBuilder().setCause(Timeline.Cause.DETACH)))
+                .build();
+    }
+}

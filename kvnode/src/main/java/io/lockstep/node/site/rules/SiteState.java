@@ -1,0 +1,107 @@
+package io.lockstep.node.site.rules;
+
+import io.lockstep.node.apply.SiteRecords;
+import io.lockstep.proto.log.FollowTerms;
+import io.lockstep.proto.log.SetSite;
+import io.lockstep.proto.site.History;
+import io.lockstep.proto.site.Site;
+import io.lockstep.proto.site.SiteFitness;
+import io.lockstep.proto.site.SiteRecord;
+import io.lockstep.proto.site.SiteRecord.Role;
+import io.lockstep.proto.site.Timeline;
+import io.lockstep.proto.timeline.Relation;
+import io.lockstep.proto.timeline.Timelines;
+import java.util.List;
+
+/**
+ * What the rules know about a site, this one or another one, as one of its members has it.
+ *
+ * @param site its cluster id, and the endpoints by which it is known
+ * @param record a plain etcd has the default record, so it leads and knows no other site
+ */
+public record SiteState(Site site, long revision, SiteRecord record, SiteFitness fitness, SiteState.Software software) {
+    /** What a site's members can do. */
+    public enum Software {
+        ETCD,
+        /** A member can't execute the commands for timelines. */
+        OLD,
+        /** All members could, but can still go back to an older release. Only an operator's action ends that. */
+        UPGRADED,
+        CURRENT;
+
+        boolean knowsTimelines() {
+            return this == UPGRADED || this == CURRENT;
+        }
+    }
+
+    /** The result that tells the caller that there is no change to propose. */
+    public static final SetSite NO_CHANGE = SetSite.getDefaultInstance();
+
+    public long clusterId() {
+        return site.getClusterId();
+    }
+
+    public long epoch() {
+        return record.getEpoch();
+    }
+
+    public List<Timeline> timelines() {
+        return record.getTimelinesList();
+    }
+
+    public String name() {
+        return OtherSite.name(site);
+    }
+
+    public boolean leads() {
+        return record.getRole() == Role.LEADS;
+    }
+
+    /** Whether this site follows the other one. A source id of 0 (unknown) matches any cluster. */
+    public boolean follows(SiteState other) {
+        long source = record.getSource().getClusterId();
+        return record.getRole() == Role.FOLLOWS && (source == other.clusterId() || source == 0);
+    }
+
+    /** Whether this site has made way for the other one, which has yet to take over. */
+    public boolean hasYieldedTo(SiteState other) {
+        return record.getRole() == Role.FOLLOWS
+                && record.getSource().getClusterId() == other.clusterId()
+                && other.follows(this)
+                && epoch() > other.epoch();
+    }
+
+    /** Whether a copy of the source was ordered or has begun, and is not complete. */
+    boolean isCopying() {
+        return record.getCopyFirst() || record.getCopiedRevision() > 0;
+    }
+
+    History history() {
+        return Relation.history(record, revision);
+    }
+
+    Relation relationTo(SiteState other) {
+        return Relation.of(record, revision, other.record, other.revision);
+    }
+
+    boolean sharesTimelineWith(SiteState other) {
+        return Timelines.lastShared(timelines(), other.timelines()) >= 0;
+    }
+
+    SiteState withoutTimelines() {
+        return new SiteState(site, revision, record.toBuilder().clearTimelines().build(), fitness, software);
+    }
+
+    /** Starts a change that is rejected if the site's epoch has changed by the time it is applied. */
+    public SetSite.Builder change() {
+        return SetSite.newBuilder().setKnownEpoch(epoch());
+    }
+
+    /** Starts the terms of a change of source, with the values that the record has now. */
+    FollowTerms.Builder terms() {
+        return FollowTerms.newBuilder()
+                .setOrderedCopy(record.getOrderedCopy())
+                .addAllOthers(SiteRecords.sitesKnownTo(record))
+                .setCopiesUsers(record.getCopiesUsers());
+    }
+}

@@ -1,0 +1,162 @@
+package io.lockstep.node.site.source;
+
+import io.lockstep.node.config.SiteAccess;
+import io.lockstep.node.loops.EventLoops;
+import io.lockstep.node.site.rules.Fence;
+import io.lockstep.node.site.rules.OtherSite;
+import io.lockstep.node.site.rules.SiteAnswer;
+import io.lockstep.proto.site.Site;
+import io.lockstep.proto.site.SiteRecord;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Tracks the source that the replicated record names, and holds a client for it. The source is the site that this one
+ * follows, or that has superseded it. Without a source there is no client.
+ */
+public final class FollowedSite implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(FollowedSite.class);
+
+    private final SiteAccess access;
+    private final EventLoops loops;
+    private final LongAdder receivedBytes = new LongAdder();
+    private final Introduction introduction = new Introduction();
+
+    /** Written by the apply thread, read by any other. */
+    private volatile SiteRecord record = SiteRecord.getDefaultInstance();
+
+    /** Written by the apply thread, read by any other. */
+    private volatile @Nullable SourceClient client;
+
+    /** When this member first saw that a promotion waits. Written by the apply thread, read by any other. */
+    private volatile long promotingNanos;
+
+    public FollowedSite(SiteAccess access, EventLoops loops) {
+        this.access = access;
+        this.loops = loops;
+    }
+
+    /**
+     * Updates the record, and replaces the client if the source has changed. Called once at startup, then by the apply
+     * thread for each new view.
+     */
+    public void onRecord(SiteRecord now) {
+        if (now == record) {
+            return;
+        }
+        boolean sameSource =
+                now.getSource().getEndpointsList().equals(record.getSource().getEndpointsList());
+        if (now.getPromoting() && !record.getPromoting()) {
+            promotingNanos = System.nanoTime();
+        }
+        record = now;
+        if (!sameSource) {
+            SourceClient old = client;
+            client = now.getSource().getEndpointsCount() == 0
+                    ? null
+                    : connect(now.getSource().getEndpointsList());
+            closeLater(old);
+        }
+    }
+
+    private @Nullable SourceClient connect(List<String> endpoints) {
+        try {
+            return clientOf(endpoints);
+        } catch (IllegalArgumentException e) {
+            LOG.error("the other site can't be asked: {}", e.getMessage());
+            return null;
+        }
+    }
+
+    /**
+     * Closes the client on an event loop. Closing fails open calls, whose callbacks must not run on the apply thread.
+     */
+    private void closeLater(@Nullable SourceClient old) {
+        if (old != null) {
+            loops.any().execute(old::close);
+        }
+    }
+
+    public Introduction introduction() {
+        return introduction;
+    }
+
+    /** Creates a client for any other site. The caller closes it. */
+    public SourceClient clientOf(List<String> endpoints) {
+        return new SourceClient(endpoints, access, loops, receivedBytes);
+    }
+
+    /** Asks the source how it stands. */
+    public CompletableFuture<SiteAnswer> lookAtSource(SiteRecord known, Duration timeout) {
+        return client().map(source -> SiteQuery.look(source, known.getSource().getEndpointsList(), timeout))
+                .orElseGet(() -> CompletableFuture.completedFuture(SiteAnswer.NOBODY));
+    }
+
+    /** Asks any other site how it stands. Fails as {@link #visit} does. */
+    public CompletableFuture<SiteAnswer> lookAt(List<String> endpoints, Duration timeout) {
+        return visit(endpoints, other -> SiteQuery.look(other, endpoints, timeout));
+    }
+
+    /** Asks all these sites at once. The future never fails. */
+    public CompletableFuture<List<SiteAnswer>> lookAtAll(List<Site> sites, Duration timeout) {
+        List<CompletableFuture<SiteAnswer>> looks = sites.stream()
+                .map(site -> lookAt(site.getEndpointsList(), timeout).exceptionally(invalid -> SiteAnswer.NOBODY))
+                .toList();
+        return CompletableFuture.allOf(looks.toArray(CompletableFuture[]::new))
+                .thenApply(done -> looks.stream().map(CompletableFuture::join).toList());
+    }
+
+    /**
+     * Makes calls to any other site, and closes the connection afterwards.
+     *
+     * @return fails with SITE_REFUSED if an endpoint is invalid
+     */
+    public <T> CompletableFuture<T> visit(List<String> endpoints, Function<SourceClient, CompletableFuture<T>> calls) {
+        SourceClient other;
+        try {
+            other = clientOf(endpoints);
+        } catch (IllegalArgumentException e) {
+            return OtherSite.refused(String.valueOf(e.getMessage()));
+        }
+        return calls.apply(other).whenComplete((answer, failure) -> other.close());
+    }
+
+    /** Whether a promotion of this site has waited until no confirmation of its source counts any more. */
+    public boolean hasWaitedForLease() {
+        SiteRecord now = record;
+        return now.getPromoting() && System.nanoTime() - promotingNanos >= Fence.waitNanos(now);
+    }
+
+    /** Returns this site's record as of the newest view. */
+    public SiteRecord record() {
+        return record;
+    }
+
+    /**
+     * Returns the client for the source, or empty if the record names no usable source. Don't keep the client: it is
+     * replaced when the source changes.
+     */
+    public Optional<SourceClient> client() {
+        return Optional.ofNullable(client);
+    }
+
+    /** Returns the bytes received from other sites since this node started. */
+    public long receivedBytes() {
+        return receivedBytes.sum();
+    }
+
+    @Override
+    public void close() {
+        SourceClient last = client;
+        if (last != null) {
+            last.close();
+        }
+    }
+}

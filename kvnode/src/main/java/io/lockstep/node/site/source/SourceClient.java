@@ -1,0 +1,318 @@
+package io.lockstep.node.site.source;
+
+import com.google.protobuf.ByteString;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientInterceptors;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.MetadataUtils;
+import io.lockstep.api.KVGrpc;
+import io.lockstep.api.RangeRequest;
+import io.lockstep.api.WatchCreateRequest;
+import io.lockstep.api.WatchResponse;
+import io.lockstep.node.config.ConfigException;
+import io.lockstep.node.config.HostPort;
+import io.lockstep.node.config.SiteAccess;
+import io.lockstep.node.error.KvError;
+import io.lockstep.node.error.KvException;
+import io.lockstep.node.loops.EventLoops;
+import io.lockstep.proto.site.SiteRevisionRequest;
+import io.lockstep.proto.site.SiteStatusRequest;
+import io.lockstep.proto.site.SiteStatusResponse;
+import io.lockstep.proto.site.SitesGrpc;
+import java.time.Duration;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Calls another site through etcd's API and the {@code Sites} service. Any thread may call, and no call blocks. Answers
+ * arrive on the client event loops, so callbacks must not block either.
+ *
+ * <p>All calls go to one member of that site. If it does not answer, or knows no leader, the failed call and all later
+ * ones go to the next member.
+ */
+public final class SourceClient implements AutoCloseable {
+    /** The timeout of a small call that replication waits for. */
+    public static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(5);
+
+    private static final int MAX_OPEN_CALLS = 1_000;
+    private static final Metadata.Key<String> HAS_LEADER =
+            Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
+    private static final Metadata.Key<String> TOKEN = Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
+
+    /** The smallest possible key. As a range end, it means that the range has no upper bound. */
+    public static final ByteString FIRST_KEY = ByteString.copyFrom(new byte[1]);
+
+    /** The status codes after which it is worth trying another member. */
+    private static final Set<Status.Code> NO_ANSWER =
+            EnumSet.of(Status.Code.UNAVAILABLE, Status.Code.DEADLINE_EXCEEDED, Status.Code.INTERNAL);
+
+    private final List<SourceEndpoint> endpoints;
+    private final SourceLogIn logIn;
+    private final CallOptions options;
+    private final AtomicInteger openCalls = new AtomicInteger();
+
+    /** The index of the endpoint that calls go to. Shared by callers and event loops. */
+    private final AtomicInteger current = new AtomicInteger();
+
+    /** Written by event loops, read by any thread. */
+    private volatile @Nullable Heard heard;
+
+    /** @param nanos when the answer arrived, by {@link System#nanoTime} */
+    public record Heard(Newest newest, long nanos) {}
+
+    /**
+     * @param endpoints the other site's addresses: {@code http://host:port}, {@code https://host:port} or
+     *     {@code host:port}
+     * @param received counts the bytes received from the other site
+     * @throws IllegalArgumentException if there is no endpoint, or one is invalid; the message names it
+     */
+    public SourceClient(List<String> endpoints, SiteAccess access, EventLoops loops, LongAdder received) {
+        if (endpoints.isEmpty()) {
+            throw new IllegalArgumentException("the other site has no endpoints");
+        }
+        this.endpoints = endpoints.stream()
+                .map(text -> new SourceEndpoint(address(text), access, loops))
+                .toList();
+        this.logIn = new SourceLogIn(access);
+        this.options = CallOptions.DEFAULT.withStreamTracerFactory(new ReceivedBytes(received));
+    }
+
+    /** @throws IllegalArgumentException if the endpoint is invalid; the message quotes it and lists the valid forms */
+    public static HostPort address(String endpoint) {
+        try {
+            return HostPort.parse("endpoints", endpoint.contains("://") ? endpoint : "http://" + endpoint);
+        } catch (ConfigException e) {
+            throw new IllegalArgumentException(
+                    "endpoint \"" + endpoint + "\" is none of http://host:port, https://host:port and host:port", e);
+        }
+    }
+
+    /**
+     * Fetches the other site's status, including its role and epoch.
+     *
+     * @return fails with {@code UNIMPLEMENTED} if the site is a plain etcd
+     */
+    public CompletableFuture<SiteStatusResponse> status(SiteStatusRequest request, Duration timeout) {
+        SourceEndpoint asked = endpoint();
+        return call(SitesGrpc.getStatusMethod(), request, timeout).whenComplete((answer, failure) -> {
+            if (failure != null && codeOf(failure) == Status.Code.UNIMPLEMENTED) {
+                asked.withoutSites = true;
+            }
+        });
+    }
+
+    /** Whether the current member is known to lack the {@code Sites} service, and so counts as a plain etcd. */
+    boolean isEtcd() {
+        return endpoint().withoutSites;
+    }
+
+    /** Fetches the other site's newest revision, which includes every write acknowledged there before this call. */
+    public CompletableFuture<Newest> newest(Duration timeout) {
+        return ask(timeout).thenApply(newest -> {
+            heard = new Heard(newest, System.nanoTime());
+            return newest;
+        });
+    }
+
+    private CompletableFuture<Newest> ask(Duration timeout) {
+        long deadlineNanos = System.nanoTime() + timeout.toNanos();
+        if (endpoint().withoutSites) {
+            return newestOfEtcd(timeout);
+        }
+        return call(SitesGrpc.getRevisionMethod(), SiteRevisionRequest.getDefaultInstance(), timeout)
+                .thenApply(answer -> new Newest(
+                        answer.getHeader().getRevision(),
+                        answer.getHeader().getClusterId(),
+                        answer.getEpoch(),
+                        false,
+                        answer.getTimeline()))
+                .exceptionallyCompose(failure -> {
+                    if (codeOf(failure) != Status.Code.UNIMPLEMENTED) {
+                        return CompletableFuture.failedFuture(KvException.causeOf(failure));
+                    }
+                    endpoint().withoutSites = true;
+                    return newestOfEtcd(Duration.ofNanos(deadlineNanos - System.nanoTime()));
+                });
+    }
+
+    private CompletableFuture<Newest> newestOfEtcd(Duration timeout) {
+        RangeRequest oneKey = RangeRequest.newBuilder()
+                .setKey(FIRST_KEY)
+                .setLimit(1)
+                .setKeysOnly(true)
+                .build();
+        return call(KVGrpc.getRangeMethod(), oneKey, timeout)
+                .thenApply(answer -> new Newest(
+                        answer.getHeader().getRevision(), answer.getHeader().getClusterId(), 0, true, 0));
+    }
+
+    /** Returns the smallest key that is greater than the given one. */
+    public static ByteString keyAfter(ByteString key) {
+        return key.concat(FIRST_KEY);
+    }
+
+    /** Returns the gRPC status code of a failed future's exception. */
+    public static Status.Code codeOf(Throwable failure) {
+        return Status.fromThrowable(KvException.causeOf(failure)).getCode();
+    }
+
+    /** Whether another member may answer. A learner refuses with UNAVAILABLE up to etcd 3.5, and with another code since. */
+    private static boolean isOfOneMember(Status status) {
+        return NO_ANSWER.contains(status.getCode())
+                || KvError.LEARNER_NOT_SUPPORTED.text().equals(status.getDescription());
+    }
+
+    /** Whether the call failed because the other site does not lead. All of its members would answer the same. */
+    public static boolean isSiteRefusal(Throwable failure) {
+        String text = String.valueOf(
+                Status.fromThrowable(KvException.causeOf(failure)).getDescription());
+        return text.startsWith(KvError.SITE_FOLLOWS.text()) || text.startsWith(KvError.SITE_SUPERSEDED.text());
+    }
+
+    /**
+     * Makes a unary call. Because of retries, the request may reach the other site more than once.
+     *
+     * @return fails with the {@link StatusRuntimeException} of the last member that was tried
+     */
+    public <Q, A> CompletableFuture<A> call(MethodDescriptor<Q, A> method, Q request, Duration timeout) {
+        if (openCalls.incrementAndGet() > MAX_OPEN_CALLS) {
+            openCalls.decrementAndGet();
+            return CompletableFuture.failedFuture(Status.RESOURCE_EXHAUSTED
+                    .withDescription("too many calls to the other site")
+                    .asRuntimeException());
+        }
+        long deadlineNanos = System.nanoTime() + timeout.toNanos();
+        return attempt(method, request, deadlineNanos, endpoints.size())
+                .whenComplete((answer, failure) -> openCalls.decrementAndGet());
+    }
+
+    /** @param left how many members may be asked, this one included */
+    private <Q, A> CompletableFuture<A> attempt(
+            MethodDescriptor<Q, A> method, Q request, long deadlineNanos, int left) {
+        SourceEndpoint asked = endpoint();
+        return once(asked, method, request, deadlineNanos, left).exceptionallyCompose(failure -> {
+            if (!isOfOneMember(Status.fromThrowable(KvException.causeOf(failure))) || isSiteRefusal(failure)) {
+                return CompletableFuture.failedFuture(KvException.causeOf(failure));
+            }
+            leave(asked);
+            return left > 1 && deadlineNanos - System.nanoTime() > 0
+                    ? attempt(method, request, deadlineNanos, left - 1)
+                    : CompletableFuture.failedFuture(KvException.causeOf(failure));
+        });
+    }
+
+    /** Asks one member, and once more with a new token if the old one was refused. */
+    private <Q, A> CompletableFuture<A> once(
+            SourceEndpoint asked, MethodDescriptor<Q, A> method, Q request, long deadlineNanos, int left) {
+        Channel channel;
+        try {
+            channel = asked.channel();
+        } catch (StatusRuntimeException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+        return logIn.token(channel)
+                .thenCompose(token -> send(channel, token, method, request, deadlineNanos, left)
+                        .exceptionallyCompose(failure -> {
+                            if (!logIn.isRefusal(Status.fromThrowable(KvException.causeOf(failure)))) {
+                                return CompletableFuture.failedFuture(KvException.causeOf(failure));
+                            }
+                            logIn.forget(token);
+                            return logIn.token(channel)
+                                    .thenCompose(fresh -> send(channel, fresh, method, request, deadlineNanos, left));
+                        }));
+    }
+
+    private <Q, A> CompletableFuture<A> send(
+            Channel channel, String token, MethodDescriptor<Q, A> method, Q request, long deadlineNanos, int left) {
+        long nanos = deadlineNanos - System.nanoTime();
+        // A member that does not answer must leave time for the next one.
+        CallOptions withDeadline = options.withDeadlineAfter(left > 1 ? nanos / 2 : nanos, TimeUnit.NANOSECONDS);
+        return UnaryAnswer.of(with(token, channel).newCall(method, withDeadline), request);
+    }
+
+    private static Channel with(String token, Channel channel) {
+        Metadata headers = new Metadata();
+        headers.put(HAS_LEADER, "true");
+        if (!token.isEmpty()) {
+            headers.put(TOKEN, token);
+        }
+        return ClientInterceptors.intercept(channel, MetadataUtils.newAttachHeadersInterceptor(headers));
+    }
+
+    /**
+     * Starts a watch at the current member. If that member is lost, the watch ends, and the next watch goes to another
+     * member.
+     *
+     * @param listener must not block
+     */
+    public SourceWatch watch(WatchCreateRequest what, SourceWatch.Listener listener) {
+        SourceEndpoint asked = endpoint();
+        SourceWatch.Listener watched = new SourceWatch.Listener() {
+            @Override
+            public void onAnswer(SourceWatch watch, WatchResponse answer) {
+                if (answer.getCanceled() && answer.getCompactRevision() == 0) {
+                    logIn.forgetAny(); // the token may have expired, which a watch reports as a cancellation
+                }
+                listener.onAnswer(watch, answer);
+            }
+
+            @Override
+            public void onEnd(Status status) {
+                if (isOfOneMember(status)) {
+                    leave(asked);
+                }
+                listener.onEnd(status);
+            }
+        };
+        SourceWatch watch = new SourceWatch(watched, () -> leave(asked));
+        try {
+            Channel channel = asked.channel();
+            logIn.token(channel).whenComplete((token, failure) -> {
+                if (failure == null) {
+                    watch.begin(with(token, channel), options, what);
+                } else {
+                    watch.end(Status.fromThrowable(KvException.causeOf(failure)));
+                }
+            });
+        } catch (StatusRuntimeException e) {
+            watch.end(e.getStatus());
+        }
+        return watch;
+    }
+
+    /** The member that calls go to now, as a URL. */
+    public String endpointUrl() {
+        return endpoint().toString();
+    }
+
+    /** Returns the last result of {@link #newest}, or null if there is none yet. */
+    public @Nullable Heard heard() {
+        return heard;
+    }
+
+    private SourceEndpoint endpoint() {
+        return endpoints.get(current.get());
+    }
+
+    private void leave(SourceEndpoint left) {
+        left.failed();
+        int index = endpoints.indexOf(left);
+        current.compareAndSet(index, (index + 1) % endpoints.size());
+    }
+
+    /** Ends all calls and watches. */
+    @Override
+    public void close() {
+        endpoints.forEach(SourceEndpoint::close);
+    }
+}

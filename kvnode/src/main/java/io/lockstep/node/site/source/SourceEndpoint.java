@@ -1,0 +1,129 @@
+package io.lockstep.node.site.source;
+
+import io.grpc.Channel;
+import io.grpc.ConnectivityState;
+import io.grpc.ManagedChannel;
+import io.grpc.Status;
+import io.grpc.netty.NettyChannelBuilder;
+import io.lockstep.node.config.HostPort;
+import io.lockstep.node.config.SiteAccess;
+import io.lockstep.node.loops.EventLoops;
+import io.lockstep.node.tls.OutgoingTls;
+import io.lockstep.proto.host.HostChannels;
+import java.io.IOException;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One member of the source, with its channel. The lock is shared by the threads that make calls and the one that closes
+ * the client.
+ */
+final class SourceEndpoint {
+    private static final int CONNECT_TIMEOUT_MILLIS = 3_000;
+    /** etcd treats overly frequent pings as abuse. */
+    private static final long PING_SECONDS = 10;
+    /** The minimum time between forced reconnects. gRPC's own backoff grows to two minutes. */
+    private static final long RECONNECT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    /**
+     * The limit is generous because a source may allow larger requests than this site, and the source decides where to
+     * split watch answers.
+     */
+    private static final int MAX_ANSWER_BYTES = 256 << 20;
+
+    private final HostPort address;
+    private final SiteAccess access;
+    private final EventLoops loops;
+
+    private @Nullable ManagedChannel channel;
+    private long reconnectedNanos;
+    private boolean closed;
+
+    /**
+     * Whether this member lacks the {@code Sites} service. The flag is cleared when the member fails to answer. Written
+     * by event loops, read by callers.
+     */
+    volatile boolean withoutSites;
+
+    SourceEndpoint(HostPort address, SiteAccess access, EventLoops loops) {
+        this.address = address;
+        this.access = access;
+        this.loops = loops;
+    }
+
+    /**
+     * Returns the channel, opening it if necessary. If it is waiting to reconnect, its backoff is cut short.
+     *
+     * @throws io.grpc.StatusRuntimeException if the client is closed, or the files for TLS can't be used
+     */
+    synchronized Channel channel() {
+        if (closed) {
+            throw Status.CANCELLED
+                    .withDescription("the node has left the other site")
+                    .asRuntimeException();
+        }
+        ManagedChannel usable = channel;
+        if (usable == null) {
+            usable = open();
+            channel = usable;
+        } else if (usable.getState(false) == ConnectivityState.TRANSIENT_FAILURE
+                && System.nanoTime() - reconnectedNanos > RECONNECT_NANOS) {
+            reconnectedNanos = System.nanoTime();
+            usable.resetConnectBackoff();
+        }
+        return usable;
+    }
+
+    private ManagedChannel open() {
+        NettyChannelBuilder builder = HostChannels.to(address.host(), address.port(), NettyChannelBuilder::forAddress);
+        loops.configure(builder, CONNECT_TIMEOUT_MILLIS);
+        builder.directExecutor()
+                .disableServiceConfigLookUp()
+                .maxInboundMessageSize(MAX_ANSWER_BYTES)
+                .keepAliveTime(PING_SECONDS, TimeUnit.SECONDS)
+                .keepAliveTimeout(PING_SECONDS, TimeUnit.SECONDS);
+        if (!address.tls()) {
+            return builder.usePlaintext().build();
+        }
+        try {
+            return builder.sslContext(OutgoingTls.context(access.authorities(), access.certificate(), access.key()))
+                    .build();
+        } catch (IOException e) {
+            throw Status.FAILED_PRECONDITION.withDescription(e.getMessage()).asRuntimeException();
+        }
+    }
+
+    /**
+     * Handles a failure of this member. A broken TLS channel is dropped so that the next call rereads the certificate
+     * files, which may have been renewed.
+     */
+    void failed() {
+        withoutSites = false;
+        ManagedChannel old = null;
+        synchronized (this) {
+            if (address.tls() && channel != null && channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
+                old = channel;
+                channel = null;
+            }
+        }
+        if (old != null) {
+            old.shutdownNow();
+        }
+    }
+
+    void close() {
+        ManagedChannel old;
+        synchronized (this) {
+            closed = true;
+            old = channel;
+            channel = null;
+        }
+        if (old != null) {
+            old.shutdownNow();
+        }
+    }
+
+    @Override
+    public String toString() {
+        return address.url();
+    }
+}

@@ -1,0 +1,142 @@
+package io.lockstep.node.site.rules;
+
+import io.lockstep.node.apply.SiteRecords;
+import io.lockstep.node.site.rules.SimulatedStore.Change;
+import io.lockstep.node.site.rules.SiteState.Software;
+import io.lockstep.proto.log.SetSite;
+import io.lockstep.proto.site.FollowSiteRequest;
+import io.lockstep.proto.site.Site;
+import io.lockstep.proto.timeline.Relation;
+import java.util.Optional;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+
+/** Runs the commands of {@code kv site} at simulated sites. Each method throws {@link KvException} if it is refused. */
+final class SimulatedOperator {
+    private static final Pattern COMMAND = Pattern.compile("\"kv site ([^\"]+) --endpoints ([^\"]+)\"");
+
+    private final SimulatedMachines machines;
+
+    SimulatedOperator(SimulatedMachines machines) {
+        this.machines = machines;
+    }
+
+    private void apply(SimulatedStore store, SetSite change) {
+        store.apply(change, machines.nowMillis);
+    }
+
+    private static Site site(String address) {
+        return Site.newBuilder().addEndpoints(address).build();
+    }
+
+    void follow(SimulatedStore store, SimulatedStore source, boolean force) {
+        if (force) {
+            request(store, source, FollowSiteRequest.newBuilder().setKeepChanges(true));
+            Relation relation = store.state().relationTo(source.state());
+            long shared = relation.isProven() ? relation.sharedRevision() : 0;
+            for (Change change = store.content; change != null && change.revision > shared; change = change.parent) {
+                change.saved = true;
+            }
+        }
+        request(store, source, FollowSiteRequest.newBuilder().setForce(force));
+        store.followed = null;
+    }
+
+    private void request(SimulatedStore store, SimulatedStore source, FollowSiteRequest.Builder request) {
+        SiteState seen = machines.look(store, site(source.address)).site();
+        if (seen == null) {
+            throw OtherSite.refusal("no answer");
+        }
+        apply(store, FollowRules.follow(store.state(), seen, request.build(), store.content != null));
+    }
+
+    /** The first half of a switch. The successor completes it by itself. */
+    void switchTo(SimulatedStore successor) {
+        SimulatedStore source = successor.leads() ? successor : machines.at(successor.record.getSource());
+        if (!source.leads() || !machines.reaches(source, successor)) {
+            throw OtherSite.refusal("no site can yield");
+        }
+        apply(source, SwitchRules.yieldTo(source.state(), successor.state(), problem(successor)));
+    }
+
+    void abort(SimulatedStore store) {
+        SimulatedStore other = store.leads() ? store : machines.at(store.record.getSource());
+        if (!other.runs
+                || !store.state().follows(other.state())
+                || !other.state().follows(store.state())) {
+            throw OtherSite.refusal("no switch is under way");
+        }
+        SimulatedStore higher = store.record.getEpoch() > other.record.getEpoch() ? store : other;
+        SimulatedStore lower = higher == store ? other : store;
+        if (!higher.record.getDeclined()) {
+            apply(lower, SwitchRules.decline(lower.state(), higher.record.getEpoch()));
+        }
+    }
+
+    void promote(SimulatedStore store, boolean force) {
+        if (store.leads()) {
+            throw OtherSite.refusal("it leads already");
+        }
+        SiteAnswer look = machines.look(store, store.record.getSource());
+        if (!force && !store.record.getPromoting()) {
+            PromotionRules.objection(store.state(), look, store.heardRevision)
+                    .or(() -> PromotionRules.objection(store.state(), machines.lookAtOthers(store)))
+                    .ifPresent(why -> {
+                        throw OtherSite.refusal(why);
+                    });
+        }
+        apply(store, PromotionRules.stopConfirming(store.state()));
+        machines.finishPromotion(store, look);
+    }
+
+    void detach(SimulatedStore store) {
+        apply(store, PromotionRules.detach(store.state(), machines.fresh()));
+    }
+
+    void forget(SimulatedStore store, String address) {
+        for (Site known : SiteRecords.sitesKnownTo(store.record)) {
+            if (known.getEndpoints(0).equals(address)) {
+                apply(store, Rivals.forget(store.state(), known));
+                SimulatedStore.Reign other = machines.at(known).reign;
+                store.reign.replaced = store.reign.replaced == other ? null : store.reign.replaced;
+            }
+        }
+    }
+
+    void upgrade(SimulatedStore store) {
+        if (store.software == Software.OLD) {
+            store.software = Software.UPGRADED;
+        } else {
+            apply(store, machines.beginning(store));
+        }
+    }
+
+    /** Returns the problem that {@code kv site status} prints. */
+    String problem(SimulatedStore store) {
+        if (!store.leads()) {
+            return machines.advice(store).problem(machines.stall(store));
+        }
+        Site standby = machines.unconfirmed(store);
+        return standby == null ? "" : Advice.ofFence(store.state(), standby);
+    }
+
+    /** Runs the last command that a line names, as it is printed. Returns its words, or nothing if there is none. */
+    String obey(String line) {
+        Optional<MatchResult> last = COMMAND.matcher(line).results().reduce((first, second) -> second);
+        if (last.isEmpty()) {
+            return "";
+        }
+        String words = last.get().group(1);
+        SimulatedStore store = machines.at(site(last.get().group(2)));
+        if (words.startsWith("promote")) {
+            promote(store, words.endsWith("--force"));
+        } else if (words.equals("switch --abort")) {
+            abort(store);
+        } else if (words.startsWith("forget ")) {
+            forget(store, words.substring("forget ".length()));
+        } else {
+            throw new AssertionError("T5: this command makes no site accept writes: " + line);
+        }
+        return words;
+    }
+}

@@ -1,0 +1,181 @@
+package io.lockstep.node.site.source;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import com.google.protobuf.ByteString;
+import io.grpc.Channel;
+import io.lockstep.api.AuthEnableRequest;
+import io.lockstep.api.AuthGrpc;
+import io.lockstep.api.AuthRoleAddRequest;
+import io.lockstep.api.AuthRoleGrantPermissionRequest;
+import io.lockstep.api.AuthUserAddRequest;
+import io.lockstep.api.AuthUserGrantRoleRequest;
+import io.lockstep.api.KVGrpc;
+import io.lockstep.api.PutRequest;
+import io.lockstep.api.auth.Permission;
+import io.lockstep.node.KvNode;
+import io.lockstep.node.config.HostPort;
+import io.lockstep.node.config.NodeConfig;
+import io.lockstep.node.config.SiteAccess;
+import io.lockstep.node.config.TlsFiles;
+import io.lockstep.node.embedded.EmbeddedCluster;
+import io.lockstep.node.loops.EventLoops;
+import io.lockstep.node.tls.TestCa;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.LongAdder;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@Tag("cluster")
+class SourceClientTest {
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
+
+    private static EventLoops loops;
+
+    @BeforeAll
+    static void open() {
+        loops = new EventLoops(1, "source-client-test");
+    }
+
+    @AfterAll
+    static void close() {
+        loops.close();
+    }
+
+    private static SourceClient client(List<String> endpoints, SiteAccess access) {
+        return new SourceClient(endpoints, access, loops, new LongAdder());
+    }
+
+    private static long put(Channel channel) {
+        return KVGrpc.newBlockingStub(channel)
+                .put(PutRequest.newBuilder()
+                        .setKey(ByteString.copyFromUtf8("k"))
+                        .build())
+                .getHeader()
+                .getRevision();
+    }
+
+    @Test
+    void endpoint_ofAnyForm_isRead() {
+        assertThat(SourceClient.address("a:1")).isEqualTo(new HostPort("a", 1, false));
+        assertThat(SourceClient.address("http://[::1]:2379")).isEqualTo(new HostPort("::1", 2379, false));
+        assertThat(SourceClient.address("https://a:1")).isEqualTo(new HostPort("a", 1, true));
+        assertThatThrownBy(() -> SourceClient.address("ftp://a:1")).hasMessageContaining("\"ftp://a:1\"");
+    }
+
+    @Test
+    void member_thatIsDownOrCutOff_isLeftForAnother() throws Exception {
+        try (EmbeddedCluster source = EmbeddedCluster.start(3)) {
+            int leader = source.awaitLeader();
+            int cutOff = (leader + 1) % 3;
+            long revision = put(source.channel(leader));
+            source.isolate(cutOff);
+            List<String> endpoints = new ArrayList<>(List.of(source.endpoint(cutOff), source.endpoint(leader)));
+            try (SourceClient client = client(endpoints, SiteAccess.NONE)) {
+                assertThat(client.newest(TIMEOUT).get().revision()).isEqualTo(revision);
+                assertThat(client.endpointUrl()).isEqualTo(source.endpoint(leader));
+                source.heal();
+                source.kill(leader);
+                await().atMost(TIMEOUT)
+                        .ignoreExceptions()
+                        .until(() -> client.newest(TIMEOUT).get().revision() == revision);
+                assertThat(client.endpointUrl()).isEqualTo(source.endpoint(cutOff));
+            }
+        }
+    }
+
+    @Test
+    void user_withPermissionToRead_isLoggedInAgainWhenItsTokenEnds(@TempDir Path directory) throws Exception {
+        try (EmbeddedCluster source = EmbeddedCluster.start(1)) {
+            long revision = put(source.channel(0));
+            secure(AuthGrpc.newBlockingStub(source.channel(0)));
+            Path password = Files.writeString(directory.resolve("password"), "secret\n");
+            SiteAccess access = new SiteAccess(
+                    Optional.empty(), Optional.empty(), Optional.empty(), Optional.of("reader"), Optional.of(password));
+            try (SourceClient client = client(source.endpoints(), access)) {
+                assertThat(client.newest(TIMEOUT).get().revision()).isEqualTo(revision);
+                source.restart(0); // which ends all tokens
+                source.awaitReady(TIMEOUT);
+                assertThat(client.newest(TIMEOUT).get().revision()).isEqualTo(revision);
+            }
+            try (SourceClient client = client(source.endpoints(), SiteAccess.NONE)) {
+                assertThatThrownBy(() -> client.newest(TIMEOUT).get()).hasMessageContaining("user name is empty");
+            }
+        }
+    }
+
+    @Test
+    void sourceWithTls_isReachedWithTheCertificatesOfTheSettings(@TempDir Path directory) throws Exception {
+        TestCa ca = new TestCa("source");
+        Path authorities = directory.resolve("ca.crt");
+        Path certificate = directory.resolve("any.crt");
+        Path key = directory.resolve("any.key");
+        ca.writeTo(authorities);
+        var unused = ca.issue("any").writeTo(certificate, key);
+        NodeConfig config = NodeConfig.embedded(directory.resolve("data"))
+                .clientUrls("https://127.0.0.1:0")
+                .clientTls(new TlsFiles(certificate, key, Optional.of(authorities)))
+                .build();
+        try (KvNode node = KvNode.start(config)) {
+            List<String> endpoint =
+                    List.of("https://127.0.0.1:" + node.clientAddresses().get(0).getPort());
+            SiteAccess access = new SiteAccess(
+                    Optional.of(authorities),
+                    Optional.of(certificate),
+                    Optional.of(key),
+                    Optional.empty(),
+                    Optional.empty());
+            try (SourceClient client = client(endpoint, access)) {
+                await().atMost(TIMEOUT)
+                        .ignoreExceptions()
+                        .until(() -> client.newest(TIMEOUT).get().revision() == 1);
+            }
+            try (SourceClient client = client(endpoint, SiteAccess.NONE)) {
+                assertThatThrownBy(() -> client.newest(TIMEOUT).get()).hasMessageContaining("UNAVAILABLE");
+            }
+        }
+    }
+
+    private static void secure(AuthGrpc.AuthBlockingStub auth) {
+        ByteString all = SourceClient.FIRST_KEY;
+        Permission read = Permission.newBuilder()
+                .setPermType(Permission.Type.READ)
+                .setKey(all)
+                .setRangeEnd(all)
+                .build();
+        var added = List.of(
+                auth.userAdd(AuthUserAddRequest.newBuilder()
+                        .setName("root")
+                        .setPassword("root")
+                        .build()),
+                auth.userGrantRole(AuthUserGrantRoleRequest.newBuilder()
+                        .setUser("root")
+                        .setRole("root")
+                        .build()),
+                auth.roleAdd(AuthRoleAddRequest.newBuilder().setName("reads").build()),
+                auth.roleGrantPermission(AuthRoleGrantPermissionRequest.newBuilder()
+                        .setName("reads")
+                        .setPerm(read)
+                        .build()),
+                auth.userAdd(AuthUserAddRequest.newBuilder()
+                        .setName("reader")
+                        .setPassword("secret")
+                        .build()),
+                auth.userGrantRole(AuthUserGrantRoleRequest.newBuilder()
+                        .setUser("reader")
+                        .setRole("reads")
+                        .build()),
+                auth.authEnable(AuthEnableRequest.getDefaultInstance()));
+        assertThat(added).hasSize(7);
+    }
+}
