@@ -165,10 +165,10 @@ public final class ReadGate implements AutoCloseable {
      *
      * @return a new round whose questions the caller must ask, or null if none has started
      */
-    private @Nullable Round step(long nowNanos, Consumer<ReadRounds> change) {
+    private Round.@Nullable Asking step(long nowNanos, Consumer<ReadRounds> change) {
         List<Round> opened;
         List<WaitingRead> refused;
-        Round begun = null;
+        Round.Asking begun = null;
         synchronized (rounds) {
             change.accept(rounds);
             if (awaited || rounds.awaitsState()) {
@@ -185,24 +185,20 @@ public final class ReadGate implements AutoCloseable {
             }
         }
         for (Round round : opened) {
-            if (round.begun == null) {
-                giveAnswers(round.reads, () -> {});
-            } else {
-                if (round.isOfKeys) {
-                    bound.prove(round.begun);
-                }
-                giveAnswers(round.reads, this::onAnswersGiven);
+            if (round instanceof Round.OfKeys ofKeys) {
+                bound.prove(ofKeys.begun);
             }
+            giveAnswers(round.reads, round instanceof Round.Asking ? this::onAnswersGiven : () -> {});
         }
         giveAnswers(refused, () -> {});
         return begun;
     }
 
-    private void ask(@Nullable Round round) {
+    private void ask(Round.@Nullable Asking round) {
         if (round == null) {
             return;
         }
-        Round ofSource = round.ofSource;
+        Round ofSource = round.ofSource();
         CompletableFuture<Position> newest =
                 ofSource == null ? null : questions.source().ask();
         var unused = questions.committed().ask().whenComplete((committed, failure) -> {
@@ -227,7 +223,7 @@ public final class ReadGate implements AutoCloseable {
     }
 
     /** Asks the round's questions in a separate task, so that the calling Raft or peer thread is not delayed. */
-    private void askElsewhere(@Nullable Round round) {
+    private void askElsewhere(Round.@Nullable Asking round) {
         if (round != null) {
             callerExecutor.get().execute(() -> ask(round));
         }

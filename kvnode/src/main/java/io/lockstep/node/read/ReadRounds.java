@@ -60,7 +60,7 @@ final class ReadRounds {
     /** Reads that the next round serves. */
     private List<WaitingRead> next = new ArrayList<>();
 
-    private @Nullable Round inFlight;
+    private Round.@Nullable Asking inFlight;
     /** At a standby: rounds that the source has not answered, oldest first, with the times of their questions. */
     private final Map<Round, Long> atSource = new LinkedHashMap<>();
     /** Rounds that wait for their index to be applied. They then wait in {@link #unpublished} for their revision. */
@@ -134,7 +134,7 @@ final class ReadRounds {
     }
 
     private void await(WaitingRead read, Position needed) {
-        unapplied.add(needed.appliedIndex(), Round.ofNothing(new ArrayList<>(List.of(read)), needed));
+        unapplied.add(needed.appliedIndex(), new Round.Known(new ArrayList<>(List.of(read)), needed));
     }
 
     /** Requests a round to refresh the staleness bound, even without reads. Needs a known leader. */
@@ -150,9 +150,9 @@ final class ReadRounds {
     }
 
     /** Starts a round. Its questions must be asked after this call, so that all its reads arrived before them. */
-    Round begin(long nowNanos, StalenessBound.Mark mark) {
-        Round round = role == Role.LEADS ? Round.ofKeys(next, mark) : beginAtStandby(nowNanos, mark);
-        if (role != Role.FOLLOWS || round.ofSource != null) {
+    Round.Asking begin(long nowNanos, StalenessBound.Mark mark) {
+        Round.Asking round = role == Role.LEADS ? new Round.OfKeys(next, mark) : beginAtStandby(nowNanos, mark);
+        if (role != Role.FOLLOWS || round.ofSource() != null) {
             proofBegunNanos = nowNanos;
         }
         next = new ArrayList<>();
@@ -163,16 +163,16 @@ final class ReadRounds {
         return round;
     }
 
-    private Round beginAtStandby(long nowNanos, StalenessBound.Mark mark) {
+    private Round.OfCluster beginAtStandby(long nowNanos, StalenessBound.Mark mark) {
         List<WaitingRead> ofKeys = new ArrayList<>();
         List<WaitingRead> ofCluster = new ArrayList<>();
         next.forEach(read -> (read.isOfKeys() ? ofKeys : ofCluster).add(read));
         if (role != Role.FOLLOWS || (ofKeys.isEmpty() && !probing)) {
-            return Round.ofCluster(ofCluster, mark, null);
+            return new Round.OfCluster(ofCluster, mark, null);
         }
-        Round ofSource = Round.ofKeys(ofKeys, mark);
+        Round.OfKeys ofSource = new Round.OfKeys(ofKeys, mark);
         atSource.put(ofSource, nowNanos);
-        return Round.ofCluster(ofCluster, mark, ofSource);
+        return new Round.OfCluster(ofCluster, mark, ofSource);
     }
 
     /**
@@ -223,8 +223,8 @@ final class ReadRounds {
         atSource.keySet().forEach(round -> next.addAll(round.reads));
         atSource.clear();
         for (Threshold<Round> rounds : List.of(unapplied, unpublished)) {
-            rounds.forEach(round -> next.addAll(round.isOfKeys ? round.reads : List.of()));
-            rounds.removeIf(round -> round.isOfKeys);
+            rounds.forEach(round -> next.addAll(round instanceof Round.OfKeys ? round.reads : List.of()));
+            rounds.removeIf(round -> round instanceof Round.OfKeys);
         }
         KvException.Failed refused = role == Role.SUPERSEDED ? SiteRefusal.of(site) : null;
         refusal = refused;
@@ -240,9 +240,10 @@ final class ReadRounds {
         pausedUntilNanos = pauseUntilNanos;
         if (inFlight != null) {
             next.addAll(inFlight.reads);
-            if (inFlight.ofSource != null) {
-                atSource.remove(inFlight.ofSource);
-                next.addAll(inFlight.ofSource.reads);
+            Round ofSource = inFlight.ofSource();
+            if (ofSource != null) {
+                atSource.remove(ofSource);
+                next.addAll(ofSource.reads);
             }
             inFlight = null;
         }
@@ -332,13 +333,13 @@ final class ReadRounds {
         }
         for (Threshold<Round> rounds : List.of(unapplied, unpublished)) {
             rounds.forEach(round -> end(round.reads, reason.apply(Missing.STATE)));
-            rounds.removeIf(round -> round.begun == null && round.reads.isEmpty());
+            rounds.removeIf(round -> round instanceof Round.Known && round.reads.isEmpty());
         }
     }
 
     /** Whether the round that {@code ofSource} is part of is still waiting for the commit index. */
     private boolean isInFlight(Round ofSource) {
-        return inFlight != null && inFlight.ofSource == ofSource;
+        return inFlight != null && inFlight.ofSource() == ofSource;
     }
 
     private void end(List<WaitingRead> reads, Function<WaitingRead, @Nullable KvException> reason) {

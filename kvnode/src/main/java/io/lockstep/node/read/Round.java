@@ -3,48 +3,73 @@ package io.lockstep.node.read;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A group of reads that wait for the same position, which the answers to the round's questions determine. */
-final class Round {
+/** A group of reads that wait for the same position. */
+abstract sealed class Round {
     final List<WaitingRead> reads;
-    /** The moment just before the round's questions were asked; null if the round needs no questions. */
-    final StalenessBound.@Nullable Mark begun;
-
-    /**
-     * Whether reaching the needed position proves that this node has every write to keys that this site or its source
-     * acknowledged before the round.
-     */
-    final boolean isOfKeys;
-
-    /** The part of this round that also needs the source's answer; null if there is none. */
-    final @Nullable Round ofSource;
 
     Position needed = Position.START;
 
-    private Round(
-            List<WaitingRead> reads, StalenessBound.@Nullable Mark begun, boolean isOfKeys, @Nullable Round ofSource) {
+    private Round(List<WaitingRead> reads) {
         this.reads = reads;
-        this.begun = begun;
-        this.isOfKeys = isOfKeys;
-        this.ofSource = ofSource;
     }
 
-    /** Creates a round that asks no questions, for reads whose position is already known. */
-    static Round ofNothing(List<WaitingRead> reads, Position needed) {
-        Round round = new Round(reads, null, false, null);
-        round.needed = needed;
-        return round;
+    /** A round that asks no questions, because its reads have named their position. */
+    static final class Known extends Round {
+        Known(List<WaitingRead> reads, Position needed) {
+            super(reads);
+            this.needed = needed;
+        }
     }
 
-    static Round ofKeys(List<WaitingRead> reads, StalenessBound.Mark begun) {
-        return new Round(reads, begun, true, null);
+    /** A round that learns its position from the answers to its questions. */
+    abstract static sealed class Asking extends Round {
+        /** The moment just before the questions were asked. */
+        final StalenessBound.Mark begun;
+
+        private Asking(List<WaitingRead> reads, StalenessBound.Mark begun) {
+            super(reads);
+            this.begun = begun;
+        }
+
+        /** The part of this round that also needs the source's answer; null if there is none. */
+        @Nullable
+        OfKeys ofSource() {
+            return null;
+        }
     }
 
-    /** Creates a standby's round for reads of cluster-local state, such as the members. */
-    static Round ofCluster(List<WaitingRead> reads, StalenessBound.Mark begun, @Nullable Round ofSource) {
-        return new Round(reads, begun, false, ofSource);
+    /**
+     * A round for reads of keys. Reaching its position proves that this node has every write to keys that this site or
+     * its source acknowledged before the round.
+     */
+    static final class OfKeys extends Asking {
+        OfKeys(List<WaitingRead> reads, StalenessBound.Mark begun) {
+            super(reads, begun);
+        }
+    }
+
+    /** A standby's round for reads of cluster-local state, such as the members. It proves nothing about keys. */
+    static final class OfCluster extends Asking {
+        private final @Nullable OfKeys ofSource;
+
+        OfCluster(List<WaitingRead> reads, StalenessBound.Mark begun, @Nullable OfKeys ofSource) {
+            super(reads, begun);
+            this.ofSource = ofSource;
+        }
+
+        @Override
+        @Nullable
+        OfKeys ofSource() {
+            return ofSource;
+        }
+
+        @Override
+        boolean hasReads() {
+            return super.hasReads() || (ofSource != null && ofSource.hasReads());
+        }
     }
 
     boolean hasReads() {
-        return !reads.isEmpty() || (ofSource != null && ofSource.hasReads());
+        return !reads.isEmpty();
     }
 }

@@ -28,7 +28,7 @@ class ReadsAcrossSitesSimulationTest {
     private record Arrived(WaitingRead read, long acknowledged, long committed) {}
 
     /** @param answer null: the other site does not lead */
-    private record Question(Round round, Position answer) {}
+    private record Question(Round.Asking round, Position answer) {}
 
     private Random random = new Random();
     private final SimulatedReads reads = new SimulatedReads();
@@ -165,12 +165,12 @@ class ReadsAcrossSitesSimulationTest {
     /** What each question gets is decided when it is asked; the answer may come at any later time. */
     private void noteQuestions() {
         for (; asked < reads.begun.size(); asked++) {
-            Round round = reads.begun.get(asked);
+            Round.Asking round = reads.begun.get(asked);
             acknowledgedAt.put(round.begun, acknowledged());
             questions.add(new Question(round, new Position(log.size(), 0)));
-            if (round.ofSource != null) {
+            if (round.ofSource() != null) {
                 questions.add(
-                        new Question(round.ofSource, otherLeads ? new Position(log.size(), otherRevision) : null));
+                        new Question(round.ofSource(), otherLeads ? new Position(log.size(), otherRevision) : null));
             }
         }
     }
@@ -180,7 +180,7 @@ class ReadsAcrossSitesSimulationTest {
             return;
         }
         Question question = questions.remove(random.nextInt(Math.min(questions.size(), 3)));
-        boolean isIndexOpen = questions.stream().anyMatch(other -> other.round.ofSource == question.round);
+        boolean isIndexOpen = questions.stream().anyMatch(other -> other.round.ofSource() == question.round);
         if (isIndexOpen) {
             questions.add(question); // its answer counts once the index is known
         } else if (question.answer == null || random.nextInt(10) == 0) {

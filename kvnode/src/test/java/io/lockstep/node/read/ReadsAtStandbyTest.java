@@ -29,7 +29,7 @@ class ReadsAtStandbyTest {
     }
 
     private Round newestAtSource() {
-        return Objects.requireNonNull(reads.newest().ofSource, "the source was not asked");
+        return Objects.requireNonNull(reads.newest().ofSource(), "the source was not asked");
     }
 
     @Test
@@ -72,7 +72,7 @@ class ReadsAtStandbyTest {
     @Test
     void site_yieldsBeforeThePositionIsReached_readAsksTheNewLeader() {
         WaitingRead read = reads.read();
-        assertThat(reads.newest().ofSource).isNull();
+        assertThat(reads.newest().ofSource()).isNull();
         reads.answer(reads.newest(), 5);
         reads.publish(4, 1);
         reads.changeSite(FOLLOWS);

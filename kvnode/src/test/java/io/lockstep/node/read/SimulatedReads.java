@@ -16,7 +16,7 @@ final class SimulatedReads {
 
     final ReadRounds rounds;
     /** In the order in which they began; the newest may be in flight. */
-    final List<Round> begun = new ArrayList<>();
+    final List<Round.Asking> begun = new ArrayList<>();
 
     private final StalenessBound bound = new StalenessBound(0);
     final List<StalenessBound.Mark> proven = new ArrayList<>();
@@ -45,7 +45,7 @@ final class SimulatedReads {
         return read(0, 7_000);
     }
 
-    Round newest() {
+    Round.Asking newest() {
         return begun.get(begun.size() - 1);
     }
 
@@ -92,8 +92,8 @@ final class SimulatedReads {
     void settle() {
         rounds.published(here);
         for (Round round : rounds.takeOpened()) {
-            if (round.isOfKeys) {
-                proven.add(round.begun);
+            if (round instanceof Round.OfKeys ofKeys) {
+                proven.add(ofKeys.begun);
             }
             round.reads.forEach(WaitingRead::giveAnswer);
             if (!round.reads.isEmpty()) {
