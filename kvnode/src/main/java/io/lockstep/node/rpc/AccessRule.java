@@ -3,9 +3,9 @@ package io.lockstep.node.rpc;
 import com.google.protobuf.Message;
 import io.lockstep.api.AlarmRequest;
 
-/** What a method of the client port demands of its caller once auth is on. A method without a rule can't be served. */
+/** The permission that a method requires of its caller while auth is enabled. */
 public enum AccessRule {
-    /** Anyone may call the method. This rule is for logging in, for what that needs, and for health checks. */
+    /** Anyone may call the method. This rule is for logging in, for the auth status, and for health checks. */
     OPEN,
     /** The caller must be an authenticated user. */
     USER,
@@ -19,7 +19,9 @@ public enum AccessRule {
     /** The caller must have the role root. */
     ROOT;
 
-    /** Returns the rule for one request of a method with this rule. They differ only in that any user may list alarms. */
+    /**
+     * Returns the rule for one request of a method with this rule. They differ only in that any user may list alarms.
+     */
     public AccessRule forRequest(Message request) {
         boolean listsAlarms =
                 request instanceof AlarmRequest alarm && alarm.getAction() == AlarmRequest.AlarmAction.GET;

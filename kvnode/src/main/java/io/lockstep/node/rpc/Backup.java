@@ -4,16 +4,16 @@ import com.google.protobuf.ByteString;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** A backup that is being read; touches the disk. One thread at a time. */
+/** A backup that is read piece by piece. Its methods access the disk, and only one thread may call at a time. */
 public interface Backup extends AutoCloseable {
-    /** What comes after the piece that was given last, the digest not counted. */
+    /** Returns how many bytes follow the piece that was returned last, not counting the digest. */
     long remainingBytes();
 
-    /** The next piece; the last one is the digest over all others; then null. */
+    /** Returns the next piece, or null at the end. The last piece is the digest of all the others. */
     @Nullable
     ByteString next() throws IOException;
 
-    /** Gives back the room that it takes. */
+    /** Releases the backup's disk space. */
     @Override
     void close() throws IOException;
 }

@@ -11,13 +11,13 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The dial as it came beside the request, in metadata or HTTP headers, from a client that does not know our fields. What
- * the request itself says goes first. Reads look at the first two, writes at the last.
+ * The consistency options of a call that came as gRPC metadata or HTTP headers, for clients that can't set Lockstep's
+ * request fields. Options in the request itself take precedence.
  *
- * @param maxStalenessMillis empty: no bound
- * @param minRevision 0: no such wish
- * @param ack ACK_UNSET: no such wish
- * @param given whether the client named any of it, and so wants to hear how it was served
+ * @param maxStalenessMillis the staleness bound for reads; empty if there is none
+ * @param minRevision the lowest revision that a read may see; 0 if not set
+ * @param ack when a write is acknowledged; ACK_UNSET if not set
+ * @param given whether the client set any option; it is then notified of how its read was served
  */
 public record CallDial(OptionalLong maxStalenessMillis, long minRevision, Ack ack, boolean given) {
     public static final CallDial NONE = new CallDial(OptionalLong.empty(), 0, Ack.ACK_UNSET, false);
@@ -34,8 +34,10 @@ public record CallDial(OptionalLong maxStalenessMillis, long minRevision, Ack ac
     }
 
     /**
-     * @throws KvException.Rejected DIAL_UNREADABLE, or OTHER_CLUSTER if a session's revision comes with the id of a cluster
-     *     whose revisions are not this one's
+     * Parses the options in the metadata.
+     *
+     * @throws KvException.Rejected DIAL_UNREADABLE, or OTHER_CLUSTER if the minimum revision belongs to an unrelated
+     *     cluster
      */
     public static CallDial of(Metadata metadata, long clusterId, SiteRecord site) {
         String staleness = metadata.get(MAX_STALENESS);
@@ -74,7 +76,7 @@ public record CallDial(OptionalLong maxStalenessMillis, long minRevision, Ack ac
             try {
                 revision = Long.parseLong(parts.group(2));
             } catch (NumberFormatException tooLarge) {
-                // said below
+                // The revision stays negative, and is rejected below.
             }
         }
         if (revision < 0) {

@@ -9,7 +9,7 @@ import java.util.concurrent.CancellationException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The one place that builds a gRPC status of a failure (invariant I13). */
+/** The only class that turns failures into gRPC statuses (invariant I13). */
 public final class ErrorMapping {
     private static final Logger LOG = LoggerFactory.getLogger(ErrorMapping.class);
 
@@ -24,7 +24,8 @@ public final class ErrorMapping {
     private ErrorMapping() {}
 
     /**
-     * What the client is told. What is not one of our errors is a bug: it is logged here, once, without the request.
+     * Returns the status that the client gets. A failure that is not a {@link KvException} or a cancellation is a bug,
+     * and is logged here without the request.
      *
      * @param method the full name of the method, for the log
      */
@@ -44,7 +45,10 @@ public final class ErrorMapping {
         return Status.INTERNAL.withDescription("lockstep: internal error, see this member's log");
     }
 
-    /** Locks and elections: etcd's give no code to what is refused, and clients match the texts. */
+    /**
+     * Whether the method belongs to the lock or election service. etcd reports their rejections with the code UNKNOWN,
+     * and clients match the texts.
+     */
     private static boolean isRecipe(String method) {
         return method.startsWith("v3lockpb.") || method.startsWith("v3electionpb.");
     }
@@ -61,7 +65,7 @@ public final class ErrorMapping {
         return Status.INTERNAL.withDescription(what);
     }
 
-    /** The time that the client itself gave is over. */
+    /** Returns the status for a call whose client's own deadline has passed. */
     public static Status deadlineExceeded() {
         return Status.DEADLINE_EXCEEDED.withDescription("context deadline exceeded");
     }

@@ -4,9 +4,9 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
-/** The time of leases, as this node knows it. Any thread; does not block. */
+/** Renews leases, and reports their remaining time by this node's clock. Any thread may call, and no method blocks. */
 public interface Leases {
-    /** What a shorter TTL is raised to. */
+    /** The lowest TTL. A grant with a shorter TTL is raised to it. */
     long minTtlSeconds();
 
     /**
@@ -17,9 +17,9 @@ public interface Leases {
      */
     CompletableFuture<Long> renew(long lease);
 
-    /** What is left of a lease's time; empty: it is not there (any more). */
+    /** Returns the time until the lease expires; empty if the lease does not exist. */
     OptionalLong remainingNanos(long lease);
 
-    /** The same leases, the one that ends next first. */
+    /** Returns the given leases in the order in which they expire. */
     List<Long> byEnd(List<Long> leases);
 }

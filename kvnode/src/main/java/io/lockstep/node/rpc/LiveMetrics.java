@@ -5,7 +5,9 @@ import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.util.function.DoubleSupplier;
 
-/** Registers metrics whose values are read when they are scraped. The suppliers run on any thread and must not block. */
+/**
+ * Registers metrics whose values are read when they are scraped. The suppliers run on any thread and must not block.
+ */
 public record LiveMetrics(PrometheusRegistry registry) {
     public void gauge(String name, String help, DoubleSupplier value) {
         GaugeWithCallback.builder()
@@ -23,7 +25,10 @@ public record LiveMetrics(PrometheusRegistry registry) {
                 .register(registry);
     }
 
-    /** For gauges of etcd whose names end in {@code _total}. The library allows that ending only for counters, so they have that type. */
+    /**
+     * Registers one of etcd's gauges whose name ends in {@code _total}. It gets the type counter, because the
+     * Prometheus library allows that suffix only for counters.
+     */
     public void gaugeNamedTotal(String name, String help, DoubleSupplier value) {
         counter(name, help, value);
     }

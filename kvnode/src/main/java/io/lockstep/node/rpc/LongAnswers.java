@@ -24,25 +24,28 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers that are too long for memory. They are written to files below the data directory, one at a time on a thread of its own, so that others'
- * reads keep theirs; then each leaves piece by piece as its client takes it. Whoever asks for one meanwhile waits.
+ * Writes answers that are too large for memory to files in the data directory, from which they are sent as fast as
+ * their clients read. A dedicated thread writes one answer at a time, so that the read pool stays free for other reads.
  */
 public final class LongAnswers implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LongAnswers.class);
 
-    /** Between two looks at how much the disk has left. */
+    /** The disk's free space is checked each time this many bytes have been written. */
     private static final long LOOK_BYTES = 16 << 20;
 
     private static final long RECHECK_MILLIS = 100;
     private static final long CLOSE_PATIENCE_MILLIS = 2_000;
 
     /**
-     * @param heldBytes a longer answer is written to disk
-     * @param maxWaiting calls that wait for their turn; one more is refused
-     * @param maxWait until an answer is there, if its client gives it so long
-     * @param unreadPatience for a client to take a short answer: see {@code UnreadAnswers}
-     * @param maxDiskBytes of all such answers; one that needs more waits until clients have taken others
-     * @param minFreeBytes of the disk, which no answer takes: more than what has the node say no to writes
+     * Limits on the answers that are written to disk.
+     *
+     * @param heldBytes an answer above this size is written to disk
+     * @param maxWaiting how many calls may wait for the writing thread; further ones are rejected
+     * @param maxWait the time limit of such a call, unless its client's is shorter
+     * @param unreadPatience how long a client may take to read a short answer; see {@code UnreadAnswers}
+     * @param maxDiskBytes the total size of all files; at this limit, writing waits until clients have read other
+     *     answers
+     * @param minFreeBytes the disk space that must stay free; more than the threshold at which the node rejects writes
      */
     public record Limits(
             long heldBytes,
@@ -51,7 +54,7 @@ public final class LongAnswers implements AutoCloseable {
             Duration unreadPatience,
             long maxDiskBytes,
             long minFreeBytes) {
-        /** An answer that is sorted is written twice, and may be 2 GiB long. */
+        /** The default disk limit is 4 GiB, because an answer may be 2 GiB long, and a sorted one is written twice. */
         public static Limits defaults(long minFreeBytes) {
             return new Limits(4 << 20, 1000, Duration.ofSeconds(60), Duration.ofSeconds(60), 4L << 30, minFreeBytes);
         }
@@ -61,10 +64,10 @@ public final class LongAnswers implements AutoCloseable {
     private final Limits limits;
     private final ThreadPoolExecutor thread;
     private final AtomicLong made = new AtomicLong();
-    /** Guarded by this: of all files. Added to by the thread that writes, taken from by whoever sent an answer. */
+    /** The size of all files. Guarded by this: the writing thread adds, and the threads that send answers subtract. */
     private long onDisk;
 
-    /** @param directory whose content is removed */
+    /** @param directory holds the files; anything left in it is deleted */
     public LongAnswers(Path directory, Limits limits) throws IOException {
         this.directory = directory;
         this.limits = limits;
@@ -93,7 +96,9 @@ public final class LongAnswers implements AutoCloseable {
         return limits.unreadPatience();
     }
 
-    /** Has the work done when it is its turn. It gets more time than short answers, as others may be in front of it. */
+    /**
+     * Queues the work for the writing thread. Extends the call's deadline, because other answers may be ahead of it.
+     */
     public <R> CompletableFuture<R> inTurn(RpcCall call, Supplier<CompletableFuture<R>> work) {
         call.extend(limits.maxWait());
         try {
@@ -104,7 +109,7 @@ public final class LongAnswers implements AutoCloseable {
         }
     }
 
-    /** @param write fills the file; in its turn */
+    /** Creates a file and lets {@code write} fill it. Must run within {@link #inTurn}. */
     public LongAnswer write(RpcCall call, Function<AnswerFile, LongAnswer> write) {
         AnswerFile file = open(new Growth(call));
         try {
@@ -126,7 +131,10 @@ public final class LongAnswers implements AutoCloseable {
         return AnswerFile.create(directory.resolve(Long.toString(made.incrementAndGet())), growth);
     }
 
-    /** What one file may take; less than 0 when it is gone. */
+    /**
+     * Accounts for the growth of one file, and enforces the disk limits. Gets a negative number when the file is
+     * deleted.
+     */
     private final class Growth implements LongConsumer {
         private final RpcCall call;
         private long lookAgainIn;
@@ -161,7 +169,10 @@ public final class LongAnswers implements AutoCloseable {
             }
         }
 
-        /** Those who hold the rest have their answers, and a bounded time to take them. */
+        /**
+         * Waits for space. The other files are complete and their clients have a time limit, so their space will be
+         * released.
+         */
         private void awaitSpace(long bytes) {
             synchronized (LongAnswers.this) {
                 while (onDisk + bytes > limits.maxDiskBytes()) {
@@ -189,23 +200,25 @@ public final class LongAnswers implements AutoCloseable {
         }
     }
 
-    /** On disk, until clients have taken them. */
+    /** Returns the size of all answers that are on disk. */
     public synchronized long bytes() {
         return onDisk;
     }
 
-    /** Calls that wait for their turn. */
+    /** Returns how many calls wait for the writing thread. */
     public int waiting() {
         return thread.getQueue().size();
     }
 
-    /** What is being written reads from the state, so this waits for its end. */
+    /** Stops the writing thread and waits for it, because it reads from the state, which is closed next. */
     @Override
     public void close() {
         thread.shutdownNow();
         try {
             if (!thread.awaitTermination(CLOSE_PATIENCE_MILLIS, TimeUnit.MILLISECONDS)) {
-                LOG.warn("a long answer is still being written {} ms after its end", CLOSE_PATIENCE_MILLIS);
+                LOG.warn(
+                        "a long answer is still being written {} ms after the node began to close",
+                        CLOSE_PATIENCE_MILLIS);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -2,26 +2,26 @@ package io.lockstep.node.rpc;
 
 import java.util.concurrent.CompletableFuture;
 
-/** What an operator may have this member do. Any thread; does not block. */
+/** Maintenance that an operator can request of this member. Any thread may call, and no method blocks. */
 public interface MemberCare {
-    /** Rewrites the state's files so that they hold only what is live; beside all else, and for as long as it takes. */
+    /** Rewrites the state's files so that they hold only live data. Runs in the background, without a time limit. */
     CompletableFuture<Void> compactFiles();
 
-    /** Begins a backup of this member's state, which whoever gets it closes. */
+    /** Starts a backup of this member's state. The caller must close it. */
     CompletableFuture<Backup> openBackup();
 
     /**
-     * Hands leadership to another member; completes once that one leads.
+     * Hands leadership to another member; completes once that member leads.
      *
      * @return fails with NOT_LEADER, BAD_LEADER_TRANSFEREE, LEADER_CHANGED, TIMEOUT
      */
     CompletableFuture<Void> moveLeader(long memberId, long deadlineNanos);
 
     /**
-     * Changes what this process logs from now on.
+     * Sets the log level of this process.
      *
      * @throws IllegalArgumentException if there is no such level
-     * @throws UnsupportedOperationException if the process is not the node's alone
+     * @throws UnsupportedOperationException if the node is embedded in an application
      */
     void setLogLevel(String level);
 }

@@ -2,20 +2,25 @@ package io.lockstep.node.rpc;
 
 import java.util.concurrent.CompletableFuture;
 
-/** What this node sees of the other members, and what becomes of a change of them. Any thread; does not block. */
+/** This node's view of the other members, and of membership changes. Any thread may call, and no method blocks. */
 public interface Members {
-    /** Whether consensus can talk to this member now, as seen from here. */
+    /** Whether this node can reach the member over Raft's connections now. */
     boolean reaches(long memberId);
 
-    /** Fails with LEARNER_NOT_READY if the leader says that this learner lags; completes if it knows of no such learner. */
+    /**
+     * Fails with LEARNER_NOT_READY if the leader reports that the learner lags. Succeeds if there is no such learner.
+     */
     CompletableFuture<Void> requireReady(long learnerId, long deadlineNanos);
 
-    /** Completes once a change of this member has reached Raft, or a little before the deadline: it is decided anyway. */
+    /**
+     * Completes once Raft's configuration reflects the change of this member. The change is committed already, so this
+     * also succeeds shortly before the deadline.
+     */
     CompletableFuture<Void> settled(long memberId, long deadlineNanos);
 
-    /** An id that no member has had. */
+    /** Returns an id that no member has ever had. */
     long newMemberId();
 
-    /** How many learners there may be. */
+    /** The highest number of learners that the cluster may have. */
     int maxLearners();
 }

@@ -4,8 +4,8 @@ import com.sun.management.HotSpotDiagnosticMXBean;
 import java.lang.management.ManagementFactory;
 
 /**
- * The memory behind output that waits for clients. Such output is made on the heap, and then waits in direct buffers,
- * which all connections share with the peers. Either can be the smaller one.
+ * The memory available for output that clients have not read yet. Output is built on the heap, and then waits in direct
+ * buffers, which client and peer connections share. Either memory may be the tighter limit.
  */
 public record NetworkMemory(long heapBytes, long directBytes) {
     public static NetworkMemory ofThisProcess() {
@@ -14,7 +14,7 @@ public record NetworkMemory(long heapBytes, long directBytes) {
         return new NetworkMemory(heap, direct > 0 ? direct : heap);
     }
 
-    /** Returns 0 if no limit is set; the JVM then allows as much as the heap has. */
+    /** Returns the JVM's limit for direct memory, or 0 if none is set; the limit then equals the maximum heap size. */
     private static long directLimit() {
         try {
             HotSpotDiagnosticMXBean jvm = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
@@ -27,14 +27,14 @@ public record NetworkMemory(long heapBytes, long directBytes) {
     }
 
     /**
-     * What the unread answers of calls may take. Together with {@link #httpBytes} that is little more than half of the
-     * direct memory: buffers are rounded up, and streams, requests and peers need the rest.
+     * The limit for unread answers of calls. Together with {@link #httpBytes} it is little more than half of the direct
+     * memory, because buffers are rounded up, and streams, requests and peers need the rest.
      */
     public long answerBytes() {
         return Math.min(256L << 20, Math.min(heapBytes / 4, directBytes / 8 * 3));
     }
 
-    /** What HTTP/1 connections may hold in unfinished requests and unread answers. */
+    /** The limit for the unfinished requests and unread answers of all HTTP/1 connections. */
     public long httpBytes() {
         return answerBytes() / 2;
     }

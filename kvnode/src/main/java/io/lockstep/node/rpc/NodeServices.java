@@ -5,10 +5,10 @@ import io.lockstep.node.watch.WatchHub;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 
 /**
- * All that the client port needs of the node around it.
+ * Everything that the client port needs from the rest of the node.
  *
- * @param productVersion the version of this software, beside the API level that clients parse
- * @param metrics the node's own registry: what stands in it is what {@code /metrics} shows
+ * @param productVersion Lockstep's own version, as opposed to the {@link ApiLevel}
+ * @param metrics the registry that {@code /metrics} shows
  */
 public record NodeServices(
         long clusterId,

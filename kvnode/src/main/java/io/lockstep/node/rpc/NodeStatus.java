@@ -5,9 +5,9 @@ import io.lockstep.node.apply.ClusterLevel;
 import io.lockstep.proto.site.SiteRecord;
 import java.util.List;
 
-/** What this node knows of itself and of its group now. Any thread; cheap, except the sizes, which may touch the disk. */
+/** The current status of this node and its cluster. Any thread may call. Only the sizes may access the disk. */
 public interface NodeStatus {
-    /** The group's term as this node knows it. */
+    /** The Raft term as this node knows it. */
     long term();
 
     /** The leader's member id; 0 if this node knows of none. */
@@ -24,10 +24,10 @@ public interface NodeStatus {
     /** Why this member can't do its work, such as a disk that hangs; empty if it can. */
     String stall();
 
-    /** How this cluster stands to others; the default instance if it knows no other. */
+    /** This cluster's role among the sites; the default instance if it knows no other site. */
     SiteRecord site();
 
-    /** What the cluster has used, and what its members can execute. */
+    /** The feature level that the cluster uses, and the levels that its members support. */
     ClusterLevel level();
 
     /** How often this node has seen the leader change since it started. */

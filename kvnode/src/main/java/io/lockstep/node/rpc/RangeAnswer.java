@@ -6,7 +6,7 @@ import io.lockstep.api.RangeResponse;
 import io.lockstep.api.ResponseHeader;
 import io.lockstep.node.mvcc.RangeResult;
 
-/** A {@code RangeResponse} on its way out: its keys are still in the bytes that the store gave. */
+/** A {@code RangeResponse} whose key-value pairs are still serialised, as the store returned them. */
 public record RangeAnswer(ResponseHeader header, RangeResult result, int sizeBytes) {
     public static RangeAnswer of(ResponseHeader header, RangeResult result) {
         return new RangeAnswer(header, result, size(header, result));

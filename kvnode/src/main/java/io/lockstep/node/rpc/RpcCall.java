@@ -12,44 +12,42 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One call of a client while it is being served: who sent it, how long it may take, and whether the client still waits. Synchronized: the
- * event loop of the connection cancels the call while the service works on it on any thread.
+ * The context of one client call: who sent it, how long it may take, and whether the client still waits. Cancellation
+ * is synchronized, because the connection's event loop cancels while the service works on any thread.
  */
 public final class RpcCall {
-    /** Forever, for a clock that wraps around. */
+    /** A timeout that never expires, and yet can't overflow a comparison of {@code nanoTime} values. */
     private static final long STREAM_NANOS = Long.MAX_VALUE / 2;
 
     private final long beginNanos = System.nanoTime();
     private final long latestNanos;
 
-    /** Extended only before the call is passed to the thread that uses the time. */
+    /** May be extended, but only before the call is passed to the thread that checks the deadline. */
     private long deadlineNanos;
 
-    /** Written before the service sees the call. */
+    /** This field and the next four are written before the service sees the call. */
     private CallDial dial = CallDial.NONE;
 
-    /** Written before the service sees the call. */
     private Credentials credentials = Credentials.NONE;
 
-    /** What the caller needs. Written before the service sees the call. */
     private AccessRule rule = AccessRule.ROOT;
 
     private @Nullable Message request;
 
-    /** How a learner refuses this client. Written before the service sees the call. */
+    /** The error with which a learner rejects this client; it depends on the client's version. */
     private KvError learnerRefusal = KvError.LEARNER_NOT_SUPPORTED;
 
-    /** How a read was served. Written before the answer is complete. */
+    /** How the read was served. Written before the answer completes. */
     private @Nullable ReadPath path;
 
     private long ageMillis;
     private boolean cancelled;
     private @Nullable CompletableFuture<?> pending;
 
-    /** Written before the service sees the call. */
+    /** Whether the transport can send a long answer. Written before the service sees the call. */
     private boolean takesPieces;
 
-    /** Written instead of an answer, before the service completes the call. */
+    /** An answer on disk, in place of the handler's result. Written before the service completes the call. */
     private @Nullable LongAnswer longAnswer;
 
     private RpcCall(long clientNanos, long limitNanos) {
@@ -58,23 +56,23 @@ public final class RpcCall {
     }
 
     /**
-     * A call that starts now.
+     * Starts a call.
      *
-     * @param clientNanos until the client's own deadline. A tenth of that is reserved for the way back, so that the client gets this
-     *     node's error and not its own timeout
-     * @param limitNanos the most that this node allows
+     * @param clientNanos the time until the client's deadline. A tenth of it is reserved for the response, so that the
+     *     client gets this node's error and not its own timeout
+     * @param limitNanos this node's time limit for the call
      */
     public static RpcCall begin(long clientNanos, long limitNanos) {
         return new RpcCall(Math.min(clientNanos - clientNanos / 10, STREAM_NANOS), limitNanos);
     }
 
-    /** A stream that starts now. Its client decides when it ends. */
+    /** Starts a stream, which has no deadline. */
     public static RpcCall beginStream() {
         return new RpcCall(STREAM_NANOS, STREAM_NANOS);
     }
 
-    /** Sets what the client chose outside of the request. Before the service sees the call. */
-    public void turn(CallDial given) {
+    /** Sets the consistency options from the call's metadata. Must be called before the service sees the call. */
+    public void setDial(CallDial given) {
         dial = given;
     }
 
@@ -82,7 +80,7 @@ public final class RpcCall {
         return dial;
     }
 
-    public void refusedByLearnersWith(KvError error) {
+    public void setLearnerRefusal(KvError error) {
         learnerRefusal = error;
     }
 
@@ -90,8 +88,8 @@ public final class RpcCall {
         return learnerRefusal;
     }
 
-    /** Sets who claims to call. Before the service sees the call. */
-    public void comesWith(Credentials given) {
+    /** Sets the caller's credentials, which are not verified yet. Must be called before the service sees the call. */
+    public void setCredentials(Credentials given) {
         credentials = given;
     }
 
@@ -99,14 +97,14 @@ public final class RpcCall {
         return credentials;
     }
 
-    /** Sets the request, and what its caller needs. Before the service sees the call. */
+    /** Sets the request and its access rule. Must be called before the service sees the call. */
     public void asks(AccessRule needed, @Nullable Message asked) {
         rule = needed;
         request = asked;
     }
 
-    /** A part of this call that starts now, with a time limit of its own. It is not cancelled with the call. */
-    public RpcCall another(long limitNanos) {
+    /** Starts a sub-call with the same caller and its own time limit. Cancelling this call does not cancel it. */
+    public RpcCall subCall(long limitNanos) {
         RpcCall work = begin(Long.MAX_VALUE, limitNanos);
         work.dial = dial;
         work.credentials = credentials;
@@ -119,7 +117,7 @@ public final class RpcCall {
         return rule;
     }
 
-    /** Null if there is no request yet. */
+    /** Returns the request; null for a stream that has not received one yet. */
     public @Nullable Message request() {
         return request;
     }
@@ -131,10 +129,10 @@ public final class RpcCall {
     }
 
     /**
-     * Names and values for trailers or headers that tell any client how its read was served. Empty for a linearizable read, unless the
-     * client has chosen its consistency.
+     * Returns the trailers or HTTP headers that report how the read was served. They are empty for a linearizable read,
+     * unless the client has set consistency options in its metadata.
      */
-    public Map<String, String> aside() {
+    public Map<String, String> servedHeaders() {
         ReadPath by = path;
         if (by == null || (by == ReadPath.READ_PATH_LINEARIZABLE && !dial.given())) {
             return Map.of();
@@ -149,7 +147,7 @@ public final class RpcCall {
         return path.name().substring("READ_PATH_".length()).toLowerCase(Locale.ROOT);
     }
 
-    /** On the clock of {@link System#nanoTime}. */
+    /** The call's deadline, on the clock of {@link System#nanoTime}. */
     public long deadlineNanos() {
         return deadlineNanos;
     }
@@ -158,18 +156,20 @@ public final class RpcCall {
         return System.nanoTime() - beginNanos;
     }
 
-    /** How long the call may wait in a queue that allows this much: half of its time must remain for the work. */
+    /** Returns how long the call may wait in a queue: at most {@code allowed}, and at most half of the call's time. */
     public long patienceNanos(Duration allowed) {
         return Math.min(allowed.toNanos(), (deadlineNanos - beginNanos) / 2);
     }
 
-    /** Gives the call this much time from now on, but not more than its client does. */
+    /** Sets the deadline to {@code allowed} from now, or to the client's deadline if that is earlier. */
     public void extend(Duration allowed) {
         long now = System.nanoTime();
         deadlineNanos = now + Math.min(latestNanos - now, allowed.toNanos());
     }
 
-    /** The transport can send a {@link #longAnswer()}. Before the service sees the call. */
+    /**
+     * Declares that the transport can send a {@link #longAnswer()}. Must be called before the service sees the call.
+     */
     public void takesPieces() {
         takesPieces = true;
     }
@@ -182,12 +182,12 @@ public final class RpcCall {
         longAnswer = answer;
     }
 
-    /** What to send if the service answered null. The transport closes it. */
+    /** Returns the answer on disk that is sent if the handler's result is null. The transport must close it. */
     public @Nullable LongAnswer longAnswer() {
         return longAnswer;
     }
 
-    /** Whether the time of the call is over. */
+    /** Whether the call's deadline has passed. */
     public boolean isExpired() {
         return System.nanoTime() - deadlineNanos >= 0;
     }
@@ -196,7 +196,7 @@ public final class RpcCall {
         return cancelled;
     }
 
-    /** The client no longer waits. */
+    /** Cancels the call and its pending work, because the client no longer waits. */
     public void cancel() {
         CompletableFuture<?> waitedFor;
         synchronized (this) {
@@ -208,7 +208,7 @@ public final class RpcCall {
         }
     }
 
-    /** Cancels this work when the call is cancelled. Only for one piece of work at a time. */
+    /** Makes a cancellation of the call cancel this work too. Replaces the work that was registered before. */
     public void follow(CompletableFuture<?> work) {
         boolean gone;
         synchronized (this) {

@@ -2,42 +2,42 @@ package io.lockstep.node.rpc;
 
 import java.time.Duration;
 
-/** What clients may ask of the client port, by subject. Whatever exceeds a limit is rejected, unless its description says otherwise. */
+/** The limits of the client port. A call that exceeds one is rejected, unless its description says otherwise. */
 public record RpcLimits(Requests requests, Reads reads, Calls calls, Streams streams) {
     /**
      * Limits of a single request.
      *
      * @param maxBytes the largest serialised write; etcd's {@code --max-request-bytes}
-     * @param maxTxnOps the most comparisons of a transaction, and the most steps of each branch; nested transactions get what is left;
-     *     etcd's {@code --max-txn-ops}
+     * @param maxTxnOps the most comparisons of a transaction, and the most steps of each branch; nested transactions
+     *     get what is left; etcd's {@code --max-txn-ops}
      * @param timeout how long a call may take if its client sets no earlier deadline
      */
     public record Requests(int maxBytes, int maxTxnOps, Duration timeout) {}
 
     /**
-     * Reads that may take long, and so run on the read pool.
+     * Limits of the read pool, which runs the reads that may take long.
      *
-     * @param threads of the pool
-     * @param maxWaiting reads that wait for a thread; one more is rejected as "too many requests"
-     * @param maxQueueWait how long a read waits for a thread, but at most half of the time that its call has
+     * @param threads the size of the pool
+     * @param maxWaiting how many reads may wait for a thread; further ones are rejected as "too many requests"
+     * @param maxQueueWait how long a read may wait for a thread, but at most half of its call's time
      */
     public record Reads(int threads, int maxWaiting, Duration maxQueueWait) {}
 
     /**
-     * Calls that are open at the same time.
+     * Limits on concurrent calls.
      *
-     * @param maxPerConnection the client keeps further calls back, where their own deadlines end them at no cost here
-     * @param maxOpen on all connections; one more is rejected as "too many requests"
-     * @param maxAnswerBytes of answers that their clients have not read yet; beyond it reads are rejected
+     * @param maxPerConnection the limit for one connection; the client queues further calls, at no cost to this node
+     * @param maxOpen the limit for all connections; further calls are rejected as "too many requests"
+     * @param maxAnswerBytes the total size of answers that clients have not read yet; above it, reads are rejected
      */
     public record Calls(int maxPerConnection, int maxOpen, long maxAnswerBytes) {}
 
     /**
-     * Watches and other streams.
+     * Limits on watches and other streams.
      *
-     * @param maxOpen on all connections; one more is rejected as "too many requests"
-     * @param leaderlessPatience a stream whose client asked for a leader ends when none was known for this long
-     * @param unreadPatience a stream ends when answers wait and its client has read none for this long
+     * @param maxOpen the limit for all connections; further streams are rejected as "too many requests"
+     * @param leaderlessPatience a stream that requires a leader ends when this node has known none for this long
+     * @param unreadPatience a stream ends when answers are waiting and its client has read none for this long
      */
     public record Streams(int maxOpen, Duration leaderlessPatience, Duration unreadPatience) {}
 
@@ -70,7 +70,7 @@ public record RpcLimits(Requests requests, Reads reads, Calls calls, Streams str
         return new RpcLimits(requests, reads, calls, other);
     }
 
-    /** The same limits with etcd's patience: three election timeouts. */
+    /** Returns these limits with {@code leaderlessPatience} set to three election timeouts, as in etcd. */
     public RpcLimits withElectionTimeout(Duration electionTimeout) {
         return with(new Streams(streams.maxOpen(), electionTimeout.multipliedBy(3), streams.unreadPatience()));
     }

@@ -14,9 +14,12 @@ import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
-/** Counts calls under the names that etcd's dashboards ask for. */
+/** Counts calls under the metric names that etcd's dashboards use. */
 public final class RpcMetrics {
-    /** These wait for other clients, so their time says nothing about this member, and would set off etcd's alert. */
+    /**
+     * The methods that are not timed. They wait for other clients, so their duration would falsely trigger etcd's
+     * latency alert.
+     */
     private static final Set<String> UNTIMED = Set.of("v3lockpb.Lock/Lock", "v3electionpb.Election/Campaign");
 
     private final Counter started;
@@ -38,7 +41,7 @@ public final class RpcMetrics {
                 .register(registry);
         handling = Histogram.builder()
                 .name("grpc_server_handling_seconds")
-                .help("Time until a call with one answer was answered, by method.")
+                .help("Duration of unary calls, by method.")
                 .labelNames("grpc_type", "grpc_service", "grpc_method")
                 .classicOnly()
                 .classicUpperBounds(0.001, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10)
@@ -63,7 +66,10 @@ public final class RpcMetrics {
         private final CounterDataPoint succeeded;
         private final boolean timed;
 
-        /** Created by the first call, since most methods are never called. Any thread that ends a call; all get the same one. */
+        /**
+         * The latency histogram, created on first use because most methods are never called. Any thread may set it; all
+         * set the same object.
+         */
         private volatile @Nullable DistributionDataPoint times;
 
         private ForMethod(MethodDescriptor<?, ?> method) {
@@ -85,7 +91,7 @@ public final class RpcMetrics {
             sentBytes.add(bytes);
         }
 
-        /** Records the time of a call with one answer, which ends now. */
+        /** Records the duration of a unary call that ends now. */
         public void took(RpcCall call) {
             if (!timed) {
                 return;
@@ -122,7 +128,7 @@ public final class RpcMetrics {
         };
     }
 
-    /** As grpc-go spells it: NotFound for NOT_FOUND. */
+    /** Returns the code's name as grpc-go spells it, such as NotFound for NOT_FOUND. */
     public static String codeName(Status.Code code) {
         if (code == Status.Code.CANCELLED) {
             return "Canceled";

@@ -69,12 +69,12 @@ public final class ServiceTable {
         return API;
     }
 
-    /** Null if there is no such method, or it is no stream. */
+    /** Returns the row of a streaming method; null if the method is unknown or unary. */
     public @Nullable StreamRpc<?, ?> findStream(String fullMethodName) {
         return byName.get(fullMethodName) instanceof StreamRpc<?, ?> stream ? stream : null;
     }
 
-    /** Null if there is no such method, or it is a stream. */
+    /** Returns the row of a unary method; null if the method is unknown or streaming. */
     public @Nullable UnaryRpc<?, ?> find(String fullMethodName) {
         return byName.get(fullMethodName) instanceof UnaryRpc<?, ?> unary ? unary : null;
     }

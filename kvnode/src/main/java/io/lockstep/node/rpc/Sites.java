@@ -13,15 +13,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * What the node knows of other sites. Each request for a change is checked here, also by asking the other site, and
- * becomes the change to propose; an empty change means that everything is as requested. A request that is refused
- * fails with a {@link io.lockstep.node.error.KvException}. Any thread may call, and no method blocks.
+ * Reports on other sites, and checks requests to change this site's role, if necessary by asking the other site. A
+ * valid request yields the change to propose, which is empty if there is nothing to do. An invalid one fails with a
+ * {@link io.lockstep.node.error.KvException}. Any thread may call, and no method blocks.
  */
 public interface Sites {
-    /** Returns what this member knows beyond the record: its link to the source, problems and warnings. */
+    /** Returns the status that is not in the site record: this member's link to the source, problems and warnings. */
     SiteStatusResponse.Builder status();
 
-    /** Returns the leader's link to the source, since the leader copies the changes; if it is silent, this member's. */
+    /**
+     * Returns the leader's link to the source, since the leader copies the changes. If the leader does not answer,
+     * returns this member's link.
+     */
     CompletableFuture<SourceLink> linkOfLeader();
 
     /** Whether this site leads, but serves nothing because a standby has not confirmed it within the site lease. */
@@ -32,10 +35,10 @@ public interface Sites {
 
     CompletableFuture<SetSite> follow(FollowSiteRequest request);
 
-    /** This site stops accepting writes, so that the other one can take over. */
+    /** Returns the change that makes this site stop accepting writes, so that the successor can take over. */
     CompletableFuture<SetSite> yieldTo(Site successor);
 
-    /** This site takes over. Waits until it has all that the source has yielded. */
+    /** Returns the change that makes this site lead. Waits until it has every revision of a source that has yielded. */
     CompletableFuture<SetSite> lead(LeadSiteRequest request, SourceLink link, long deadlineNanos);
 
     SetSite decline(long yieldedEpoch);

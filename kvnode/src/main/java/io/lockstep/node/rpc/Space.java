@@ -3,20 +3,20 @@ package io.lockstep.node.rpc;
 import io.lockstep.api.DeleteRangeRequest;
 import java.util.concurrent.CompletableFuture;
 
-/** Whether there is room for a write on this member. Any thread; does not block. */
+/** This member's quota and disk space. Any thread may call, and no method blocks. */
 public interface Space {
-    /** @param costBytes as {@link io.lockstep.node.mvcc.WriteCost} counts them */
+    /** Whether a write of this cost fits, as {@link io.lockstep.node.mvcc.WriteCost} computes it. */
     boolean hasRoomFor(long costBytes);
 
-    /** About what the keys of a range take on this member's disk. */
+    /** Estimates how much of this member's disk the keys of a range use. */
     long diskBytes(DeleteRangeRequest range);
 
-    /** Whether the disk takes so much more and still has half of what must stay free. */
+    /** Whether the disk can take this many more bytes and still keep half of the required free space. */
     boolean isDiskFreeFor(long bytes);
 
-    /** Tells the cluster that there is none. Completes, always normally, once that is known or can't be by then. */
+    /** Raises the NOSPACE alarm. Completes once it is raised or the attempt has failed, and never exceptionally. */
     CompletableFuture<Void> raiseAlarm(long deadlineNanos);
 
-    /** What the state may take on disk and in memory; 0: no bound. */
+    /** The quota for the state's size on disk and in memory; 0 if there is none. */
     long quotaBytes();
 }

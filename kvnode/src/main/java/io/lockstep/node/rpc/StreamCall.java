@@ -10,27 +10,27 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The node's end of one stream. Answers go out in the order of the calls of {@link #send}; what is sent after the end, or
- * to a client that is gone, goes nowhere. Any thread may call any method: answers come from the threads of the node while
- * the connection ends on its event loop, hence the lock.
+ * The server's end of one stream. Answers go out in the order of the calls to {@link #send}; after the end of the
+ * stream they are dropped. Any thread may call any method. A lock is needed because the node's threads send answers
+ * while the event loop ends the connection.
  *
- * <p>Whoever sends asks {@link #isReady} first, and waits for {@link StreamListener#onReady} when it is not: so the answers
- * that wait for a slow client stay few. One who answers each request once needs not ask, since no more requests are taken
- * in while the client takes no answers.
+ * <p>A sender checks {@link #isReady} first, and otherwise waits for {@link StreamListener#onReady}, so that few
+ * answers wait for a slow client. A service that sends one answer per request need not check, because no more requests
+ * are read while the client reads no answers.
  */
 public final class StreamCall<R extends Message> {
-    /** The connection behind a stream, told by one thread at a time. */
+    /** The transport of a stream. Only one thread sends or closes at a time. */
     public interface Outlet<R> {
         boolean isReady();
 
         void send(R answer);
 
-        /** Once, as the last. */
+        /** Ends the stream. Called once, after the last answer. */
         void close(Status status);
     }
 
-    /** What tells of keys: as wrong as the member's state. */
-    private static final Set<String> TELL_OF_KEYS = Set.of(
+    /** The methods that report keys. Their streams must end if this member's state is corrupt or superseded. */
+    private static final Set<String> REPORT_KEYS = Set.of(
             KVGrpc.getRangeStreamMethod().getFullMethodName(),
             WatchGrpc.getWatchMethod().getFullMethodName(),
             ElectionGrpc.getObserveMethod().getFullMethodName());
@@ -41,20 +41,23 @@ public final class StreamCall<R extends Message> {
     private final RpcCall opened;
     private final boolean needsLeader;
     private final long limitNanos;
-    /** Whether a request came. Written by the transport, read by the tick. */
+    /** Whether any request has arrived. Written by the transport, read by the ticking thread. */
     private volatile boolean asked;
 
     private final long openedNanos = System.nanoTime();
 
-    /** When the connection was last seen to take answers. Written by whoever asks for that, read by the tick. */
+    /**
+     * When the connection was last ready for answers. Written by callers of {@link #isReady}, read by the ticking
+     * thread.
+     */
     private volatile long takenNanos = System.nanoTime();
 
     private @Nullable Runnable whenOver;
     private boolean over;
 
     /**
-     * @param opened what the client said beside the stream
-     * @param limitNanos what this node allows for one request of a stream
+     * @param opened the caller and the options from the stream's metadata
+     * @param limitNanos this node's time limit for each request of the stream
      */
     public StreamCall(
             Outlet<R> outlet,
@@ -71,7 +74,7 @@ public final class StreamCall<R extends Message> {
         this.limitNanos = limitNanos;
     }
 
-    /** Whether an answer would go out soon. */
+    /** Whether the connection can take another answer without queueing it for long. */
     public boolean isReady() {
         boolean ready = outlet.isReady();
         if (ready) {
@@ -81,8 +84,9 @@ public final class StreamCall<R extends Message> {
     }
 
     /**
-     * What gives back what the stream holds, once it is over by our side: the client hears of that only when it has taken all
-     * answers before, and the transport tells of the end only then. May be called twice, and beside the listener's end.
+     * Registers an action that releases the stream's resources as soon as this node ends the stream.
+     * {@link StreamListener#onEnd} may come much later, once the client has read all answers. The action must tolerate
+     * running twice, and concurrently with {@code onEnd}.
      */
     public void whenOver(Runnable release) {
         synchronized (this) {
@@ -94,12 +98,12 @@ public final class StreamCall<R extends Message> {
         release.run();
     }
 
-    /** Whether answers wait, and the client has taken none for so long. */
+    /** Whether answers are waiting, and the client has read none for {@code patienceNanos}. */
     public boolean isUnreadFor(long nowNanos, long patienceNanos) {
         return !isReady() && nowNanos - takenNanos >= patienceNanos;
     }
 
-    /** A request came. */
+    /** Records that a request has arrived. */
     public void asked() {
         asked = true;
     }
@@ -108,13 +112,13 @@ public final class StreamCall<R extends Message> {
         metrics.received(request);
     }
 
-    /** Whether the stream is open for so long, and its client has asked for nothing. */
+    /** Whether the stream has been open for {@code patienceNanos} without any request. */
     public boolean isSilentFor(long nowNanos, long patienceNanos) {
         return !asked && nowNanos - openedNanos >= patienceNanos;
     }
 
-    public boolean tellsOfKeys() {
-        return TELL_OF_KEYS.contains(method);
+    public boolean reportsKeys() {
+        return REPORT_KEYS.contains(method);
     }
 
     public synchronized void send(R answer) {
@@ -124,17 +128,17 @@ public final class StreamCall<R extends Message> {
         }
     }
 
-    /** No more answers: all is well. */
+    /** Ends the stream successfully. */
     public void end() {
         close(Status.OK);
     }
 
-    /** No more answers: the client is told why. */
+    /** Ends the stream with the status for this failure. */
     public void fail(Throwable failure) {
         close(ErrorMapping.toStatus(failure, method));
     }
 
-    /** For what breaks the rules of the transport. */
+    /** Ends the stream with the given status. Transports use this for protocol errors. */
     public void close(Status status) {
         Runnable release;
         synchronized (this) {
@@ -152,7 +156,7 @@ public final class StreamCall<R extends Message> {
         }
     }
 
-    /** The client is gone, or has all it will get. By the transport. */
+    /** Records that the connection has closed the stream. The transport calls this. */
     public synchronized void gone() {
         if (!over) {
             over = true;
@@ -164,14 +168,14 @@ public final class StreamCall<R extends Message> {
         return over;
     }
 
-    /** What the client said beside the stream; without a deadline of ours. */
+    /** Returns the caller and the options from the stream's metadata, as a call without a deadline. */
     public RpcCall opened() {
         return opened;
     }
 
-    /** One request of the stream as a call of its own, which begins now: with the node's time limit. */
+    /** Starts a call for one request of the stream, with this node's time limit. */
     public RpcCall beginRequest() {
-        return opened.another(limitNanos);
+        return opened.subCall(limitNanos);
     }
 
     public boolean needsLeader() {

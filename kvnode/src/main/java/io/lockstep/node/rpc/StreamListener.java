@@ -3,19 +3,19 @@ package io.lockstep.node.rpc;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * What the node does on a client's signals, one signal at a time, on the call's event loop: must not block. A method that
- * throws ends the stream with its error.
+ * Handles the events of a stream. They arrive one at a time on the stream's event loop, so no method may block. If a
+ * method throws, the stream ends with that error.
  */
 public interface StreamListener<Q> {
-    /** @return complete once the request is no longer in hand, so that another may come; {@link StreamRpc#TAKEN} */
+    /** Handles a request. Returns a future that completes when the request is done, or {@link StreamRpc#TAKEN}. */
     CompletableFuture<?> onRequest(Q request);
 
-    /** The client sends no more; the stream lives on until one side ends it. */
+    /** Called when the client has sent its last request. The stream stays open until one side ends it. */
     default void onHalfClose() {}
 
-    /** The connection takes answers again, after {@link StreamCall#isReady} was false; may come too often. */
+    /** Called when {@link StreamCall#isReady} becomes true again. Spurious calls are possible. */
     default void onReady() {}
 
-    /** The stream is over, whoever ended it. Once, as the last signal. */
+    /** Called once, as the last event, whichever side ended the stream. */
     void onEnd();
 }

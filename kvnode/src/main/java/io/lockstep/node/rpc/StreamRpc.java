@@ -12,13 +12,13 @@ import java.util.concurrent.CompletableFuture;
 public record StreamRpc<Q extends Message, R extends Message>(
         MethodDescriptor<Q, R> method, AccessRule access, JsonPaths json, int maxOpenRequests, Handler<Q, R> handler)
         implements Rpc {
-    /** A request that is done with when {@link StreamListener#onRequest} returns. */
+    /** The result of {@link StreamListener#onRequest} for a request that is done at once. */
     public static final CompletableFuture<Void> TAKEN = CompletableFuture.completedFuture(null);
 
-    /** Begins streams. Runs on an event loop and does not block; what it throws ends the stream. */
+    /** Opens a stream. Runs on an event loop and must not block. An exception ends the stream. */
     @FunctionalInterface
     public interface Handler<Q, R extends Message> {
-        /** May answer, and end the stream, at once. */
+        /** Returns the listener for the new stream. May also send answers or end the stream at once. */
         StreamListener<Q> open(StreamCall<R> call);
     }
 
@@ -28,7 +28,7 @@ public record StreamRpc<Q extends Message, R extends Message>(
         }
     }
 
-    /** Whether a second request is one too many. */
+    /** Whether the client may send only one request. */
     public boolean takesOneRequest() {
         return method.getType().clientSendsOneMessage();
     }

@@ -21,19 +21,19 @@ public record UnaryRpc<Q extends Message, R>(
         this(method, access, json, handler, false);
     }
 
-    /** Checks, submits, answers. Runs on an event loop and does not block. */
+    /** Serves a request. Runs on an event loop and must not block. */
     @FunctionalInterface
     public interface Handler<Q, R> {
-        /** May throw what the future may fail with. */
+        /** Returns the answer. It may throw an error instead of returning a failed future. */
         CompletableFuture<R> handle(Q request, RpcCall call);
     }
 
-    /** Of the answer as it goes over the wire. */
+    /** Returns the serialised size of an answer. */
     public int sizeBytes(R answer) {
         return answer instanceof RangeAnswer range ? range.sizeBytes() : ((Message) answer).getSerializedSize();
     }
 
-    /** Every way to fail ends in the future. */
+    /** Runs the handler, and turns any exception into a failed future. */
     public CompletableFuture<R> handle(Q request, RpcCall call) {
         try {
             return handler.handle(request, call);

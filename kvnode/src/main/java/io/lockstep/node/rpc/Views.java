@@ -2,9 +2,9 @@ package io.lockstep.node.rpc;
 
 import io.lockstep.node.mvcc.ReadView;
 
-/** Where reads find the newest state. Any thread; does not block. */
+/** Provides the newest state to reads. Any thread may call, and it does not block. */
 @FunctionalInterface
 public interface Views {
-    /** The newest view, held for the caller, who closes it. */
+    /** Acquires the newest view. The caller must close it. */
     ReadView acquire();
 }

@@ -5,40 +5,41 @@ import io.lockstep.proto.log.Command;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** The way of a write into the log. Any thread; does not block. */
+/** Submits commands to the replicated log. Any thread may call, and no method blocks. */
 public interface Writes {
     /**
-     * Whether all members can execute commands of this feature level now. Until then {@link #propose} refuses them: where a command has
-     * an older form, or can do without a new field, propose that.
+     * Whether all members can execute commands of this feature level. Until they can, {@link #propose} rejects such
+     * commands, so callers should propose an older form if there is one.
      */
     boolean allKnow(int featureLevel);
 
     /**
-     * Has a command replicated and applied.
+     * Replicates and applies a command.
      *
-     * <p>The future is the call's own. It ends by the deadline at the latest: with the result (a rejection is inside), or
-     * exceptionally with a {@link io.lockstep.node.error.KvException}. A caller that is gone cancels it: a command that
-     * is not in the log by then need not get there.
+     * <p>The future completes by the deadline at the latest: with the result, which may be a rejection, or
+     * exceptionally with a {@link io.lockstep.node.error.KvException}. If the caller cancels it, a command that is not
+     * in the log yet may be dropped.
      *
-     * @param command without an origin
+     * @param command must not have an origin yet
      * @param deadlineNanos on the clock of {@link System#nanoTime}
      */
     CompletableFuture<CommandResult> propose(Command.Builder command, long deadlineNanos);
 
     /**
-     * Has the leader hand a command to its log, and ends there: it may still be lost or refused, which is only counted.
-     * Fails as {@link #propose} does, if it fails before.
+     * Submits a command, and completes once the leader has accepted it. If the command is lost or rejected later, that
+     * shows only in the metrics. Earlier failures are the same as for {@link #propose}.
      */
     CompletableFuture<Void> accept(Command.Builder command, long deadlineNanos);
 
     /**
-     * Completes with the members that have not reported by the deadline, or by the time they are given up, that they have
-     * applied what this node has applied now; at once if too many writes wait for that. Never fails.
+     * Waits until all members have applied everything that this node has applied now. Returns the ids of those that
+     * have not confirmed it by the deadline or are considered down. Returns at once if too many writes are waiting.
+     * Never fails.
      *
-     * @param answerBytes of the answer that waits
+     * @param answerBytes the size of the answer that is held meanwhile
      */
     CompletableFuture<List<Long>> appliedEverywhere(long answerBytes, long deadlineNanos);
 
-    /** Completes once a compaction up to this revision has also left this member's disk. */
+    /** Completes once the history up to this compacted revision has been deleted from this member's disk. */
     CompletableFuture<Void> compactedOnDisk(long revision);
 }

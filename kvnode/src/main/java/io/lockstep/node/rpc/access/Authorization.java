@@ -23,18 +23,19 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Decides on the client port who may do what (invariant I10). {@link AccessRule} has the rule of each method, {@link CallerAccess} checks a
- * caller against it. What a rule needs is known at different moments, so there are three checks:
+ * Enforces permissions on the client port (invariant I10). Each method has an {@link AccessRule}, and
+ * {@link CallerAccess} checks a caller against it. There are three checks, because the facts become known at different
+ * times:
  *
  * <ul>
  *   <li>when a call starts ({@link #admit}): whether the caller is a user, or root;
- *   <li>at the view that a read is answered from ({@link #judge}): the keys that it reads;
- *   <li>before a command goes into the log ({@link #sign}): whether the caller may send it. The final decision falls where the command is
- *       applied, by the same rules ({@link CommandAccess}).
+ *   <li>when a read has its view ({@link #judge}): whether the caller may read the keys;
+ *   <li>before a command goes into the log ({@link #sign}): whether the caller may send it. The apply thread makes the
+ *       final decision, by the same rules ({@link CommandAccess}).
  * </ul>
  *
- * <p>This member may lag behind: the user, the token or the permission may be newer than its state. So it rejects a call only after it has
- * caught up with everything that the cluster had acknowledged when the call came.
+ * <p>This member may lag behind: the user, the token or the permission may be newer than its state. So it rejects a
+ * call only after it has caught up with everything that the cluster had acknowledged when the call came.
  */
 public final class Authorization {
     private static final Set<KvError> REJECTIONS = Set.of(
@@ -79,7 +80,7 @@ public final class Authorization {
         return rule.needsOnlyCaller() ? admitCaller(call, () -> rpc.handle(request, call)) : rpc.handle(request, call);
     }
 
-    /** Serves an operator's call that is no method of the API; it needs {@link AccessRule#ROOT}. */
+    /** Serves an operator's request that is not a method of the API. The caller must be root. */
     public <R> CompletableFuture<R> admitOperator(RpcCall call, Supplier<CompletableFuture<R>> work) {
         call.asks(AccessRule.ROOT, null);
         return admitCaller(call, work);
@@ -94,9 +95,9 @@ public final class Authorization {
     }
 
     /**
-     * Checks a request of a stream by the newest permissions here, since requests of a stream don't wait.
+     * Checks a request of a stream against this member's newest permissions, without waiting to catch up.
      *
-     * @throws KvException.Rejected as {@link #judge}
+     * @throws KvException.Rejected the same errors as {@link #judge}
      */
     void admitInStream(AccessRule ofMethod, Message request, RpcCall opened) {
         AccessRule rule = ofMethod.forRequest(request);
@@ -116,28 +117,27 @@ public final class Authorization {
     }
 
     /**
-     * Whether the caller may watch these keys, by the newest permissions here. A permission that is revoked later does not end the watch. A
-     * watch without a key is one of all keys from the first on.
+     * Checks that the caller may watch these keys, against this member's newest permissions. Revoking the permission
+     * later does not end the watch. An empty key stands for the lowest key.
      *
-     * @throws KvException.Rejected as {@link #judge}
+     * @throws KvException.Rejected the same errors as {@link #judge}
      */
     public void watch(RpcCall call, WatchCreateRequest create) {
         read(call, create.getKey().isEmpty() ? FIRST_KEY : create.getKey(), create.getRangeEnd());
     }
 
     /**
-     * Whether the caller may read these keys, by the newest permissions here: for reads other than a Range.
+     * Checks that the caller may read these keys, against this member's newest permissions.
      *
-     * @throws KvException.Rejected as {@link #judge}
+     * @throws KvException.Rejected the same errors as {@link #judge}
      */
     public void read(RpcCall call, ByteString key, ByteString rangeEnd) {
         inView(view -> access.keys(call, view).requireRead(key, rangeEnd));
     }
 
     /**
-     * Whether the caller may keep the lease alive. As in etcd, that takes the same permission as to revoke it.
-     *
-     * <p>Fails as {@link #judge}.
+     * Checks that the caller may keep the lease alive. As in etcd, that takes the same permission as revoking it. Fails
+     * with the same errors as {@link #judge}.
      */
     public CompletableFuture<Void> renew(RpcCall call, long lease) {
         try {
@@ -151,9 +151,8 @@ public final class Authorization {
     }
 
     /**
-     * Writes into a command who sent it.
-     *
-     * <p>Fails as {@link #judge}, so that a command without permission takes no space in the log and raises no alarm.
+     * Records the calling user in the command. Fails with the same errors as {@link #judge} if the user may not send
+     * it, so that such a command takes no space in the log and raises no alarm.
      */
     public CompletableFuture<Command.Builder> sign(Command.Builder command, RpcCall call) {
         if (call.rule() == AccessRule.OPEN) {
@@ -169,7 +168,7 @@ public final class Authorization {
         });
     }
 
-    /** Runs the check on the newest view, if auth is on in it. */
+    /** Runs the check on the newest view, unless auth is disabled in that view. */
     private void inView(Consumer<ReadView> check) {
         try (ReadView view = views.acquire()) {
             if (view.permissions().enabled()) {
@@ -183,17 +182,17 @@ public final class Authorization {
     }
 
     /**
-     * Makes the attempt, and if it is rejected for lack of permission a second one, once this member has everything that was acknowledged
-     * by then. Without a leader the first rejection stands.
+     * Runs the attempt. If it is rejected for lack of permission, waits until this member has caught up with the
+     * cluster and tries once more. If the member can't catch up, the first rejection stands.
      *
-     * @param again the second attempt; runs on the thread that opens the gate
+     * @param again the second attempt; runs on the thread that ends the wait
      */
     public <R> CompletableFuture<R> caughtUp(
             RpcCall call, Supplier<CompletableFuture<R>> attempt, Supplier<CompletableFuture<R>> again) {
         try {
             return attempt.get();
         } catch (KvException.Rejected rejected) {
-            // To wait can't help a caller that does not say who it is.
+            // Catching up can't help an anonymous caller.
             if (!REJECTIONS.contains(rejected.error()) || access.isAnonymous(call)) {
                 throw rejected;
             }

@@ -21,8 +21,8 @@ import io.lockstep.node.rpc.auth.LogIns;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who a caller is, and what it may do by the permissions of one view. Never waits. Each check throws a {@link KvException.Rejected}:
- * USER_EMPTY, INVALID_AUTH_TOKEN, AUTH_OLD_REVISION or PERMISSION_DENIED.
+ * Identifies a caller, and checks it against the permissions of one view. Never waits. A failed check throws a
+ * {@link KvException.Rejected}: USER_EMPTY, INVALID_AUTH_TOKEN, AUTH_OLD_REVISION or PERMISSION_DENIED.
  */
 final class CallerAccess {
     private final LogIns logIns;
@@ -31,7 +31,7 @@ final class CallerAccess {
         this.logIns = logIns;
     }
 
-    /** Checks the call by its rule. */
+    /** Checks the call against its access rule. */
     void check(RpcCall call, ReadView view) {
         Permissions permissions = view.permissions();
         if (!permissions.enabled()) {
@@ -56,7 +56,10 @@ final class CallerAccess {
         }
     }
 
-    /** Only requests that are answered from a view. Others that name keys are checked by {@link Authorization}, or when applied. */
+    /**
+     * Checks the keys of a request that is answered from a view. Other requests that name keys are checked by
+     * {@link Authorization}, or when they are applied.
+     */
     private static void checkKeys(@Nullable Message request, RequestAccess access, ReadView view) {
         if (request instanceof RangeRequest range) {
             access.range(range);
@@ -73,7 +76,7 @@ final class CallerAccess {
         }
     }
 
-    /** What the caller may do with keys. The view must have auth on. */
+    /** Returns the caller's permissions for keys. Auth must be enabled in the view. */
     RequestAccess keys(RpcCall call, ReadView view) {
         Permissions permissions = view.permissions();
         return RequestAccess.of(permissions, asker(call, permissions), leaseKeys(view));
@@ -83,7 +86,7 @@ final class CallerAccess {
         return (lease, from) -> view.leases(table -> table.nextKey(lease, from));
     }
 
-    /** The caller, by its token or else by its certificate. */
+    /** Identifies the caller by its token or, without a token, by its certificate. */
     Asker asker(RpcCall call, Permissions permissions) {
         String token = call.credentials().token();
         if (token == null) {
@@ -100,7 +103,7 @@ final class CallerAccess {
         return asker;
     }
 
-    /** Whether the call has neither a token nor a certificate that counts. */
+    /** Whether the call has neither a token nor a certificate that identifies a user. */
     boolean isAnonymous(RpcCall call) {
         return call.credentials().token() == null && certificateName(call.credentials()) == null;
     }

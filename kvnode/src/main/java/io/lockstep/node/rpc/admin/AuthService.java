@@ -47,7 +47,7 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Users, roles, permissions. Passwords end here: what goes on is their hash. */
+/** Serves the calls for users, roles and permissions. Passwords are hashed here, so only hashes reach the log. */
 public final class AuthService {
     private final Reads reads;
     private final AckedWrites writes;
@@ -121,7 +121,7 @@ public final class AuthService {
                         Command.Builder::setRoleRevokePermission));
     }
 
-    /** A change that goes into the log as it came. */
+    /** Returns the row of a method whose request goes into the log unchanged. */
     private <Q extends Message, R extends Message> UnaryRpc<Q, R> writing(
             MethodDescriptor<Q, R> method,
             AccessRule access,
@@ -135,11 +135,11 @@ public final class AuthService {
         return writes.submit(command, Ack.ACK_QUORUM, call).thenApply(AuthService::withHeader);
     }
 
-    /** Every answer of this service has its header in the same field. */
+    /** Returns the response with its header set. All responses of this service have a field named {@code header}. */
     private static <R extends Message> R withHeader(AckedWrites.Done done) {
         Message.Builder response = Objects.requireNonNull(done.response()).toBuilder();
         response.setField(response.getDescriptorForType().findFieldByName("header"), done.header());
-        @SuppressWarnings("unchecked") // Of the type that belongs to the command.
+        @SuppressWarnings("unchecked") // Each command has one type of response.
         R typed = (R) response.build();
         return typed;
     }
@@ -177,7 +177,10 @@ public final class AuthService {
                 hash -> write(Command.newBuilder().setUserChangePassword(hashed.setHashedPassword(hash)), call));
     }
 
-    /** An empty password has no hash: a user without one is one that nobody logs in as, on members of any version. */
+    /**
+     * Hashes the password and passes the hash on. An empty password gets an empty hash, which members of every version
+     * take to mean that nobody can log in as this user.
+     */
     private <R> CompletableFuture<R> hashed(
             String password, RpcCall call, Function<String, CompletableFuture<R>> next) {
         if (password.isEmpty()) {

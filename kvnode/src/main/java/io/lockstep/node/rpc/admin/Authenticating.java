@@ -23,17 +23,18 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A password for a token. The password is compared outside the log, by the users of a linearizable view; that the users are
- * still the same is checked where the log-in is applied, and if not, all begins anew.
+ * Exchanges a password for a token. The password is checked outside the log, against the users of a linearizable view.
+ * If the users have changed by the time the log-in is applied, the log-in starts over.
  *
- * <p>A signed token needs no log. So a member that reaches no majority issues one by the users that it knows, for the stale
- * reads that it can still answer: whoever knows newer users refuses a token of an older revision or password.
+ * <p>A signed token (JWT) needs no log entry. So a member without a majority issues one from the users that it knows,
+ * and its client can still make stale reads. That is safe, because a member with newer users rejects a token for an
+ * older auth revision or password.
  */
 final class Authenticating {
-    /** Users that change during each of so many comparisons are under attack, or a script's. */
+    /** A log-in is attempted at most this often if the users keep changing while its password is checked. */
     private static final int MAX_ATTEMPTS = 4;
 
-    /** For a majority to be heard of, before a member decides alone. */
+    /** How long a log-in waits for a majority before this member issues a signed token from its own state. */
     private static final Duration ALONE_AFTER = Duration.ofMillis(1_500);
 
     private final LogIns logIns;
@@ -46,9 +47,16 @@ final class Authenticating {
         this.writes = writes;
     }
 
-    /** @param alone why nobody else was asked whether these are the newest users; null: they are */
+    /**
+     * The users that a password is checked against.
+     *
+     * @param alone the error that kept this member from confirming that they are current; null if they are
+     */
     private record Known(Permissions now, ResponseHeader header, KvException.@Nullable Failed alone) {
-        /** What this member knows may be old: then it can't say that a password is wrong. */
+        /**
+         * Returns the error for a failed log-in. If the users may be stale, it must not claim that the password is
+         * wrong.
+         */
         KvException refusal(KvError error) {
             return alone == null ? new KvException.Rejected(error) : alone;
         }
@@ -73,7 +81,7 @@ final class Authenticating {
         if (!(logIns.tokens() instanceof JwtTokens)) {
             return newest(call);
         }
-        CompletableFuture<Known> newest = newest(call.another(call.patienceNanos(ALONE_AFTER)));
+        CompletableFuture<Known> newest = newest(call.subCall(call.patienceNanos(ALONE_AFTER)));
         call.follow(newest);
         return newest.exceptionallyCompose(failure -> {
             boolean noMajority = KvException.causeOf(failure) instanceof KvException.Failed failed
@@ -97,7 +105,10 @@ final class Authenticating {
         return cause instanceof KvException.Rejected rejected && rejected.error() == KvError.AUTH_OLD_REVISION;
     }
 
-    /** One answer for whatever is wrong: who asks does not learn which users there are. */
+    /**
+     * Checks the password. An unknown user gets the same error as a wrong password, so that callers can't probe for
+     * names.
+     */
     private CompletableFuture<Void> checked(AuthenticateRequest request, Known known, RpcCall call) {
         if (!known.now().enabled()) {
             throw known.refusal(KvError.AUTH_NOT_ENABLED);
@@ -113,7 +124,7 @@ final class Authenticating {
         });
     }
 
-    /** Null: no password is this user's. */
+    /** Returns the user's password hash, or null if the user does not exist or has no password. */
     private static @Nullable ByteString hash(@Nullable User user) {
         return user == null
                         || user.getOptions().getNoPassword()

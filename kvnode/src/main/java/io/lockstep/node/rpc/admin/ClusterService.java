@@ -39,7 +39,9 @@ import io.lockstep.proto.log.UpdateMember;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Who belongs to the cluster, and changes of that: refused in etcd's order, decided where the command is applied. */
+/**
+ * Lists and changes the cluster's members. Requests are checked in etcd's order here, and again when they are applied.
+ */
 public final class ClusterService {
     private final NodeServices services;
     private final Headers headers;
@@ -154,10 +156,10 @@ public final class ClusterService {
                 .thenApply(done -> done.responseOr(MemberList.getDefaultInstance()));
     }
 
-    /** A script that goes on with the next change finds this one done. */
+    /** Waits until Raft's configuration has the change, so that a script can make its next change at once. */
     private CompletableFuture<MemberList> settled(long memberId, MemberList list, RpcCall call) {
         if (memberId == services.memberId()) {
-            return CompletableFuture.completedFuture(list); // it is told as one of the last, and closes then
+            return CompletableFuture.completedFuture(list); // A member that removes itself is about to stop.
         }
         return services.members().settled(memberId, call.deadlineNanos()).thenApply(done -> list);
     }
@@ -168,7 +170,10 @@ public final class ClusterService {
         }
     }
 
-    /** Whoever joins is looked after by itself: a second one is refused for another reason. */
+    /**
+     * Requires that all voters are reachable. A member that is still joining is skipped: another check rejects a second
+     * join.
+     */
     private void requireAllReached(List<MemberRecord> members) {
         if (MemberRules.voters(members)
                 .filter(member -> member.getStage() == MemberRecord.Stage.SETTLED)
@@ -182,7 +187,7 @@ public final class ClusterService {
         List<MemberRecord> voters = MemberRules.voters(members).toList();
         boolean votes = voters.stream().anyMatch(member -> member.getMemberId() == leaving);
         if (!votes || !services.members().reaches(leaving)) {
-            return; // whoever is down has no part in the majority that works
+            return; // Removing a learner or an unreachable voter can't cost the majority.
         }
         long reached = voters.stream()
                 .filter(member -> services.members().reaches(member.getMemberId()))

@@ -9,8 +9,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What an etcd of our level says when asked to go back to the one before. There is no older Lockstep of another level, so
- * the target may be validated, as tools do before they offer it, and never set out for.
+ * Answers Downgrade requests as etcd 3.5 does, except that a downgrade can't be enabled: no Lockstep has an older API
+ * level. Validating a target works, because tools do that before they offer a downgrade.
  */
 final class Downgrades {
     private static final Pattern VERSION =

@@ -24,9 +24,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code grpc.health.v1}, for load balancers and clients that ask before they send. As in etcd there is one service, "":
- * the member as a whole. It serves while it knows a leader, votes, is not named by the alarm CORRUPT, and is not closing.
- * What asks needs no user.
+ * Serves {@code grpc.health.v1} for load balancers and clients; callers need not log in. As in etcd, the only service
+ * name is "", which stands for the whole member. The member is SERVING while it knows a leader, is a voter, has no
+ * CORRUPT alarm, and is not closing.
  */
 public final class HealthService {
     private static final String WHOLE_MEMBER = "";
@@ -34,10 +34,10 @@ public final class HealthService {
     private final NodeStatus status;
     private final long memberId;
 
-    /** Begun and ended on event loops; one of them ticks. */
+    /** The open health watches. Event loops add and remove them, and the ticking thread iterates over them. */
     private final Set<Watching> watching = ConcurrentHashMap.newKeySet();
 
-    /** Written once by who closes the port, read by all event loops. */
+    /** Written once by the thread that closes the port, read by all event loops. */
     private volatile boolean closing;
 
     public HealthService(NodeStatus status, long memberId) {
@@ -63,7 +63,10 @@ public final class HealthService {
         return serving ? ServingStatus.SERVING : ServingStatus.NOT_SERVING;
     }
 
-    /** Where nobody knows who is right, everybody is named: by member 0. */
+    /**
+     * Whether a CORRUPT alarm names this member. Member id 0 names all members, when it is unknown whose state is
+     * right.
+     */
     private boolean isCorrupt() {
         return status.alarms().stream()
                 .anyMatch(alarm -> alarm.getAlarm() == AlarmType.CORRUPT
@@ -74,21 +77,21 @@ public final class HealthService {
         return HealthCheckResponse.newBuilder().setStatus(status).build();
     }
 
-    /** Tells those who watch what has changed. */
+    /** Sends the status to each watcher if it has changed. */
     public void onTick() {
-        watching.forEach(Watching::tell);
+        watching.forEach(Watching::report);
     }
 
-    /** From now on the member does not serve, and those who watch hear of it before their streams end. */
+    /** Reports NOT_SERVING from now on. Watchers are notified before their streams end. */
     public void close() {
         closing = true;
         onTick();
     }
 
-    /** One stream; its client hears the newest state, not each that was. */
+    /** One health watch. A slow client gets the newest status, and misses those in between. */
     private final class Watching implements StreamListener<HealthCheckRequest> {
         private final StreamCall<HealthCheckResponse> call;
-        private @Nullable ServingStatus told;
+        private @Nullable ServingStatus sent;
 
         Watching(StreamCall<HealthCheckResponse> call) {
             this.call = call;
@@ -98,18 +101,18 @@ public final class HealthService {
         public CompletableFuture<?> onRequest(HealthCheckRequest request) {
             if (request.getService().equals(WHOLE_MEMBER)) {
                 watching.add(this);
-                tell();
+                report();
             } else {
-                // Stays open: the protocol has it that such a service may yet come.
+                // The stream stays open: the protocol allows an unknown service to appear later.
                 call.send(answer(ServingStatus.SERVICE_UNKNOWN));
             }
             return StreamRpc.TAKEN;
         }
 
-        private synchronized void tell() {
+        private synchronized void report() {
             ServingStatus now = current();
-            if (now != told && call.isReady()) {
-                told = now;
+            if (now != sent && call.isReady()) {
+                sent = now;
                 call.send(answer(now));
             }
         }

@@ -42,7 +42,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** How this member is; most of it is about this member alone and awaits nothing. */
+/** Serves etcd's Maintenance service. Most of its calls concern only this member, and need no leader. */
 public final class MaintenanceService {
     private final NodeServices services;
     private final Reads reads;
@@ -72,7 +72,10 @@ public final class MaintenanceService {
                         MaintenanceGrpc.getDowngradeMethod(), ROOT, json("maintenance/downgrade"), this::downgrade));
     }
 
-    /** etcd answers this through its log, and {@code etcdctl endpoint health} relies on that: no quorum, no answer. */
+    /**
+     * Lists or changes alarms. As in etcd, even listing needs a quorum, which {@code etcdctl endpoint health} relies
+     * on.
+     */
     private CompletableFuture<AlarmResponse> alarm(AlarmRequest request, RpcCall call) {
         if (request.getAction() == AlarmRequest.AlarmAction.UNRECOGNIZED
                 || request.getAlarm() == AlarmType.UNRECOGNIZED) {
@@ -135,7 +138,7 @@ public final class MaintenanceService {
         return errors;
     }
 
-    /** As etcd prints a message: without fields that are 0, with a blank behind each. */
+    /** Formats an alarm as etcd does: fields that are 0 are omitted, and each field ends with a space. */
     private static String text(AlarmMember alarm) {
         String member = alarm.getMemberID() == 0 ? "" : "memberID:" + Long.toUnsignedString(alarm.getMemberID()) + " ";
         return alarm.getAlarm() == AlarmType.NONE ? member : member + "alarm:" + alarm.getAlarm() + " ";
@@ -155,7 +158,10 @@ public final class MaintenanceService {
                 .build();
     }
 
-    /** etcd hashes its file here, which no two members share. The hash of the newest state serves the same question. */
+    /**
+     * Returns the hash of the newest key-value state. etcd hashes its database file instead, which differs between
+     * members.
+     */
     private CompletableFuture<HashResponse> hash(HashRequest request, RpcCall call) {
         return reads.local(
                 call,
@@ -166,7 +172,7 @@ public final class MaintenanceService {
                         .build());
     }
 
-    /** Takes as long as it takes: only the client's own deadline ends the wait, and nothing the work. */
+    /** Rewrites the state's files. Only the client's deadline ends the wait, and the work continues even then. */
     private CompletableFuture<DefragmentResponse> defragment(DefragmentRequest request, RpcCall call) {
         CompletableFuture<Void> done = services.care().compactFiles();
         call.follow(done);

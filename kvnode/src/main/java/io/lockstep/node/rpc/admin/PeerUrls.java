@@ -7,11 +7,15 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.List;
 
-/** Where a member that is added says it is going to be. */
+/** Validates the peer URLs in a request that adds or updates a member. */
 final class PeerUrls {
     private PeerUrls() {}
 
-    /** @throws KvException.Rejected MEMBER_URLS_INVALID */
+    /**
+     * Returns the URLs in normal form.
+     *
+     * @throws KvException.Rejected MEMBER_URLS_INVALID
+     */
     static List<String> check(List<String> urls) {
         if (urls.isEmpty()) {
             throw new KvException.Rejected(KvError.MEMBER_URLS_INVALID);

@@ -47,9 +47,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** Which site leads and which ones follow it, and the changes of that. */
+/** Serves the calls that report and change which site leads and which sites follow it. */
 public final class SitesService {
-    /** A change is checked again if another one came first. */
+    /** How often a change is checked and proposed, if concurrent changes keep invalidating it. */
     private static final int MAX_TRIES = 3;
 
     private final Sites sites;
@@ -103,7 +103,7 @@ public final class SitesService {
     }
 
     private SiteRevisionResponse revision(ReadView view, ResponseHeader header) {
-        // If this site had yielded before the question, this view would show it.
+        // The view is linearizable, so it shows any yield that was committed before the request.
         SiteRefusal.requireLeading(view.site());
         return SiteRevisionResponse.newBuilder()
                 .setHeader(header)
@@ -179,7 +179,10 @@ public final class SitesService {
                                 .build()));
     }
 
-    /** After a planned switch every revision is shared, whatever an earlier promotion has lost. */
+    /**
+     * Returns the newest revision that this site shares with its former source. After a planned switch that is the
+     * current revision, even if an earlier promotion lost changes.
+     */
     private static long sharedRevision(SiteStatusResponse status) {
         SiteRecord record = status.getRecord();
         return record.getPromotedEpoch() == record.getEpoch()

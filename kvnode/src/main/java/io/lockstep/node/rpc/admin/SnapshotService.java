@@ -24,8 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A backup as a stream: pieces with what is still to come, then one with the digest, as etcdctl expects them. As fast as
- * the client takes them, a few at a time, so that backups share the read pool with other work.
+ * Streams a backup in the form that etcdctl expects: pieces that each report the remaining bytes, and then the digest.
+ * {@link PacedAnswers} sends them as fast as the client reads.
  */
 public final class SnapshotService {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotService.class);
@@ -34,7 +34,7 @@ public final class SnapshotService {
     private final Supplier<CompletableFuture<Backup>> backups;
     private final Executor readPool;
 
-    /** @param backups opens one for each client */
+    /** @param backups opens a new backup for each stream */
     public SnapshotService(Supplier<CompletableFuture<Backup>> backups, Executor readPool) {
         this.backups = backups;
         this.readPool = readPool;

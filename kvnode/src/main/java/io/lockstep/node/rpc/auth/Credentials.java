@@ -8,10 +8,10 @@ import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a call brought to say who asks.
+ * The unverified credentials of a call.
  *
- * @param token null: none
- * @param session of the connection's TLS; null: none, or one that must not count
+ * @param token null if the call has none
+ * @param session the connection's TLS session; null without TLS, or if its certificate must not identify a user
  */
 public record Credentials(@Nullable String token, @Nullable SSLSession session) {
     public static final Credentials NONE = new Credentials(null, null);
@@ -21,7 +21,10 @@ public record Credentials(@Nullable String token, @Nullable SSLSession session) 
             Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
     private static final String BEARER = "Bearer ";
 
-    /** With the token of these metadata: the first one, as gRPC clients send it or, failing that, as HTTP clients do. */
+    /**
+     * Returns these credentials with the token from the metadata: the first {@code token} entry, as gRPC clients send
+     * it, or else the first {@code authorization} entry, as HTTP clients do.
+     */
     public Credentials withTokenOf(Metadata metadata) {
         String given = first(metadata, TOKEN);
         if (given == null) {
@@ -43,7 +46,10 @@ public record Credentials(@Nullable String token, @Nullable SSLSession session) 
         return session == null ? NONE : new Credentials(null, session);
     }
 
-    /** Of the certificate that the handshake accepted; null: there is none, or it names nobody. */
+    /**
+     * Returns the common name of the client's verified certificate; null if there is no certificate or it has no such
+     * name.
+     */
     public @Nullable String commonName() {
         if (session == null) {
             return null;
@@ -57,7 +63,7 @@ public record Credentials(@Nullable String token, @Nullable SSLSession session) 
         }
     }
 
-    /** Without what must not be seen. */
+    /** Omits the token, which is a secret. */
     @Override
     public String toString() {
         return "Credentials[token=" + (token == null ? "none" : "given") + ", tls=" + (session != null) + "]";

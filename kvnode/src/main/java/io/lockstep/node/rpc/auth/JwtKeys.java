@@ -30,19 +30,21 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What tokens are signed and verified with. Keys that would let nobody in are found here, at the start: once auth is on,
- * root could not get in either to turn it off.
+ * The keys that sign and verify JWTs. They are validated at startup, because with unusable keys not even root could log
+ * in to disable auth.
  *
- * @param signer empty: this member can only verify
+ * @param signer empty if this member can only verify tokens
  */
 public record JwtKeys(JWSAlgorithm algorithm, JWSVerifier verifier, Optional<JWSSigner> signer) {
-    /** What the library signs with; NIST allows no less since 2014. */
+    /** The smallest RSA key that the JWT library signs with. */
     private static final int MIN_RSA_BITS = 2048;
 
     /**
-     * @param method HS, RS, PS or ES with 256, 384 or 512
-     * @param publicKey PEM: public key or certificate; null: follows from the private one
-     * @param privateKey PEM, or with HS the secret itself; null: tokens are verified and not issued
+     * Loads and validates the keys.
+     *
+     * @param method HS, RS, PS or ES, followed by 256, 384 or 512
+     * @param publicKey a PEM file with a public key or certificate; if null, the key is derived from the private one
+     * @param privateKey a PEM file, or for HS a file with the secret; if null, tokens are verified but not issued
      * @throws IllegalArgumentException with a one-line message that says what is wrong
      */
     public static JwtKeys load(String method, @Nullable Path publicKey, @Nullable Path privateKey) {

@@ -23,17 +23,16 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tokens that say themselves whose they are, signed: a member needs no memory of them. A token names the auth revision that
- * its password was checked by, and is worth nothing after the next change of users or roles.
+ * Signed tokens (JWT) that name their user, so members need not store them. A token names the auth revision at which
+ * its password was checked, and becomes invalid with the next change of users or roles.
  *
- * <p>Revisions alone can't tell the tokens of another cluster that has the same keys, or of this one before it was restored
- * from a backup, whose revisions are ahead. So a token also names its log-in: the cluster, and the password as it is stored,
- * with a salt of its own.
+ * <p>The revision alone can't expose a token from another cluster with the same keys, or from this cluster before it
+ * was restored from a backup. So a token also has a digest of the cluster id and of the user's salted password hash.
  */
 public final class JwtTokens implements Tokens {
     private static final String USER = "username";
     private static final String REVISION = "revision";
-    /** Of ours: etcd and the first release neither write nor read it. */
+    /** The claim with that digest. etcd and Lockstep 0.1.0 neither write nor read it. */
     private static final String LOG_IN = "login";
 
     private static final int LOG_IN_BYTES = 16;
@@ -44,10 +43,10 @@ public final class JwtTokens implements Tokens {
     private final Issuers issuers;
 
     /**
-     * Whose tokens count.
+     * Decides whose tokens are accepted.
      *
-     * @param clusterId of the cluster that this member is of
-     * @param firstRelease whether there is still a member of the first release, whose tokens do not name their log-in
+     * @param clusterId the id of this member's cluster
+     * @param firstRelease whether a member may still run Lockstep 0.1.0, whose tokens lack the digest
      */
     public record Issuers(long clusterId, BooleanSupplier firstRelease) {}
 
@@ -59,8 +58,10 @@ public final class JwtTokens implements Tokens {
     }
 
     /**
-     * @param checked by which the user's password was found right
-     * @throws KvException.Failed TOKENS_NOT_ISSUED_HERE if this member has only the key that verifies
+     * Issues a token for the user.
+     *
+     * @param checked the users against which the password was verified
+     * @throws KvException.Failed TOKENS_NOT_ISSUED_HERE if this member has only the public key
      */
     public String issue(String user, Permissions checked) {
         JWTClaimsSet claims = new JWTClaimsSet.Builder()
@@ -115,7 +116,7 @@ public final class JwtTokens implements Tokens {
     private boolean isOfThisCluster(Asker asker, @Nullable String logIn, Permissions now) {
         int age = Long.compareUnsigned(now.revision(), asker.authRevision());
         if (age > 0) {
-            return true; // Refused as too old, which tells its client to log in again.
+            return true; // The caller rejects it as too old, and its client logs in again.
         }
         return logIn == null
                 ? age == 0 && issuers.firstRelease().getAsBoolean()
@@ -124,6 +125,6 @@ public final class JwtTokens implements Tokens {
 
     @Override
     public void onEvent(AuthEvent event) {
-        // The token says all.
+        // Signed tokens keep no state.
     }
 }

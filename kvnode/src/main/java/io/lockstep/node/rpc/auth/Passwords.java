@@ -16,21 +16,23 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hashes passwords with bcrypt and compares them. That is slow on purpose (cost 10: some 60 ms), so it has few threads of
- * low priority and a short queue of its own: whoever sends log-ins can keep others from logging in, and nothing else.
+ * Hashes and verifies passwords with bcrypt, which is slow on purpose (about 60 ms at cost 10). It has a few
+ * low-priority threads and a short queue of its own, so a flood of log-ins can hold up only other password work.
  */
 public final class Passwords implements AutoCloseable {
-    /** What bcrypt takes. */
+    /** The longest password that bcrypt accepts. */
     public static final int MAX_BYTES = 72;
 
-    /** Beyond that a log-in is refused as too many requests. */
+    /** How many passwords may wait for a thread; further ones are rejected as "too many requests". */
     static final int MAX_WAITING = 64;
 
     private static final BCrypt.Version VERSION = BCrypt.Version.VERSION_2A;
 
     private final int cost;
     private final ThreadPoolExecutor threads;
-    /** Of a password that nobody knows: an unknown user takes as long to refuse as a known one. */
+    /**
+     * The hash of a random password. Checking against it makes rejecting an unknown user take as long as a known one.
+     */
     private final byte[] nobodysHash;
 
     /** @param cost 4 to 31: each step doubles the work */
@@ -47,16 +49,16 @@ public final class Passwords implements AutoCloseable {
         threads.allowCoreThreadTimeOut(true);
         byte[] unguessable = new byte[32];
         new SecureRandom().nextBytes(unguessable);
-        // A cheap hash of the right form: only its cost is replaced, which is all that its comparison takes.
+        // Compute a cheap hash and overwrite its cost field, which alone decides how long verifying takes.
         nobodysHash = BCrypt.with(VERSION).hash(4, unguessable);
         byte[] digits = (cost < 10 ? "0" + cost : "" + cost).getBytes(StandardCharsets.US_ASCII);
         System.arraycopy(digits, 0, nobodysHash, 4, 2);
     }
 
     /**
-     * Fails with PASSWORD_TOO_LONG, TOO_MANY_REQUESTS or TIMEOUT.
+     * Hashes a password. Fails with PASSWORD_TOO_LONG, TOO_MANY_REQUESTS or TIMEOUT.
      *
-     * @param deadlineNanos on the clock of {@link System#nanoTime}: later the work is not begun
+     * @param deadlineNanos on the clock of {@link System#nanoTime}; the work is not started after it
      */
     public CompletableFuture<String> hash(String password, long deadlineNanos) {
         byte[] bytes = password.getBytes(StandardCharsets.UTF_8);
@@ -72,10 +74,10 @@ public final class Passwords implements AutoCloseable {
     }
 
     /**
-     * Whether this is the password of the hash; an empty one never is, though there may be its hash, which the first release
-     * stored. Fails with TOO_MANY_REQUESTS or TIMEOUT.
+     * Whether the password matches the hash. An empty password never does, even though Lockstep 0.1.0 stored hashes of
+     * empty passwords. Fails with TOO_MANY_REQUESTS or TIMEOUT.
      *
-     * @param hash null: there is none, so no password is right
+     * @param hash null if the user has no password, so that none matches
      */
     public CompletableFuture<Boolean> matches(String password, @Nullable ByteString hash, long deadlineNanos) {
         byte[] bytes = password.getBytes(StandardCharsets.UTF_8);

@@ -15,12 +15,12 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tokens that say nothing: each member knows whose they are, since a log-in goes through the log. Kept in memory only, by
- * their hash, and forgotten when they were not shown to this member for a while, when the user's password changes or the
- * user is deleted, and when this member starts anew. Event loops ask while the apply thread adds, hence synchronized.
+ * Random tokens without content. Every member knows their users, because log-ins go through the log. Only their hashes
+ * are kept, and only in memory. A member forgets a token when it has not seen it for a while, when the user is deleted
+ * or gets a new password, and on restart. A lock is needed because event loops read while the apply thread adds.
  */
 public final class SimpleTokens implements Tokens {
-    /** Beyond that the one that was not shown for the longest time goes: its client logs in again. */
+    /** Above this number the least recently used token is dropped, and its client must log in again. */
     static final int MAX_TOKENS = 100_000;
 
     private static final int LETTERS = 24;
@@ -29,7 +29,7 @@ public final class SimpleTokens implements Tokens {
     private final SecureRandom random = new SecureRandom();
     private final long idleNanos;
     private final LongSupplier nanoTime;
-    /** Under lock: by hash, the one that was shown last at the end. */
+    /** The tokens by hash, least recently used first. Guarded by itself. */
     private final Map<ByteString, Known> byHash = new LinkedHashMap<>(16, 0.75f, true);
 
     private static final class Known {
@@ -41,13 +41,16 @@ public final class SimpleTokens implements Tokens {
             this.shownNanos = shownNanos;
         }
 
-        /** Permissions may be a moment ahead of the event that ends a token: its user may be another one of that name. */
+        /**
+         * Whether the token still belongs to this user. The user may have been replaced by another of the same name
+         * just before the event that drops the token.
+         */
         boolean isOf(@Nullable User user) {
             return user != null && user.getPassword().equals(in.password());
         }
     }
 
-    /** @param hash what the log gets to see of it */
+    /** @param hash the only form of the token that goes into the log */
     public record NewToken(String text, ByteString hash) {
         @Override
         public String toString() {
@@ -60,7 +63,7 @@ public final class SimpleTokens implements Tokens {
         this.nanoTime = nanoTime;
     }
 
-    /** A token that nobody has yet, in the form of etcd's. */
+    /** Generates a new random token in the same format as etcd's. */
     public NewToken draw() {
         StringBuilder text = new StringBuilder();
         for (int i = 0; i < LETTERS; i++) {

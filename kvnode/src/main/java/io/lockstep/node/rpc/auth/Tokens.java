@@ -5,12 +5,12 @@ import io.lockstep.node.auth.AuthEvent;
 import io.lockstep.node.auth.Permissions;
 import org.jspecify.annotations.Nullable;
 
-/** The tokens that clients show instead of their passwords. Any thread. */
+/** The tokens that clients present instead of their passwords. Any thread may call. */
 public sealed interface Tokens permits SimpleTokens, JwtTokens {
-    /** Whose token this is; null: nobody's, or it has expired. */
+    /** Returns the token's user; null if the token is invalid or has expired. */
     @Nullable
     Asker asker(String token, Permissions now);
 
-    /** What the applied log says of log-ins. Apply thread. */
+    /** Handles an applied log-in or change of users. The apply thread calls this. */
     void onEvent(AuthEvent event);
 }

@@ -9,7 +9,9 @@ import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponse;
 import io.netty.util.ReferenceCountUtil;
 
-/** Applies {@link HttpAccess} to the requests of one connection, which come one at a time. On its event loop. */
+/**
+ * Enforces {@link HttpAccess} for the requests of one connection, which arrive one at a time. Runs on its event loop.
+ */
 final class BrowserGuard extends ChannelDuplexHandler {
     private final HttpAccess access;
     private final boolean checksHosts;

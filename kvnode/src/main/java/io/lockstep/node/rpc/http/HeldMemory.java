@@ -11,15 +11,15 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * What all HTTP/1 connections together hold for their clients: requests that are not whole yet, and answers that wait to be
- * taken. When that is too much, the connections that got no further for the longest time are ended. So many slow clients
- * take the memory from each other, and never from one that keeps going. Any thread.
+ * Limits the memory that all HTTP/1 connections hold in incomplete requests and unread answers. Above the limit, the
+ * connections that have made no progress for the longest time are closed. So slow clients displace each other, and
+ * never a client that makes progress. Any thread may call.
  */
 final class HeldMemory {
-    /** Ends some more than must be, since looking for them takes a look at every connection. */
+    /** Each pass frees an extra eighth of the limit, because a pass has to look at every connection. */
     private static final int SPARE_SHARE = 8;
 
-    /** Who got further since then is not slow. */
+    /** A connection that has made progress within this time is never closed. */
     private static final long MIN_STILL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final long maxBytes;
@@ -31,18 +31,21 @@ final class HeldMemory {
         this.maxBytes = maxBytes;
         metrics.gauge(
                 "lockstep_http_held_bytes",
-                "Unfinished requests and answers not yet taken, of clients that speak HTTP/1.",
+                "Size of the incomplete requests and unread answers of HTTP/1 clients.",
                 bytes::get);
     }
 
-    /** @param end ends the connection, from any thread */
+    /** @param end closes the connection; any thread may run it */
     Share open(Runnable end) {
         Share share = new Share(end);
         shares.add(share);
         return share;
     }
 
-    /** Clients that came all at once were too new to be ended when the memory ran out, and may send nothing more. */
+    /**
+     * Checks the limit again. Clients that arrived in a burst were too new to be closed then, and may send nothing
+     * more.
+     */
     void onTick() {
         if (bytes.get() > maxBytes) {
             makeRoom();
@@ -85,7 +88,10 @@ final class HeldMemory {
 
     private record Candidate(Share share, long stillNanos, long bytes) {}
 
-    /** Of one connection. Its event loop and the threads that answer write, whoever makes room reads. */
+    /**
+     * One connection's part of the memory. Its event loop and the answering threads write; any thread that frees memory
+     * reads.
+     */
     final class Share {
         private final Runnable end;
         private final AtomicLong bytes = new AtomicLong();
@@ -106,29 +112,34 @@ final class HeldMemory {
             }
         }
 
-        /** As much as was held before: the connection got further. */
+        /** Releases bytes that were held, which counts as progress. */
         void release(long less) {
             movedNanos = System.nanoTime();
             bytes.addAndGet(-less);
             HeldMemory.this.bytes.addAndGet(-less);
         }
 
-        /** Whether the client took some of what waits for it. */
+        /** Whether the connection has made progress within this time. */
         boolean hasMovedWithin(Duration time) {
             return System.nanoTime() - movedNanos < time.toNanos();
         }
 
-        /** While it is, its client waits for us, and the connection is not ended. */
+        /**
+         * Sets whether a request is being served. Its client then waits for this node, so the connection is not closed.
+         */
         void isServed(boolean served) {
             isServed = served;
         }
 
-        /** Whether so much is held for clients that are being served that ending others does not help. */
+        /**
+         * Whether twice the limit is held. Requests that are being served then hold so much that closing others can't
+         * help.
+         */
         boolean isTooMuch() {
             return HeldMemory.this.bytes.get() > 2 * maxBytes;
         }
 
-        /** The connection is gone; what it held is released by whoever held it. */
+        /** Unregisters a closed connection. Each holder of its bytes must still release them. */
         void close() {
             shares.remove(this);
         }

@@ -17,11 +17,12 @@ import io.netty.handler.codec.http2.HttpConversionUtil;
 import io.netty.util.ReferenceCountUtil;
 
 /**
- * The sending side of a {@link StreamChannel}: writes the parts of an answer as frames. A write completes when the client's window
- * has taken it and it is with the socket, so a client that does not read holds the writer back. On the event loop.
+ * The sending side of a {@link StreamChannel}: writes the parts of an answer as HTTP/2 frames. A write completes once
+ * flow control has allowed it and it has reached the socket, so a client that does not read slows the writer down. Runs
+ * on the event loop.
  */
 final class Http2Answer extends ChannelOutboundHandlerAdapter {
-    /** With more than this on its way, the channel is not writable; the same as for a socket. */
+    /** The channel is not writable while more than this is pending. A socket has the same limit. */
     private static final int MAX_PENDING_BYTES = 64 * 1024;
 
     private final ChannelHandlerContext connection;
@@ -30,7 +31,7 @@ final class Http2Answer extends ChannelOutboundHandlerAdapter {
     private long pendingBytes;
     private boolean flushScheduled;
 
-    /** The last part was written; it may still wait for the client's window. */
+    /** Whether the last part has been written. It may still wait for the client's flow-control window. */
     private boolean isComplete;
 
     private boolean isSent;
@@ -93,7 +94,7 @@ final class Http2Answer extends ChannelOutboundHandlerAdapter {
                 promise.tryFailure(done.cause());
             }
             if (last) {
-                // Later, since netty has yet to note that this side of the stream has ended.
+                // Close in a separate task, because netty has not yet recorded that this side of the stream has ended.
                 ctx.executor().execute(ctx::close);
             }
         });
@@ -112,7 +113,7 @@ final class Http2Answer extends ChannelOutboundHandlerAdapter {
         flushSoon();
     }
 
-    /** Not at once: this may run within a flush of the connection. */
+    /** Flushes in a separate task, because the caller may be inside a flush of the connection. */
     private void flushSoon() {
         if (!flushScheduled) {
             flushScheduled = true;
@@ -134,7 +135,10 @@ final class Http2Answer extends ChannelOutboundHandlerAdapter {
         }
     }
 
-    /** Ends the stream, unless both sides have. A client that has its whole answer is only asked to stop sending. */
+    /**
+     * Resets the stream, unless both sides have finished. A client that has its whole answer is only asked to stop
+     * sending.
+     */
     void end(boolean requestIsWhole) {
         if (stream.state() != Http2Stream.State.CLOSED && !(isSent && requestIsWhole)) {
             Http2Error reason = isSent ? Http2Error.NO_ERROR : Http2Error.CANCEL;

@@ -29,14 +29,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes the requests for pages and the gateway out of a connection of HTTP/2, before gRPC sees them. A reverse proxy sends both
- * kinds over one connection, and only the content type tells them apart. Each such stream becomes a {@link StreamChannel}. Runs
- * on the connection's event loop.
+ * Intercepts the plain HTTP requests on an HTTP/2 connection before gRPC sees them. A reverse proxy sends both kinds
+ * over one connection, and only the content type tells them apart. Each plain request becomes a {@link StreamChannel}.
+ * Runs on the connection's event loop.
  */
 final class Http2Requests extends Http2FrameListenerDecorator {
     private static final String GRPC = "application/grpc";
 
-    /** For an application that embeds a node and brings an older gRPC, whose headers can't be listed. */
+    /** The headers to copy if they can't be iterated, as with an older gRPC that an embedding application may bring. */
     private static final List<String> ESSENTIAL_HEADERS = List.of(
             "accept",
             "accept-encoding",
@@ -63,8 +63,8 @@ final class Http2Requests extends Http2FrameListenerDecorator {
     }
 
     /**
-     * @param permits one for each stream that may be open; a stream without one is refused, and its client may try again
-     * @param handlers puts the handlers that answer a request into a pipeline
+     * @param permits limits the open streams; a further stream is refused, and its client may retry
+     * @param handlers adds the handlers that answer a request to a pipeline
      */
     static void install(
             Channel connection, Http2ConnectionHandler handler, Semaphore permits, Consumer<ChannelPipeline> handlers) {
@@ -105,7 +105,10 @@ final class Http2Requests extends Http2FrameListenerDecorator {
         }
     }
 
-    /** Trailers have no method and no path. gRPC rejects a request that lacks them. */
+    /**
+     * Whether the headers start a request that is not gRPC. Headers without a method or path are left for gRPC to
+     * reject.
+     */
     private static boolean isPlainHttp(Http2Headers headers) {
         CharSequence type = headers.get(HttpHeaderNames.CONTENT_TYPE);
         boolean isGrpc = type != null && AsciiString.regionMatches(type, true, 0, GRPC, 0, GRPC.length());

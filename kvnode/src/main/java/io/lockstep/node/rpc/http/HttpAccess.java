@@ -3,12 +3,12 @@ package io.lockstep.node.rpc.http;
 import java.util.List;
 
 /**
- * What keeps the scripts of foreign web pages away from the node. A list that is empty or has "*" allows all.
+ * The settings that protect the node from scripts on other web sites. A list that is empty or contains "*" allows all.
  *
- * @param origins whose pages a browser may give the answers to
- * @param hosts under which names the node answers without TLS: a foreign name can be made to resolve to this node
+ * @param origins the origins whose pages may read the answers (CORS)
+ * @param hosts the host names that are accepted without TLS, as a defence against DNS rebinding
  * @param gateway whether the API is served as JSON
- * @param strictJson whether its answers leave out {@code OwnFields}
+ * @param strictJson whether JSON answers omit the fields that Lockstep adds to etcd's messages
  */
 public record HttpAccess(List<String> origins, List<String> hosts, boolean gateway, boolean strictJson) {
     public static final HttpAccess OPEN = new HttpAccess(List.of(), List.of(), true, false);
@@ -21,7 +21,7 @@ public record HttpAccess(List<String> origins, List<String> hosts, boolean gatew
         return hosts.isEmpty() || hosts.contains("*");
     }
 
-    /** @param authority the header Host, with or without a port */
+    /** @param authority the Host header, with or without a port */
     boolean allowsHost(String authority) {
         int colon = authority.lastIndexOf(':');
         String host = colon > authority.lastIndexOf(']') ? authority.substring(0, colon) : authority;

@@ -36,11 +36,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Answers the whole requests of one HTTP/1 connection, which come one at a time. On the connection's event loop. */
+/** Answers the complete requests of one HTTP/1 connection, one at a time. Runs on the connection's event loop. */
 final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> {
     private static final Logger LOG = LoggerFactory.getLogger(HttpConnection.class);
 
-    /** A shorter request is served whatever else is held: there can't be enough of them. */
+    /** A request up to this size is served even when memory is short, because such requests can't add up to much. */
     private static final int SMALL_BYTES = 64 * 1024;
 
     private final Pages site;
@@ -68,7 +68,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
             return;
         }
         if (request.protocolVersion().majorVersion() != 1) {
-            // Such as an HTTP/2 preface that goes wrong at its end, which reads like a request.
+            // For example, an HTTP/2 preface with a wrong ending parses as a request.
             refuse(HttpResponseStatus.HTTP_VERSION_NOT_SUPPORTED);
             return;
         }
@@ -143,7 +143,10 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
         }
     }
 
-    /** A client of HTTP/1.0 knows no chunks: it reads until the connection ends. */
+    /**
+     * Builds the head of a long answer. An HTTP/1.0 client does not support chunks, and reads until the connection
+     * closes.
+     */
     private HttpResponse headOfPieces(HttpAnswer answer) {
         HttpResponse head = new DefaultHttpResponse(HttpVersion.HTTP_1_1, answer.status());
         allowOrigins(head.headers());
@@ -162,7 +165,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
         return response;
     }
 
-    /** Stands on every answer, as etcd's. */
+    /** Sets the CORS headers that every answer has, as in etcd. */
     static void allowOrigins(HttpHeaders headers) {
         headers.set("access-control-allow-headers", "accept, content-type, authorization");
         headers.set("access-control-allow-methods", "POST, GET, OPTIONS, PUT, DELETE");
@@ -178,7 +181,10 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
                 : HttpResponseStatus.BAD_REQUEST;
     }
 
-    /** What is not HTTP after all, too long or too slow is told so and ended: where its next request begins is not known. */
+    /**
+     * Answers a malformed, oversized or slow request with an error. Also closes the connection, because the start of
+     * the next request can't be found.
+     */
     private void refuse(HttpResponseStatus status) {
         refuse(status, "");
     }
@@ -190,7 +196,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
         requests.end(response);
     }
 
-    /** The request was not whole in time. */
+    /** Rejects a request that did not arrive completely in time. */
     void refuseLate() {
         refuse(HttpResponseStatus.REQUEST_TIMEOUT);
     }
@@ -203,7 +209,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
         refuse(HttpResponseStatus.BAD_REQUEST);
     }
 
-    /** Gathers the bodies of requests for this connection. */
+    /** Returns the handler that aggregates the request bodies of this connection. */
     HttpObjectAggregator bodies(int maxBytes) {
         return new HttpObjectAggregator(maxBytes) {
             @Override
@@ -223,7 +229,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
 
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-        // A reset or a broken TLS record: the client's affair, and nothing to tell it.
+        // The cause is a reset or a broken TLS record, so no answer can be sent.
         LOG.debug("HTTP connection of {} ends", ctx.channel().remoteAddress(), cause);
         ctx.close();
     }

@@ -5,15 +5,16 @@ import io.lockstep.node.rpc.RpcLimits;
 import java.time.Duration;
 
 /**
- * The bounds of an HTTP/1 connection. gRPC has its own.
+ * The limits of an HTTP/1 connection. gRPC has its own.
  *
- * @param firstBytesTimeout a connection that has not said by then what it speaks is closed, TLS handshake included
+ * @param firstBytesTimeout the time for the TLS handshake and the first bytes, which identify the protocol
  * @param requestTimeout a request must be complete this long after its first byte
  * @param idleTimeout a connection without a request is closed after this long
- * @param maxRequestLineBytes a longer first line is answered with 414
- * @param maxHeaderBytes more in the headers is answered with 431
+ * @param maxRequestLineBytes a longer request line is answered with 414
+ * @param maxHeaderBytes longer headers are answered with 431
  * @param maxBodyBytes a longer body is answered with 413
- * @param maxHeldBytes of unfinished requests and answers not yet taken, over all connections; beyond it the slowest are ended
+ * @param maxHeldBytes the size of incomplete requests and unread answers on all connections; above it, the slowest are
+ *     closed
  */
 public record HttpLimits(
         Duration firstBytesTimeout,
@@ -25,7 +26,7 @@ public record HttpLimits(
         long maxHeldBytes) {
     private static final int JSON_OVERHEAD_BYTES = 64 * 1024;
 
-    /** A body may hold the largest message: base64 makes four bytes of three. */
+    /** Returns limits that allow a body with the largest message. Base64 makes it a third larger. */
     public static HttpLimits of(RpcLimits limits) {
         return new HttpLimits(
                 Duration.ofSeconds(10),

@@ -27,11 +27,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 
-/** Serves the connections of the client port that speak HTTP/1, and the streams of HTTP/2 that are no calls of gRPC. */
+/** Serves the client port's HTTP/1 connections, and the HTTP/2 streams that are not gRPC calls. */
 public final class HttpSide implements AutoCloseable {
     private static final int KEEP_ALIVE_SECONDS = 30;
 
-    /** Over all connections. Streams take no files, whose limit bounds the connections of HTTP/1. */
+    /** The limit for all connections together. The limit on open files bounds HTTP/1 connections, but not streams. */
     static final int MAX_HTTP2_STREAMS = 10_000;
 
     private final Semaphore http2Streams = new Semaphore(MAX_HTTP2_STREAMS);
@@ -45,7 +45,7 @@ public final class HttpSide implements AutoCloseable {
     private final HeldMemory memory;
     private final Counter ended;
 
-    /** gRPC does not know these connections any more, so closing them is on us. */
+    /** The open connections. gRPC no longer tracks them, so this class must close them. */
     private final ChannelGroup connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE, true);
 
     public HttpSide(
@@ -65,15 +65,15 @@ public final class HttpSide implements AutoCloseable {
         this.memory = new HeldMemory(limits.maxHeldBytes(), new LiveMetrics(services.metrics()));
         this.ended = Counter.builder()
                 .name("lockstep_http_ended_connections_total")
-                .help("Connections of HTTP/1 clients that were ended because they were too slow, by reason.")
+                .help("HTTP/1 connections that were closed because their clients were too slow, by reason.")
                 .labelNames("reason")
                 .register(services.metrics());
         this.callLimitNanos = intake.limitNanos();
     }
 
-    /** Puts the handlers of HTTP/1 at the end of a connection's pipeline. On its event loop. */
+    /** Appends the HTTP/1 handlers to a connection's pipeline. Must run on its event loop. */
     public void takeOver(ChannelPipeline pipeline, PageSet pages) {
-        // A client that vanished is never heard of again, and its watch would stay: nothing is sent where nothing
+        // TCP keep-alive detects a client that has vanished. Otherwise its watch would stay open as long as no key
         // changes.
         pipeline.channel().config().setOption(ChannelOption.SO_KEEPALIVE, true);
         pipeline.channel().config().setOption(EpollChannelOption.TCP_KEEPIDLE, KEEP_ALIVE_SECONDS);
@@ -82,7 +82,10 @@ public final class HttpSide implements AutoCloseable {
         serve(pipeline, pages, isTls(pipeline.channel()));
     }
 
-    /** Steps in front of gRPC on a connection of HTTP/2, before its first frame is read. On its event loop. */
+    /**
+     * Intercepts the plain HTTP requests of an HTTP/2 connection. Must run on its event loop, before the first frame is
+     * read.
+     */
     public void share(Channel channel, Http2ConnectionHandler grpc, PageSet pages) {
         boolean tls = isTls(channel);
         Http2Requests.install(channel, grpc, http2Streams, pipeline -> serve(pipeline, pages, tls));
@@ -98,7 +101,7 @@ public final class HttpSide implements AutoCloseable {
         HttpConnection connection = new HttpConnection(only(pages), timer, requests, openCalls, callLimitNanos);
         pipeline.addLast(timer);
         pipeline.addLast(requests);
-        // Probes come by the pod's address, which no list has.
+        // An address for probes skips the host check, because probes use the pod's IP address, which is in no list.
         boolean checksHosts = !tls && pages == PageSet.ALL && !access.allowsAllHosts();
         if (checksHosts || !access.allowsAllOrigins()) {
             pipeline.addLast(new BrowserGuard(access, checksHosts, connection));
@@ -117,12 +120,12 @@ public final class HttpSide implements AutoCloseable {
                 : CompletableFuture.completedFuture(HttpAnswer.notFound());
     }
 
-    /** Several times a second. */
+    /** Enforces the memory limit. Must be called several times a second. */
     public void onTick() {
         memory.onTick();
     }
 
-    /** Ends every connection. */
+    /** Closes every connection. */
     @Override
     public void close() {
         connections.close();

@@ -18,8 +18,8 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes streaming calls out of an HTTP/1 connection before their body is gathered: they are answered while it comes in. All
- * else goes on to {@link HttpConnection}. On the connection's event loop.
+ * Intercepts the streaming calls of an HTTP/1 connection before their body is aggregated, because they are answered
+ * while it still arrives. Other requests continue to {@link HttpConnection}. Runs on the connection's event loop.
  */
 final class HttpStreams extends ChannelInboundHandlerAdapter {
     private final Map<String, StreamGateway<?, ?>> byPath;
@@ -68,7 +68,10 @@ final class HttpStreams extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Once its request is whole, although it has no body. */
+    /**
+     * Upgrades to a WebSocket once the last part of the request has arrived. Even a request without a body has such a
+     * part.
+     */
     private void upgrade(ChannelHandlerContext ctx, HttpRequest request, Object part) {
         ReferenceCountUtil.release(part);
         StreamGateway<?, ?> gateway = gateway(request);
@@ -105,7 +108,7 @@ final class HttpStreams extends ChannelInboundHandlerAdapter {
         if (done.isBodyComplete()) {
             requests.next();
         } else {
-            // Where the next request would begin is not known.
+            // The body was not read to its end, so the start of the next request can't be found.
             requests.end(null);
         }
     }

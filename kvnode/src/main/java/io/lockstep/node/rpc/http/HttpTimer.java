@@ -11,13 +11,13 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ends a connection that lets its time run out: between requests, or within one (a client that sends a byte a second
- * is not idle, hence a limit on the whole request). While a request is being answered, its call's deadline counts. Also ends
- * it when others need the memory that it holds.
+ * Closes a connection that is idle for too long, sends a request too slowly, or holds memory that others need. The
+ * request timeout covers the whole request, because a client that sends a byte a second is never idle. While a request
+ * is being answered, only its call's deadline applies.
  */
 final class HttpTimer extends ChannelInboundHandlerAdapter {
-    /** For the last words to a client that is too slow. */
-    private static final Duration LAST_WORDS = Duration.ofSeconds(2);
+    /** How long a connection stays open to deliver the timeout error to a slow client. */
+    private static final Duration ERROR_LINGER = Duration.ofSeconds(2);
 
     private enum State {
         IDLE,
@@ -28,14 +28,14 @@ final class HttpTimer extends ChannelInboundHandlerAdapter {
     private final HttpLimits limits;
     private final HeldMemory memory;
 
-    /** Connections ended before their clients wanted, by reason. */
+    /** Counts the connections that were closed against their clients' will, by reason. */
     private final Counter ended;
 
     private State state = State.IDLE;
     private @Nullable Future<?> timeout;
     private HeldMemory.@Nullable Share share;
 
-    /** Of the request that is not whole yet. */
+    /** The bytes received so far of the incomplete request. */
     private long receivedBytes;
 
     private Runnable tellLate = () -> {};
@@ -46,12 +46,12 @@ final class HttpTimer extends ChannelInboundHandlerAdapter {
         this.ended = ended;
     }
 
-    /** What tells the client that its request took too long. */
+    /** Sets the action that notifies the client when its request has taken too long. */
     void whenLate(Runnable tell) {
         tellLate = tell;
     }
 
-    /** What this connection holds; it is in a pipeline. */
+    /** Returns this connection's part of the memory. The handler must be in a pipeline. */
     HeldMemory.Share share() {
         if (share == null) {
             throw new IllegalStateException("the connection has not begun");
@@ -74,14 +74,14 @@ final class HttpTimer extends ChannelInboundHandlerAdapter {
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
         if (state != State.ANSWERING) {
-            // A stream of HTTP/2 brings the parts of a request in place of bytes.
+            // An HTTP/2 stream delivers decoded parts of a request instead of bytes.
             Object content = message instanceof HttpContent part ? part.content() : message;
             receiving(ctx, content instanceof ByteBuf bytes ? bytes.readableBytes() : 0);
         }
         ctx.fireChannelRead(message);
     }
 
-    /** A request has begun, or still is not whole. */
+    /** Records bytes of an incomplete request, and starts the request timeout with the first ones. */
     void receiving(ChannelHandlerContext ctx, long moreBytes) {
         if (state != State.RECEIVING) {
             state = State.RECEIVING;
@@ -97,13 +97,13 @@ final class HttpTimer extends ChannelInboundHandlerAdapter {
         ctx.fireChannelInactive();
     }
 
-    /** A whole request is in. */
+    /** Stops the timeout, because the request is complete. */
     void answering() {
         state = State.ANSWERING;
         stop();
     }
 
-    /** The last answer is out. */
+    /** Starts the idle timeout, after an answer has been written. */
     void idle(ChannelHandlerContext ctx) {
         state = State.IDLE;
         start(ctx, limits.idleTimeout(), "");
@@ -124,7 +124,9 @@ final class HttpTimer extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** @param reason empty: the client wanted nothing, unless it has not taken its last answer */
+    /**
+     * @param reason the label for the metric; empty for the idle timeout, which is counted only if an answer is unread
+     */
     private void end(ChannelHandlerContext ctx, String reason) {
         boolean isUnread = !ctx.channel().isWritable();
         if (isUnread && reason.isEmpty() && share().hasMovedWithin(limits.idleTimeout())) {
@@ -136,7 +138,7 @@ final class HttpTimer extends ChannelInboundHandlerAdapter {
         }
         if (state == State.RECEIVING && !isUnread) {
             tellLate.run();
-            ctx.executor().schedule(() -> ctx.close(), LAST_WORDS.toMillis(), TimeUnit.MILLISECONDS);
+            ctx.executor().schedule(() -> ctx.close(), ERROR_LINGER.toMillis(), TimeUnit.MILLISECONDS);
         } else {
             ctx.close();
         }

@@ -16,7 +16,7 @@ import io.netty.handler.codec.http.LastHttpContent;
 import java.nio.CharBuffer;
 import java.nio.charset.StandardCharsets;
 
-/** A stream as the answer to one request, in chunks. */
+/** Sends a stream as the chunked body of one HTTP response. */
 record HttpWire(HttpHeaders headers, boolean takesChunks) implements StreamWire {
     static HttpWire of(HttpRequest request) {
         return new HttpWire(request.headers(), !request.protocolVersion().equals(HttpVersion.HTTP_1_0));

@@ -2,7 +2,7 @@ package io.lockstep.node.rpc.http;
 
 import java.util.List;
 
-/** Which paths one address of the node answers. The others are not found there. */
+/** The HTTP paths that one listen address serves. Other paths get a 404 there. */
 public enum PageSet {
     ALL,
     /** Metrics and health checks: nothing that reads or changes keys or settings. */

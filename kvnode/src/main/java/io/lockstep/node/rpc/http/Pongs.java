@@ -9,8 +9,8 @@ import io.netty.handler.codec.http.websocketx.PongWebSocketFrame;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers the pings of a WebSocket. One pong at a time waits for the client. Of the pings that arrive meanwhile only the
- * newest is answered, as RFC 6455 allows (section 5.5.3), so a client that does not read holds no memory with them. On
+ * Answers the pings of a WebSocket, with at most one pong in flight. Of the pings that arrive meanwhile only the newest
+ * is answered, as RFC 6455 allows (section 5.5.3), so a client that does not read holds no memory with them. Runs on
  * the connection's event loop.
  */
 final class Pongs extends SimpleChannelInboundHandler<PingWebSocketFrame> {

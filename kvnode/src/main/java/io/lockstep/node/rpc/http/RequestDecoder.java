@@ -14,26 +14,28 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives one request at a time. What a client sends behind it stays undecoded, and soon in the client's own buffers, until
- * {@link #next}: a request of twenty bytes takes a kilobyte once it is decoded. On the connection's event loop.
+ * Decodes one request at a time. Pipelined requests stay undecoded until {@link #next}, and reading from the socket
+ * pauses, because a request of twenty bytes takes a kilobyte once it is decoded. Runs on the connection's event loop.
  */
 final class RequestDecoder extends HttpRequestDecoder {
-    /** How long a client may go on sending after the last answer. */
+    /** How long the connection stays open after its last answer, for a client that is still sending. */
     private static final long LINGER_MILLIS = 1_000;
 
     private final HttpTimer timer;
     private @Nullable ChannelHandlerContext ctx;
 
-    /** A whole request was given; the next one stays undecoded. */
+    /** Whether a complete request has been passed on, so that the next one must stay undecoded. */
     private boolean isTaken;
 
-    /** It is answered, and the next one waits until the client has read most of that. */
+    /**
+     * Whether that request has been answered. The next one still waits until the client has read most of the answer.
+     */
     private boolean isAnswered;
 
-    /** Whether whoever takes the request's body wants more of it. */
+    /** Whether the consumer of the request's body is ready for more of it. */
     private boolean isWanted = true;
 
-    /** The last answer is given: all that still comes is dropped. */
+    /** Whether the last answer has been written. All further input is dropped. */
     private boolean isOver;
 
     RequestDecoder(HttpLimits limits, HttpTimer timer) {
@@ -57,7 +59,7 @@ final class RequestDecoder extends HttpRequestDecoder {
     @Override
     public void channelReadComplete(ChannelHandlerContext context) throws Exception {
         if (isTaken) {
-            // The superclass would read on, since nothing came out of what was read.
+            // The superclass would read more from the socket, because the last read produced no message.
             context.fireChannelReadComplete();
         } else {
             super.channelReadComplete(context);
@@ -74,7 +76,7 @@ final class RequestDecoder extends HttpRequestDecoder {
         }
     }
 
-    /** The whole request is answered. */
+    /** Continues with the next request, after the current one has been answered. */
     void next() {
         isAnswered = true;
         if (ctx != null) {
@@ -108,7 +110,7 @@ final class RequestDecoder extends HttpRequestDecoder {
         readOrNot(context);
     }
 
-    /** Whether more of the body can be used now. */
+    /** Sets whether the consumer is ready for more of the body. */
     void want(boolean more) {
         isWanted = more;
         if (ctx != null) {
@@ -116,16 +118,20 @@ final class RequestDecoder extends HttpRequestDecoder {
         }
     }
 
-    /** The socket is read on while a request is answered, so that a client that leaves is seen, until there is something. */
+    /**
+     * Pauses or resumes reading. Reading continues while a request is answered, to notice a disconnect, but only until
+     * bytes of the next request arrive.
+     */
     private void readOrNot(ChannelHandlerContext context) {
         boolean isFull = isTaken && !isOver && actualReadableBytes() > 0;
         context.channel().config().setAutoRead(isOver || (isWanted && !isFull));
     }
 
     /**
-     * Ends the connection. Not at once if the client is still sending: it would get a reset in place of the answer.
+     * Closes the connection after a delay. A client that is still sending would otherwise get a reset instead of the
+     * answer.
      *
-     * @param last null: the last answer is on its way
+     * @param last the final response; null if it has been written already
      */
     void end(@Nullable FullHttpResponse last) {
         if (ctx == null || isOver) {

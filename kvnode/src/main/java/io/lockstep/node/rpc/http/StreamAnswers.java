@@ -17,9 +17,9 @@ import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The answers of one stream over HTTP/1. They wait in a queue, which whoever sends fills and one task in the read pool at a
- * time prints: printing is too dear for event loops and for the thread that serves all watchers. As long as a sender asks
- * whether it is ready, the queue stays short.
+ * Queues the answers of one stream over HTTP/1, and prints them as JSON in one read-pool task at a time. Printing is
+ * too expensive for the event loops and the watch thread. The queue stays short as long as senders check
+ * {@link #isReady}.
  */
 final class StreamAnswers<R extends Message> implements StreamCall.Outlet<R> {
     private final ChannelHandlerContext ctx;
@@ -30,10 +30,10 @@ final class StreamAnswers<R extends Message> implements StreamCall.Outlet<R> {
     private final Runnable answered;
     private final HeldMemory.Share memory;
 
-    /** While more than this waits for the printer, a sender that asks is not to send. */
+    /** The stream is not ready while this many bytes wait to be printed. */
     private final int maxWaitingBytes;
 
-    /** Guarded by itself, with the four below. */
+    /** The answers to print. Also the lock for itself and the next four fields. */
     private final Queue<R> waiting = new ArrayDeque<>();
 
     private long waitingBytes;
@@ -45,13 +45,13 @@ final class StreamAnswers<R extends Message> implements StreamCall.Outlet<R> {
     /** Whether {@link OwnFields} are left out. The event loop writes it, the task that prints reads it. */
     private volatile boolean strict;
 
-    /** Of the task that prints, which runs once at a time. */
+    /** Whether the response head has been written. Used only by the printing task. */
     private boolean begun;
 
     /**
-     * @param maxWaitingBytes one answer more may wait
-     * @param ready called on the event loop when there is room again
-     * @param answered called on the event loop once the last byte was handed to the connection
+     * @param maxWaitingBytes the limit of the queue; the last answer may exceed it
+     * @param ready runs on the event loop when the queue has space again
+     * @param answered runs on the event loop once the last byte has been written to the connection
      */
     StreamAnswers(
             ChannelHandlerContext ctx,
@@ -111,7 +111,7 @@ final class StreamAnswers<R extends Message> implements StreamCall.Outlet<R> {
             try {
                 pool.execute(this::print);
             } catch (RejectedExecutionException full) {
-                // Answers must not be lost over a burst of scans.
+                // The pool is full, but answers must not be lost.
                 ctx.executor().execute(this::print);
             }
         }

@@ -16,10 +16,10 @@ import io.netty.handler.codec.http.DefaultLastHttpContent;
 import java.net.SocketAddress;
 
 /**
- * One stream of HTTP/2, as a connection that carries one request. So the handlers of HTTP/1 serve it, with their limits on time
- * and memory. Netty has such channels too, but only for a connection whose streams are all its own.
+ * Presents one HTTP/2 stream as a connection with one request, so that the HTTP/1 handlers can serve it with their
+ * limits on time and memory. Netty's own stream channels work only if they get all streams of a connection.
  *
- * <p>While the handlers do not read, the body waits here and the client's window stays closed, which bounds it. Runs on the
+ * <p>While the handlers don't read, the body waits here, bounded by the client's flow-control window. Runs on the
  * connection's event loop.
  */
 final class StreamChannel extends AbstractChannel {
@@ -27,7 +27,7 @@ final class StreamChannel extends AbstractChannel {
 
     private final ChannelConfig config = new DefaultChannelConfig(this);
     private final Http2Answer answer;
-    /** A plain array, which needs no release. */
+    /** The part of the body that the handlers have not read. It is a plain array, which needs no release. */
     private ByteBuf unread = emptyBuffer();
 
     private long heldBytes;
@@ -43,7 +43,7 @@ final class StreamChannel extends AbstractChannel {
         pipeline().addLast(answer);
     }
 
-    /** Copies the data: it is a slice of all that was read from the socket. */
+    /** Receives a part of the body. Copies it, because it is a slice that would keep the whole socket buffer alive. */
     void onData(ByteBuf data, boolean last) {
         if (!open || requestIsWhole) {
             return;
@@ -69,7 +69,7 @@ final class StreamChannel extends AbstractChannel {
         endIsUnread = false;
         releaseHeld();
         answer.consumed(body.readableBytes());
-        // A request that was refused, as too slow for example, must not be carried out when its rest arrives.
+        // A request that was rejected, for example as too slow, must not be executed when the rest of it arrives.
         if (!answer.isComplete()) {
             pipeline().fireChannelRead(last ? new DefaultLastHttpContent(body) : new DefaultHttpContent(body));
         }

@@ -22,8 +22,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One streaming call over HTTP/1: cuts requests out of the body and hands them on while the method takes them. On the
- * connection's event loop, except where an answer or the end of a request comes from elsewhere.
+ * One streaming call over HTTP/1. Splits the body into requests, and passes them on as fast as the method accepts them.
+ * Runs on the connection's event loop; only answers and the completion of requests come from other threads.
  */
 final class StreamExchange<Q extends Message, R extends Message> {
     private final StreamGateway<Q, R> gateway;
@@ -33,7 +33,7 @@ final class StreamExchange<Q extends Message, R extends Message> {
     private final StreamAnswers<R> answers;
     private final JsonObjects objects;
 
-    /** Of the body: read from the socket, and not yet part of a request that was handed on. */
+    /** The bytes of the body that have been read from the socket but not parsed yet. */
     private final CompositeByteBuf unread;
 
     private final @Nullable Future<?> timeout;
@@ -69,7 +69,7 @@ final class StreamExchange<Q extends Message, R extends Message> {
                 : ctx.executor().schedule(() -> close(ErrorMapping.deadlineExceeded()), nanos, TimeUnit.NANOSECONDS);
     }
 
-    /** Takes over the content. */
+    /** Receives a part of the body, and takes ownership of its buffer. */
     void onBody(HttpContent content) {
         if (over || content.decoderResult().isFailure()) {
             content.release();
@@ -83,7 +83,10 @@ final class StreamExchange<Q extends Message, R extends Message> {
         handOn();
     }
 
-    /** Whether there is more of the body here than can be handed on now: it stays small, as no more is read. */
+    /**
+     * Whether a part of the body waits to be passed on. Reading from the socket pauses meanwhile, which keeps that part
+     * small.
+     */
     boolean hasUnread() {
         return !over && unread.isReadable();
     }
@@ -107,7 +110,7 @@ final class StreamExchange<Q extends Message, R extends Message> {
                 take(stream, json);
             }
             if (gateway.takesOneRequest() && requests > 0) {
-                // As etcd's gateway: what stands behind the one object is not looked at.
+                // As in etcd's gateway, anything after the one request is ignored.
                 unread.skipBytes(unread.readableBytes());
             }
         } catch (RuntimeException e) {
@@ -115,13 +118,16 @@ final class StreamExchange<Q extends Message, R extends Message> {
         }
         unread.discardReadComponents();
         if (unread.isReadable()) {
-            // It is the client that waits.
+            // The client is waiting for this node, so the request timeout must not run.
             timer.answering();
         }
         handedOn.run();
     }
 
-    /** The first object must come in time, and each that has begun: what there is of it is held in memory. */
+    /**
+     * Starts the request timeout while the first object is missing or any object is incomplete, since that holds
+     * memory.
+     */
     private void waitForMore() {
         if (bodyComplete) {
             timer.answering();
@@ -170,7 +176,7 @@ final class StreamExchange<Q extends Message, R extends Message> {
         }
     }
 
-    /** The connection takes answers again. */
+    /** Continues the stream once the connection is ready for answers again. */
     void ready() {
         StreamGateway.Open<Q> stream = open;
         if (stream == null || over) {
@@ -190,7 +196,7 @@ final class StreamExchange<Q extends Message, R extends Message> {
         close(GatewayJson.status(failure, "a stream over HTTP"));
     }
 
-    /** An object of the body was not whole in time. */
+    /** Ends the stream because an object of the body did not arrive completely in time. */
     void late() {
         close(ErrorMapping.of(KvError.TIMEOUT));
     }
@@ -201,7 +207,7 @@ final class StreamExchange<Q extends Message, R extends Message> {
         }
     }
 
-    /** The last answer is on its way, or the connection is gone. */
+    /** Releases the stream, after its last answer was written or its connection has closed. */
     void end() {
         if (over) {
             return;

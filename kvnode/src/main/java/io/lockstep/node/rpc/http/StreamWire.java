@@ -5,17 +5,17 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpResponseStatus;
 
-/** How a stream looks on its connection: the body of an HTTP request and of its answer, or the messages of a WebSocket. */
+/** The framing of a stream on its connection: either an HTTP body or WebSocket messages. */
 interface StreamWire {
-    /** Of the request that began the stream. */
+    /** The headers of the request that opened the stream. */
     HttpHeaders headers();
 
-    /** Once, before the first line. */
+    /** Writes the head of the response. Called once, before the first line. */
     void begin(ChannelHandlerContext ctx, HttpResponseStatus status, boolean hasLines);
 
-    /** One line of JSON, to be written. */
+    /** Returns the message that carries one line of JSON. */
     ByteBufHolder line(ChannelHandlerContext ctx, String json);
 
-    /** What is written behind the last line. */
+    /** Returns the message that follows the last line. */
     Object end();
 }

@@ -29,16 +29,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A connection that has become a WebSocket: its messages are the requests of one stream, the stream's answers are messages. So
- * browsers can watch, which can't send a body piece by piece. On the connection's event loop.
+ * Serves one stream over a WebSocket, whose messages are the requests and answers. This lets browsers watch, since they
+ * can't stream a request body. Runs on the connection's event loop.
  */
 final class WebSocketStream extends SimpleChannelInboundHandler<WebSocketFrame> {
     private static final Logger LOG = LoggerFactory.getLogger(WebSocketStream.class);
 
-    /** What a connection may hold of a frame that is not whole; longer messages come in several frames. */
+    /** The largest frame, which bounds what a connection buffers. Longer messages must come in several frames. */
     private static final int MAX_FRAME_BYTES = 64 * 1024;
 
-    /** Browsers can't set headers: they send their token in place of a protocol, behind this word, or in a cookie. */
+    /**
+     * Browsers can't set headers on a WebSocket. They send their token as a subprotocol after this word, or in a
+     * cookie.
+     */
     private static final String BEARER = "Bearer";
 
     private final HttpTimer timer;
@@ -55,9 +58,9 @@ final class WebSocketStream extends SimpleChannelInboundHandler<WebSocketFrame> 
     }
 
     /**
-     * Answers the request and takes the place of the handlers that speak HTTP.
+     * Completes the WebSocket handshake, and replaces the HTTP handlers in the pipeline.
      *
-     * @param ctx of the handler that sees streams first
+     * @param ctx the context of {@link HttpStreams}
      */
     static void upgrade(
             ChannelHandlerContext ctx,
@@ -175,7 +178,7 @@ final class WebSocketStream extends SimpleChannelInboundHandler<WebSocketFrame> 
 
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-        // Frames that break the rules are the client's affair, and the decoder has told it.
+        // The client has sent an invalid frame, and the decoder has already reported that to it.
         LOG.debug("WebSocket of {} ends", ctx.channel().remoteAddress(), cause);
         ctx.close();
     }

@@ -8,11 +8,11 @@ import io.netty.handler.codec.http.websocketx.CloseWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.TextWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.WebSocketCloseStatus;
 
-/** A stream as messages, one for each line. */
+/** Sends a stream as WebSocket messages, one for each line. */
 record WebSocketWire(HttpHeaders headers) implements StreamWire {
     @Override
     public void begin(ChannelHandlerContext ctx, HttpResponseStatus status, boolean hasLines) {
-        // The connection was answered when it became a WebSocket.
+        // The handshake has already sent the head of the response.
     }
 
     @Override

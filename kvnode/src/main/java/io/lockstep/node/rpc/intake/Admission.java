@@ -18,7 +18,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** What is asked of every call before its service sees it, in etcd's order. */
+/** The checks that every call must pass before its service sees it. They run in the same order as in etcd. */
 public final class Admission {
     private static final Metadata.Key<String> HAS_LEADER =
             Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
@@ -32,7 +32,7 @@ public final class Admission {
             HealthGrpc.getWatchMethod().getFullMethodName(),
             KVGrpc.getRangeStreamMethod().getFullMethodName());
 
-    /** What grpc-java puts in place of a byte that is no ASCII character. */
+    /** The character that grpc-java substitutes for a non-ASCII byte in metadata. */
     private static final char REPLACEMENT = '\uFFFD';
 
     private final NodeStatus status;
@@ -43,7 +43,12 @@ public final class Admission {
         this.clusterId = clusterId;
     }
 
-    /** @throws KvException LEARNER_NOT_SUPPORTED, INVALID_CLIENT_API_VERSION, NO_LEADER, or what {@link CallDial} refuses */
+    /**
+     * Checks a unary call, and copies its token and consistency options from the metadata to the call.
+     *
+     * @throws KvException LEARNER_NOT_SUPPORTED, INVALID_CLIENT_API_VERSION, NO_LEADER, or an error of
+     *     {@link CallDial#of}
+     */
     public void check(Message request, Metadata metadata, RpcCall call) {
         if (status.isLearner()
                 && !learnerAnswers(
@@ -53,24 +58,26 @@ public final class Admission {
         check(metadata, call);
     }
 
-    /** Of a stream as a whole, before its first request. Throws as {@link #check(Message, Metadata, RpcCall)} does. */
+    /**
+     * Checks a stream before its first request. Throws the same errors as {@link #check(Message, Metadata, RpcCall)}.
+     */
     public void open(String fullMethodName, Metadata metadata, RpcCall call) {
         KvError refusal = learnerRefusal(metadata);
         if (status.isLearner() && !STREAMS_OF_LEARNERS.contains(fullMethodName)) {
             throw new KvException.Failed(refusal);
         }
-        call.refusedByLearnersWith(refusal);
+        call.setLearnerRefusal(refusal);
         check(metadata, call);
     }
 
-    /** A learner opens a RangeStream, and then answers the same requests as in a Range. */
+    /** Checks the request of a RangeStream. A learner serves the same requests there as in a Range. */
     public static void checkRangeStream(NodeStatus status, RangeRequest request, RpcCall opened) {
         if (status.isLearner() && !learnerAnswers(request, opened.dial().maxStalenessMillis())) {
             throw new KvException.Failed(opened.learnerRefusal());
         }
     }
 
-    /** The refusal after which this client tries another member. */
+    /** Returns the error that makes this client's version of etcd's library try another member. */
     private static KvError learnerRefusal(Metadata metadata) {
         String version = firstOf(metadata, CLIENT_API_VERSION);
         return version != null && SINCE_3_6.matcher(version).lookingAt()
@@ -84,9 +91,9 @@ public final class Admission {
     }
 
     private void check(Metadata metadata, RpcCall call) {
-        call.turn(CallDial.of(metadata, clusterId, status.site()));
-        call.comesWith(call.credentials().withTokenOf(metadata));
-        // etcd refuses what is not UTF-8; gRPC allows only ASCII here and shows us anything else alike.
+        call.setDial(CallDial.of(metadata, clusterId, status.site()));
+        call.setCredentials(call.credentials().withTokenOf(metadata));
+        // etcd rejects a version that is not UTF-8. grpc-java hides non-ASCII bytes, so all of them are rejected here.
         String version = firstOf(metadata, CLIENT_API_VERSION);
         if (version != null && version.indexOf(REPLACEMENT) >= 0) {
             throw new KvException.Rejected(KvError.INVALID_CLIENT_API_VERSION);
@@ -96,14 +103,17 @@ public final class Admission {
         }
     }
 
-    /** For a request that came without metadata. */
+    /** Checks a request that came without metadata. */
     public void check(Message request) {
         if (status.isLearner() && !learnerAnswers(request, OptionalLong.empty())) {
             throw new KvException.Failed(KvError.LEARNER_NOT_SUPPORTED);
         }
     }
 
-    /** As etcd, and reads with a bound: what is a learner for that is far away? */
+    /**
+     * Whether a learner serves the request. It serves the same requests as in etcd, and also reads with a staleness
+     * bound.
+     */
     private static boolean learnerAnswers(Message request, OptionalLong bound) {
         return request instanceof StatusRequest
                 || request instanceof HealthCheckRequest

@@ -9,7 +9,7 @@ import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.util.List;
 
-/** What {@link NodeStatus} says, as metrics; under etcd's names where they mean the same. */
+/** Exports the {@link NodeStatus} as metrics, under etcd's names where the meaning is the same. */
 public final class NodeMetrics {
     private NodeMetrics() {}
 
@@ -40,17 +40,19 @@ public final class NodeMetrics {
                 "etcd_server_proposals_applied_total",
                 "The index of the last entry applied here.",
                 status::appliedIndex);
-        metrics.gauge("lockstep_raft_term", "The group's term as this member knows it.", status::term);
-        metrics.gauge("etcd_mvcc_db_total_size_in_bytes", "The state on disk.", status::dbSizeBytes);
+        metrics.gauge("lockstep_raft_term", "The Raft term as this member knows it.", status::term);
+        metrics.gauge("etcd_mvcc_db_total_size_in_bytes", "Size of the state on disk.", status::dbSizeBytes);
         metrics.gauge(
-                "etcd_mvcc_db_total_size_in_use_in_bytes", "The state on disk that is live.", status::dbSizeInUseBytes);
+                "etcd_mvcc_db_total_size_in_use_in_bytes",
+                "Size of the live data in the state on disk.",
+                status::dbSizeInUseBytes);
         metrics.gauge(
                 "etcd_server_quota_backend_bytes",
-                "What the state may take; 0: no bound.",
+                "The quota for the size of the state; 0 if there is none.",
                 () -> services.space().quotaBytes());
         GaugeWithCallback.builder()
                 .name("lockstep_alarms")
-                .help("Members that the alarm names, by alarm.")
+                .help("Members with a raised alarm, by alarm.")
                 .labelNames("alarm")
                 .callback(point -> List.of(AlarmType.NOSPACE, AlarmType.CORRUPT)
                         .forEach(alarm -> point.call(
@@ -59,28 +61,28 @@ public final class NodeMetrics {
                                         .count(),
                                 alarm.name())))
                 .register(registry);
-        metrics.gauge("lockstep_open_calls", "Calls of clients in hand.", openCalls::open);
+        metrics.gauge("lockstep_open_calls", "Client calls in progress.", openCalls::open);
         metrics.gauge("lockstep_open_streams", "Streams of clients that are open.", openStreams::open);
         metrics.gauge(
                 "lockstep_held_answer_bytes",
-                "Answers that wait for their clients to take them.",
+                "Size of the answers in memory that clients have not read yet.",
                 openCalls::answerBytes);
         metrics.gauge(
                 "lockstep_long_answer_bytes",
-                "Long answers on disk, until their clients have taken them.",
+                "Size of the long answers on disk that clients have not read yet.",
                 () -> services.longAnswers().bytes());
         metrics.gauge(
                 "lockstep_long_answers_waiting",
-                "Calls whose long answer waits for its turn.",
+                "Calls that wait for their long answer to be written to disk.",
                 () -> services.longAnswers().waiting());
         metrics.counter(
                 "lockstep_unread_answers_given_up_total",
-                "Answers that were given up because their clients did not take them.",
+                "Answers that were dropped because their clients did not read them in time.",
                 openCalls.unread()::givenUp);
         label(registry, "etcd_server_version", "The level of the etcd API.", "server_version", ApiLevel.SERVER_VERSION);
         label(registry, "etcd_cluster_version", "The level of the etcd API.", "cluster_version", "3.5");
         label(registry, "lockstep_version", "The version of this software.", "version", services.productVersion());
-        label(registry, "etcd_server_id", "Which member this is.", "server_id", Long.toHexString(services.memberId()));
+        label(registry, "etcd_server_id", "The id of this member.", "server_id", Long.toHexString(services.memberId()));
     }
 
     private static double flag(boolean set) {

@@ -7,9 +7,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Counts the calls that this node is serving, from the first byte of the request to the last byte of the answer, and the bytes of answers
- * that slow clients have not read yet. Both have a limit: one more call, or a read while too many bytes wait, is rejected as "too many
- * requests". Any thread.
+ * Counts the calls that this node is serving, from the first byte of the request to the last byte of the answer, and
+ * the bytes of answers that slow clients have not read yet. Both have a limit: one more call, or a read while too many
+ * bytes wait, is rejected as "too many requests". Any thread may call.
  */
 public final class OpenCalls {
     private final int maxCalls;
@@ -28,7 +28,6 @@ public final class OpenCalls {
         this.unread = unread;
     }
 
-    /** The answers of calls that their clients have not read yet. */
     public UnreadAnswers unread() {
         return unread;
     }
@@ -47,13 +46,13 @@ public final class OpenCalls {
         calls.decrementAndGet();
     }
 
-    /** An answer starts to wait for its client. A single one may exceed the limit. */
+    /** Counts an answer that waits for its client. A single answer may exceed the limit. */
     public void hold(long bytes) {
         answerBytes.addAndGet(bytes);
         AnswerBudget.unread(bytes);
     }
 
-    /** The answer is sent, or dropped. */
+    /** Stops counting an answer that was sent or dropped. */
     public void release(long bytes) {
         answerBytes.addAndGet(-bytes);
         AnswerBudget.unread(-bytes);

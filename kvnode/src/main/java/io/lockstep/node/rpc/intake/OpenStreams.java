@@ -14,10 +14,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Ends streams that would otherwise wait forever, or that must not continue: all streams when the node closes; those whose client asked for
- * a leader ({@code hasleader}) when the node is partitioned from its cluster; those whose client reads no more answers; and those that
- * report keys on a member whose state is known to be corrupt, or when another site takes over from this one, since they would stay silent
- * from then on. Any thread may open and close streams, one thread ticks.
+ * Counts the open streams, and ends those that must not continue:
+ *
+ * <ul>
+ *   <li>all streams, when the node closes;
+ *   <li>streams that require a leader ({@code hasleader}), when this node has had none for a while;
+ *   <li>streams whose client has stopped reading;
+ *   <li>streams that report keys, when this member's state is corrupt or another site has taken over.
+ * </ul>
+ *
+ * <p>Any thread may open and close streams; one thread ticks.
  */
 public final class OpenStreams {
     private static final int MAX_UNREAD_BYTES = 256 << 10;
@@ -25,8 +31,8 @@ public final class OpenStreams {
     private static final int UNREAD_BYTES_OF_ALL = 32 << 20;
 
     /**
-     * etcd's client opens a stream for keep-alives long before it needs it. So a silent stream is ended only when there are almost too
-     * many.
+     * How long a stream may stay without a first request. etcd's client opens its keep-alive stream long before it
+     * needs it, so this applies only while more than half of the allowed streams are open.
      */
     private static final long SILENCE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
@@ -44,7 +50,7 @@ public final class OpenStreams {
     /** Whether another site had taken over at the last tick. Ticking thread only. */
     private boolean superseded;
 
-    /** Written once by the thread that closes the node, read by threads that open streams: none is opened after the last one was ended. */
+    /** Written once by the thread that closes the node, read by the threads that open streams. */
     private volatile boolean closed;
 
     public OpenStreams(NodeStatus status, long memberId, RpcLimits limits) {
@@ -64,15 +70,15 @@ public final class OpenStreams {
         streams.add(stream);
         if (closed) {
             stream.fail(new KvException.Failed(KvError.STOPPED));
-        } else if (stream.tellsOfKeys() && isCorrupt()) {
+        } else if (stream.reportsKeys() && isCorrupt()) {
             stream.fail(new KvException.Failed(KvError.CORRUPT));
         }
         return true;
     }
 
     /**
-     * How many bytes of answers may wait in memory for the client of one more stream. Further answers wait at their source. The more
-     * streams there are, the fewer bytes each gets, since many clients may read nothing.
+     * Returns how many bytes of answers a new stream may buffer for its client. The more streams there are, the fewer
+     * bytes each gets, since many clients may read nothing.
      */
     public int bytesForAnother() {
         return Math.max(MIN_UNREAD_BYTES, Math.min(MAX_UNREAD_BYTES, UNREAD_BYTES_OF_ALL / (count.get() + 1)));
@@ -89,7 +95,7 @@ public final class OpenStreams {
         return count.get();
     }
 
-    /** @param nowNanos of {@link System#nanoTime} */
+    /** @param nowNanos on the clock of {@link System#nanoTime} */
     public void onTick(long nowNanos) {
         if (status.leaderId() != 0) {
             ledAtNanos = nowNanos;
@@ -107,23 +113,26 @@ public final class OpenStreams {
                     .forEach(stream -> stream.fail(new KvException.Failed(KvError.TIMEOUT)));
         }
         if (isCorrupt()) {
-            endThoseOfKeys(new KvException.Failed(KvError.CORRUPT));
+            endKeyStreams(new KvException.Failed(KvError.CORRUPT));
         }
         onSite(status.site());
     }
 
-    /** Streams that are opened later may stay: "kv site lost" reads the history of such a site. */
+    /**
+     * Ends the streams that report keys when another site takes over. Later streams are allowed, because {@code kv site
+     * lost} reads a superseded site's history.
+     */
     private void onSite(SiteRecord site) {
         boolean now = site.getRole() == SiteRecord.Role.SUPERSEDED;
         KvException refusal = now && !superseded ? SiteRefusal.of(site) : null;
         superseded = now;
         if (refusal != null) {
-            endThoseOfKeys(refusal);
+            endKeyStreams(refusal);
         }
     }
 
-    private void endThoseOfKeys(KvException reason) {
-        streams.stream().filter(StreamCall::tellsOfKeys).forEach(stream -> stream.fail(reason));
+    private void endKeyStreams(KvException reason) {
+        streams.stream().filter(StreamCall::reportsKeys).forEach(stream -> stream.fail(reason));
     }
 
     private boolean isCorrupt() {

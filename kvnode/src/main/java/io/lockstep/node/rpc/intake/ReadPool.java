@@ -6,7 +6,10 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-/** Threads for scans and other work that would block an event loop. When its queue is full, it throws a RejectedExecutionException. */
+/**
+ * Threads for scans and other work that would block an event loop. When its queue is full, it throws a
+ * RejectedExecutionException.
+ */
 public final class ReadPool extends ThreadPoolExecutor {
     public ReadPool(RpcLimits limits) {
         super(

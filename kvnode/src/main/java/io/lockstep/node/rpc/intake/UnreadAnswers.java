@@ -6,19 +6,19 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * Answers that wait for their clients to take them, in memory or on disk, which others need too. Each has some time, and more the longer it is; one
- * whose client has not taken it by then is given up. Any thread; one ticks.
+ * Drops answers that their clients don't read in time, because they hold memory or disk space that other calls need. A
+ * larger answer gets more time. Any thread may call; one thread ticks.
  */
 public final class UnreadAnswers {
-    /** Shorter ones are not counted: a client would need thousands of calls to hold much with them. */
+    /** Smaller answers are not tracked: a client would need thousands of calls to hold much memory with them. */
     public static final int MIN_BYTES = 16 << 10;
 
-    /** Each of them adds the same time once more. */
+    /** An answer gets the base timeout once more for each part of this size. */
     private static final double PART_BYTES = 64 << 20;
 
-    /** An answer on its way. Equal only to itself. */
+    /** An answer that is being sent. Compared by identity. */
     public interface Unread {
-        /** Its time is over: ends the call. Any thread. */
+        /** Ends the call, because its client has not read the answer in time. Any thread may call. */
         void giveUp();
     }
 
@@ -26,7 +26,7 @@ public final class UnreadAnswers {
     private final Map<Unread, Long> deadlines = new ConcurrentHashMap<>();
     private final LongAdder givenUp = new LongAdder();
 
-    /** @param patience for a short answer; one of 64 MiB has twice as long, and so on */
+    /** @param patience the timeout for a short answer; an answer of 64 MiB gets twice as long, and so on */
     public UnreadAnswers(Duration patience) {
         this.patienceNanos = patience.toNanos();
     }
@@ -35,12 +35,12 @@ public final class UnreadAnswers {
         deadlines.put(answer, System.nanoTime() + (long) (patienceNanos * (1 + bytes / PART_BYTES)));
     }
 
-    /** It is taken, or its client is gone. */
+    /** Stops tracking an answer, because it was read or its client is gone. */
     public void done(Unread answer) {
         deadlines.remove(answer);
     }
 
-    /** @param nowNanos of {@link System#nanoTime} */
+    /** @param nowNanos on the clock of {@link System#nanoTime} */
     public void onTick(long nowNanos) {
         deadlines.forEach((answer, deadline) -> {
             if (nowNanos - deadline >= 0 && deadlines.remove(answer) != null) {
@@ -50,7 +50,7 @@ public final class UnreadAnswers {
         });
     }
 
-    /** Since the start. */
+    /** Returns how many answers have been dropped since the node started. */
     public long givenUp() {
         return givenUp.sum();
     }

@@ -18,15 +18,18 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** The write path of the client port: submits a command, and answers once as many members have it as the caller asked for. */
+/**
+ * The write path of the client port: submits a command, and answers once it has reached the requested {@link Ack}
+ * level.
+ */
 public final class AckedWrites {
     /**
-     * A write that is acknowledged.
+     * An acknowledged write.
      *
-     * @param response null: the write was only accepted, and its outcome is not known yet
+     * @param response null if the write was only accepted, so that its outcome is not known yet
      */
     public record Done(ResponseHeader header, @Nullable Message response) {
-        /** The response without its header, or the empty one of a write that was only accepted. */
+        /** Returns the response without its header, or {@code empty} if the write was only accepted. */
         public <M extends Message> M responseOr(M empty) {
             @SuppressWarnings("unchecked") // Each command has one type of response.
             M typed = response == null ? empty : (M) response;
@@ -61,7 +64,8 @@ public final class AckedWrites {
         if (kind.changesKeys()) {
             SiteRefusal.requireLeading(services.status().site());
         }
-        // Checked before the log. Where the command is applied only the alarm counts, so that all members decide alike.
+        // The quota is checked before proposing. The apply thread checks only the alarm, so that all members decide
+        // alike.
         long costBytes = kind.costBytes(command);
         if (costBytes > 0 && !services.space().hasRoomFor(costBytes)) {
             return noSpace(call);
@@ -93,7 +97,7 @@ public final class AckedWrites {
                 Objects.requireNonNull(result.response(), "a result without response and rejection"));
     }
 
-    /** The write is committed: whatever happens from here on, the client gets an answer (invariant I16). */
+    /** Waits until all members have applied a write. The write is committed, so this never fails (invariant I16). */
     private CompletableFuture<Done> everywhere(Done here, RpcCall call) {
         long answerBytes = here.response() == null ? 0 : here.response().getSerializedSize();
         CompletableFuture<List<Long>> missing = writes.appliedEverywhere(answerBytes, call.deadlineNanos());

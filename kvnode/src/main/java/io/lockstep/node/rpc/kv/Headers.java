@@ -11,26 +11,26 @@ import io.lockstep.proto.site.SiteRecord;
 import io.lockstep.proto.timeline.Timelines;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Writes the header of every answer. */
+/** Builds the header of every response. */
 public final class Headers {
     private final NodeServices services;
 
-    /** The highest term that any thread has answered with: clients drop a member whose term goes back. */
+    /** The highest term in any header so far; any thread updates it. Clients drop a member whose term decreases. */
     private final AtomicLong highestTerm = new AtomicLong();
 
     public Headers(NodeServices services) {
         this.services = services;
     }
 
-    /** Of a write: the revision is the write's own. */
+    /** Returns the header for a write, with the revision of that write. */
     ResponseHeader of(CommandResult result) {
         return header(result.revision(), result.term()).build();
     }
 
     /**
-     * Of a read: the revision is that of the state that was read.
+     * Returns the header for a read, with the revision of the view that was read.
      *
-     * @param ageMillis how stale that state may be, or {@link Staleness#UNPROVEN}
+     * @param ageMillis how stale that view may be, or {@link Staleness#UNPROVEN}
      */
     ResponseHeader of(ReadView view, ReadPath path, long ageMillis) {
         ResponseHeader.Builder header = header(view.revision(), view.term())
@@ -39,26 +39,28 @@ public final class Headers {
         return (ageMillis == Staleness.UNPROVEN ? header : header.setStalenessMillis(ageMillis)).build();
     }
 
-    /** Of a write that has no revision yet: the newest one stands in. */
+    /**
+     * Returns the header for a write that was only accepted. It has no revision yet, so this node's newest one is used.
+     */
     ResponseHeader ofAccepted(Views views) {
         try (ReadView view = views.acquire()) {
             return header(view.revision(), view.term()).setRevisionKnown(false).build();
         }
     }
 
-    /** Of an answer that no read and no write stands behind: the newest revision here. */
+    /** Returns a header with this node's newest revision, for a response that is neither a read nor a write. */
     ResponseHeader now(Views views) {
         try (ReadView view = views.acquire()) {
             return header(view.revision(), view.term()).build();
         }
     }
 
-    /** Of an answer that is neither a read's nor a write's. */
+    /** Returns a header with the given revision, such as that of a watch event. */
     public ResponseHeader at(long revision) {
         return header(revision, 0).build();
     }
 
-    /** Of an answer about the cluster: etcd gives no revision there. */
+    /** Returns the header for a response about members, in which etcd reports no revision. */
     public ResponseHeader withoutRevision() {
         return header(0, 0).build();
     }

@@ -12,21 +12,24 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One stream of keep-alives. Each is answered once its renewal is applied, so an answer with a TTL proves that the lease
- * was there at that point of the log: one that was revoked before is answered with 0 (etcd #20616). A renewal that fails,
- * as when the leader is lost, ends the stream; what it was good for can be asked for again without harm.
+ * One stream of keep-alives. Each is answered once its renewal is applied. So an answer with a TTL proves that the
+ * lease existed at that point of the log, and a lease that was revoked earlier gets the TTL 0 (etcd #20616). A failed
+ * renewal, for example after the loss of the leader, ends the stream; the client can safely repeat it.
  *
- * <p>Requests come on the stream's event loop, renewals end on any thread.
+ * <p>Requests arrive on the stream's event loop, and renewals complete on any thread.
  */
 final class KeepAlives implements StreamListener<LeaseKeepAliveRequest> {
-    /** Renewals of one stream that may be under way: clients send those of all their leases in one go. */
+    /** How many renewals of one stream may be in flight. Clients send those of all their leases at once. */
     static final int MAX_OPEN = 4_096;
 
     private final StreamCall<LeaseKeepAliveResponse> call;
     private final NodeServices services;
     private final Headers headers;
     private final Authorization authorization;
-    /** Guarded by this, both: the last answer after the client's last request ends the stream. */
+    /**
+     * The number of renewals in flight. Guarded by this, as is {@code halfClosed}: together they decide when the stream
+     * ends.
+     */
     private int open;
 
     private boolean halfClosed;
@@ -47,7 +50,7 @@ final class KeepAlives implements StreamListener<LeaseKeepAliveRequest> {
         synchronized (this) {
             open++;
         }
-        // Before the renewal, as in etcd.
+        // As in etcd, the header is taken before the renewal.
         ResponseHeader before = headers.now(services.views());
         return authorization
                 .renew(call.beginRequest(), request.getID())

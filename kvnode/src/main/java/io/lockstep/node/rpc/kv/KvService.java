@@ -33,7 +33,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Reads, writes, transactions, compaction: check, submit, answer. */
+/** Serves etcd's KV service: reads, writes, transactions and compaction. */
 public final class KvService {
     static final MethodDescriptor<RangeRequest, RangeAnswer> RANGE = KVGrpc.getRangeMethod().toBuilder(
                     KVGrpc.getRangeMethod().getRequestMarshaller(), new RangeAnswerMarshaller())

@@ -13,15 +13,15 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Deletions of more than a command may change. Members that have not been updated refuse those, and the old versions need
- * space on the disk of each member until they are compacted. So a deletion goes into the log as any other first, and as a
- * large one only after its refusal, or where that is certain.
+ * Handles deletions that exceed what an ordinary command may change. Members of an older release reject them, and the
+ * deleted versions take disk space on each member until they are compacted. So a deletion is first proposed as an
+ * ordinary command. It is proposed as a large one only if that is rejected, or is certain to be.
  */
 final class LargeDeletions {
-    /** How long the client may wait, if it is willing to: 10,000,000 keys take half a minute of a core. */
+    /** The time limit of a large deletion, unless its client's is shorter. 10,000,000 keys take 30 s of CPU time. */
     private static final Duration PATIENCE = Duration.ofMinutes(5);
 
-    /** The text of {@link KvError#DELETES_TOO_MUCH} names them. */
+    /** The text of {@link KvError#DELETES_TOO_MUCH} repeats these numbers. */
     private static final DeletionBounds BOUNDS = DeletionBounds.newBuilder()
             .setMaxKeys(10_000_000)
             .setMaxBytes(4L << 30)
@@ -30,7 +30,10 @@ final class LargeDeletions {
 
     private static final int FEATURE_LEVEL = 2;
 
-    /** Twice what a command may change: the size on disk is an estimate. */
+    /**
+     * A range above this size is certainly a large deletion. It is twice a command's limit, since sizes on disk are
+     * estimates.
+     */
     private static final long SURELY_LARGE_BYTES = 128L << 20;
 
     private final AckedWrites writes;
@@ -45,7 +48,7 @@ final class LargeDeletions {
 
     CompletableFuture<AckedWrites.Done> delete(DeleteRangeRequest request, Ack ack, RpcCall call) {
         Command.Builder usual = Command.newBuilder().setDeleteRange(request);
-        // What was deleted would have to fit into memory for the answer.
+        // With prev_kv a deletion can't be large, because all deleted values would have to fit into memory.
         if (request.getRangeEnd().isEmpty() || request.getPrevKv()) {
             return writes.submit(usual, ack, call);
         }

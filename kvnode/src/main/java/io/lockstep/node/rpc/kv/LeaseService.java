@@ -34,7 +34,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 
-/** Leases: grant, revoke, keep alive, what is left of one, which there are. */
+/** Serves etcd's Lease service: grants, revokes, renews and lists leases, and reports their remaining time. */
 public final class LeaseService {
     private final AckedWrites writes;
     private final Reads reads;
@@ -73,7 +73,7 @@ public final class LeaseService {
                         call -> new KeepAlives(call, services, headers, authorization)));
     }
 
-    /** Grants one of the node's own choice, and gives its id. */
+    /** Grants a lease with a random id, and returns that id. */
     public CompletableFuture<Long> grantAny(long ttlSeconds, RpcCall call) {
         return grant(LeaseGrantRequest.newBuilder().setTTL(ttlSeconds).build(), call)
                 .thenApply(LeaseGrantResponse::getID);
@@ -90,7 +90,7 @@ public final class LeaseService {
                         .build());
     }
 
-    /** Positive, as etcd's are: some clients print ids as signed numbers. */
+    /** Returns a random lease id. It is positive, as in etcd, because some clients print ids as signed numbers. */
     private static long anyId() {
         return ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
     }
@@ -104,8 +104,8 @@ public final class LeaseService {
 
     private CompletableFuture<LeaseTimeToLiveResponse> timeToLive(LeaseTimeToLiveRequest request, RpcCall call) {
         Reads.Cost cost = request.getKeys() ? Reads.Cost.SCAN : Reads.Cost.POINT;
-        // Not as keys are read: a site that has yielded is asked this by the one that takes over, and must not ask
-        // back.
+        // This read must not ask the source: a site that takes over sends it to the site that has yielded, whose source
+        // it now is.
         return reads.ofCluster(call, cost, (view, header) -> timeToLive(request, view, header));
     }
 
@@ -114,13 +114,13 @@ public final class LeaseService {
                 LeaseTimeToLiveResponse.newBuilder().setHeader(header).setID(request.getID());
         Optional<Lease> lease = view.leases(table -> table.find(request.getID()));
         if (lease.isEmpty()) {
-            // A standby knows no leases without keys, so this one may well live.
+            // A standby does not know leases without keys, so this lease may exist at the source.
             SiteRefusal.requireLeading(view.site());
             return response.setTTL(-1).build();
         }
         long ttl = lease.get().ttlSeconds();
         long remainingNanos = leases.remainingNanos(request.getID()).orElse(0);
-        // At a standby no lease ends by itself, and each would start with its full time if this site took over.
+        // Leases never expire at a standby, and each restarts with its full TTL if this site takes over.
         boolean leads = view.site().getRole() == SiteRecord.Role.LEADS;
         response.setGrantedTTL(ttl).setTTL(leads ? TimeUnit.NANOSECONDS.toSeconds(remainingNanos) : ttl);
         if (request.getKeys()) {
@@ -133,7 +133,7 @@ public final class LeaseService {
         return reads.linearizable(call, Reads.Cost.SCAN, this::leases);
     }
 
-    /** The one that ends first comes first. */
+    /** Lists the leases in the order in which they expire. */
     private LeaseLeasesResponse leases(ReadView view, ResponseHeader header) {
         List<Long> granted =
                 view.leases(table -> table.all()).stream().map(Lease::id).toList();

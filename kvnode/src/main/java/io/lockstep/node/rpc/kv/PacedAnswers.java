@@ -11,17 +11,17 @@ import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends a long row of answers as fast as the client takes them. They are read on the read pool, in turns, so that a long stream shares the
- * pool with other work, and a slow client holds no thread.
+ * Sends a long sequence of answers as fast as the client reads them. The read pool produces a few answers per turn, so
+ * that a long stream shares the pool with other work, and a slow client holds no thread.
  */
 public final class PacedAnswers<R extends Message> {
-    /** Where the answers come from. One thread at a time. */
+    /** Produces the answers. Only one thread calls at a time. */
     public interface Source<R> {
-        /** Returns null after the last one. */
+        /** Returns the next answer, or null at the end. */
         @Nullable
         R next() throws IOException;
 
-        /** Called once, however the stream ends. */
+        /** Releases the source. Called once, however the stream ends. */
         void close();
     }
 
@@ -29,11 +29,11 @@ public final class PacedAnswers<R extends Message> {
     private final Executor readPool;
     private final int answersPerTurn;
 
-    /** Guarded by this, like the rest: signals come on an event loop while answers are read on the pool. */
+    /** Guarded by this, as are the fields below: an event loop signals while the read pool produces answers. */
     private @Nullable Source<R> source;
 
     private boolean reading;
-    /** Whether the client was ready for more since the turn under way began. */
+    /** Whether the client has become ready for more since the current turn began. */
     private boolean asked;
 
     private boolean over;
@@ -45,7 +45,7 @@ public final class PacedAnswers<R extends Message> {
         call.whenOver(this::onEnd);
     }
 
-    /** Takes ownership of the source once it is there, or fails the stream. */
+    /** Sends from the source once it is open, and closes it at the end. Fails the stream if opening fails. */
     public void sendFrom(CompletableFuture<? extends Source<R>> opening) {
         var unused = opening.whenComplete(this::opened);
     }
@@ -100,7 +100,8 @@ public final class PacedAnswers<R extends Message> {
         synchronized (this) {
             reading = false;
             gone = over;
-            // In one step with the end of the turn: a signal between the two would be lost, and may be the last.
+            // Read under the same lock that ends the turn. Otherwise a signal could be lost, and it may be the last
+            // one.
             again = more || asked;
         }
         if (gone) {
@@ -110,7 +111,7 @@ public final class PacedAnswers<R extends Message> {
         }
     }
 
-    /** @return whether to continue at once */
+    /** Sends the answers of one turn, and returns whether to start another turn at once. */
     private boolean sendSome() throws IOException {
         Source<R> from;
         synchronized (this) {

@@ -15,7 +15,7 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import org.jspecify.annotations.Nullable;
 
-/** Puts a range's answer on the wire by copying the stored bytes: no KeyValue is parsed or built. */
+/** Serialises a range's answer by copying the stored bytes, without parsing or building any KeyValue. */
 final class RangeAnswerMarshaller implements Marshaller<RangeAnswer> {
     @Override
     public InputStream stream(RangeAnswer answer) {
@@ -27,13 +27,13 @@ final class RangeAnswerMarshaller implements Marshaller<RangeAnswer> {
         throw new UnsupportedOperationException("a server only writes answers");
     }
 
-    /** What gRPC's framer drains straight into its buffers, once it has asked for the length. */
+    /** The stream of an answer. gRPC asks for its length, and then drains it straight into its own buffers. */
     private static final class AnswerStream extends InputStream implements Drainable, KnownLength {
         private final RangeAnswer answer;
         private final int sizeBytes;
         private boolean drained;
 
-        /** Only for a reader that takes the answer in several steps. */
+        /** The serialised answer. Built only for a reader that does not take the whole answer in one call. */
         private @Nullable InputStream copy;
 
         AnswerStream(RangeAnswer answer) {

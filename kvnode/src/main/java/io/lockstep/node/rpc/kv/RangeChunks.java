@@ -11,12 +11,13 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One range, cut into the chunks of a RangeStream. All are of one revision. Each has at least one key unless the range is empty, and only
- * the last has header, more and count: Kubernetes relies on both.
+ * Cuts one range into the chunks of a RangeStream, all at the same revision. Each chunk has at least one key unless the
+ * range is empty, and only the last has {@code header}, {@code more} and {@code count}. Kubernetes relies on both
+ * rules.
  *
- * <p>The chunks are read from the view in which the read began, so a compaction does not disturb them. But a view keeps compacted rows on
- * disk, and is cut off after a minute. A slower client gets the rest from newer views, at the same revision, as long as that is not
- * compacted. One thread at a time.
+ * <p>The chunks are read from the view in which the read began, so a compaction does not disturb them. But a view keeps
+ * compacted rows on disk, and so expires after a minute. A slower client gets the rest from newer views at the same
+ * revision, unless that revision is compacted. Only one thread may call at a time.
  */
 final class RangeChunks implements AutoCloseable {
     /** A chunk ends with the key that reaches this size. */
@@ -26,12 +27,12 @@ final class RangeChunks implements AutoCloseable {
     private final ResponseHeader header;
     private ReadView view;
 
-    /** Asks for what is not sent yet; null after the last chunk. */
+    /** The request for the keys that are not sent yet; null after the last chunk. */
     private @Nullable RangeRequest rest;
 
     private long sent;
 
-    /** @param view acquired for this object, which closes it */
+    /** @param view must be acquired by the caller; this object closes it */
     RangeChunks(RangeRequest request, ReadView view, ResponseHeader header) {
         this.whole = request.getRevision() > 0
                 ? request
@@ -46,14 +47,16 @@ final class RangeChunks implements AutoCloseable {
     }
 
     /**
-     * @param newest takes the place of a view that was cut off
+     * Reads the next chunk.
+     *
+     * @param newest replaces the current view if that has expired
      * @throws KvException COMPACTED, FUTURE_REVISION or VIEW_TOO_OLD
      */
     RangeResponse next(ReadView newest) {
         try {
             return read();
         } catch (KvException.Failed failed) {
-            // With other timelines, the same revision may name another state.
+            // If the timelines have changed, the same revision may mean a different state.
             boolean sameHistory =
                     newest.site().getTimelinesList().equals(view.site().getTimelinesList());
             if (failed.error() != KvError.VIEW_TOO_OLD || !sameHistory || !newest.tryAcquire()) {

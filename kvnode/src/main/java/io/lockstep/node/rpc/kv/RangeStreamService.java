@@ -28,11 +28,11 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A range as a stream. It starts like every read ({@link Reads}), so all consistencies mean the same as in a Range. Then the next chunk is
- * read whenever the client has taken the one before.
+ * Serves a range as a stream of chunks. The stream starts like any other read ({@link Reads}), with the same choice of
+ * consistency. Each chunk is read once the client has received the one before.
  *
- * <p>So a stream holds about one chunk in memory. All streams together may take half of the memory for unread answers, which leaves the
- * rest to other reads. New streams are refused from half of that on, so that those under way can finish.
+ * <p>So a stream holds about one chunk in memory. All streams together may use half of the memory for unread answers,
+ * which leaves the rest to other reads. New streams are rejected at a quarter, so that running ones can finish.
  */
 public final class RangeStreamService {
     private static final int CHUNKS_A_TURN = 4;
@@ -43,10 +43,10 @@ public final class RangeStreamService {
     private final Authorization authorization;
     private final Resources resources;
 
-    /** The newest chunk of each stream. Threads of the read pool add; they and event loops subtract. */
+    /** The total size of the newest chunks of all streams. Updated by the read pool and by event loops. */
     private final AtomicLong unreadBytes = new AtomicLong();
 
-    /** @param maxAnswerBytes the limit of {@code openCalls} */
+    /** @param maxAnswerBytes the limit that {@code openCalls} sets for unread answers */
     public record Resources(Executor readPool, OpenCalls openCalls, long maxAnswerBytes) {}
 
     public RangeStreamService(RequestChecks checks, Reads reads, NodeServices services, Resources resources) {
@@ -68,7 +68,10 @@ public final class RangeStreamService {
         /** The read that starts the stream. Event loop only. */
         private @Nullable RpcCall start;
 
-        /** The size of the newest chunk. Guarded by this, as is {@code ended}: the read pool holds, the event loop ends. */
+        /**
+         * The size of the newest chunk. Guarded by this, as is {@code ended}: the read pool and the event loop update
+         * them.
+         */
         private long heldBytes;
 
         private boolean ended;
@@ -108,7 +111,7 @@ public final class RangeStreamService {
             answers.onReady();
         }
 
-        /** Only now has the connection sent or dropped the last chunk. */
+        /** Releases the memory of the last chunk, which the connection has sent or dropped by now. */
         @Override
         public void onEnd() {
             if (start != null) {
@@ -160,7 +163,7 @@ public final class RangeStreamService {
                 }
             }
 
-            /** A permission that is revoked ends the stream. */
+            /** Checks the permissions again if they have changed, so that revoking one ends the stream. */
             private void judgeAgain(ReadView newest) {
                 Permissions now = newest.permissions();
                 if (now.revision() != judged.revision() || now.enabled() != judged.enabled()) {

@@ -7,52 +7,52 @@ import io.lockstep.node.rpc.Staleness;
 import java.util.OptionalLong;
 
 /**
- * Where between replication and synchronisation a read takes place.
+ * The consistency that a read requires, combined from its request and its call's metadata.
  *
- * @param local only this node's own state will do: {@code serializable}
- * @param maxStalenessMillis how far that state may lag; empty: as far as it does
- * @param minRevision what that state must have; 0: nothing
+ * @param local whether the read must not contact other members ({@code serializable})
+ * @param maxStalenessMillis how stale the state may be; empty if there is no bound
+ * @param minRevision the lowest revision that the state must have; 0 if there is none
  */
 record ReadDial(boolean local, OptionalLong maxStalenessMillis, long minRevision) {
     static final ReadDial LINEARIZABLE = new ReadDial(false, OptionalLong.empty(), 0);
     static final ReadDial STALE = new ReadDial(true, OptionalLong.empty(), 0);
 
-    static ReadDial of(RangeRequest request, CallDial beside) {
+    static ReadDial of(RangeRequest request, CallDial fromMetadata) {
         return of(
                 request.getSerializable(),
                 request.hasMaxStalenessMillis(),
                 request.getMaxStalenessMillis(),
                 request.getMinRevision(),
-                beside);
+                fromMetadata);
     }
 
-    /** Of a transaction that writes nothing. */
-    static ReadDial of(TxnRequest request, CallDial beside) {
+    /** Returns the consistency of a read-only transaction. */
+    static ReadDial of(TxnRequest request, CallDial fromMetadata) {
         return of(
                 TxnLag.allowed(request),
                 request.hasMaxStalenessMillis(),
                 request.getMaxStalenessMillis(),
                 request.getMinRevision(),
-                beside);
+                fromMetadata);
     }
 
     private static ReadDial of(
-            boolean local, boolean bounded, long maxStalenessMillis, long minRevision, CallDial beside) {
-        if (!local && !bounded && minRevision == 0 && !beside.given()) {
+            boolean local, boolean bounded, long maxStalenessMillis, long minRevision, CallDial fromMetadata) {
+        if (!local && !bounded && minRevision == 0 && !fromMetadata.given()) {
             return LINEARIZABLE;
         }
-        // More than a signed number holds is no bound that anything could exceed.
+        // The field is unsigned, so a negative value is a bound too large to ever be exceeded.
         OptionalLong bound = bounded
                 ? OptionalLong.of(maxStalenessMillis < 0 ? Long.MAX_VALUE : maxStalenessMillis)
-                : beside.maxStalenessMillis();
-        return new ReadDial(local, bound, minRevision > 0 ? minRevision : beside.minRevision());
+                : fromMetadata.maxStalenessMillis();
+        return new ReadDial(local, bound, minRevision > 0 ? minRevision : fromMetadata.minRevision());
     }
 
     boolean isLinearizable() {
         return !local && maxStalenessMillis.isEmpty() && minRevision == 0;
     }
 
-    /** Whether state of this age will do. */
+    /** Whether a state of this age satisfies the staleness bound. */
     boolean allows(long ageMillis) {
         return maxStalenessMillis.isEmpty()
                 || (ageMillis != Staleness.UNPROVEN && ageMillis <= maxStalenessMillis.getAsLong());

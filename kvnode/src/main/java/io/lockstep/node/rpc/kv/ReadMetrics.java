@@ -10,7 +10,7 @@ import io.prometheus.metrics.core.metrics.Counter;
 import java.util.EnumMap;
 import java.util.Map;
 
-/** Reads by where they took place, and how stale this node is. */
+/** Metrics of reads by their consistency, and of this node's staleness bound. */
 public final class ReadMetrics {
 
     private final Map<ReadPath, CounterDataPoint> served = new EnumMap<>(ReadPath.class);
@@ -34,7 +34,7 @@ public final class ReadMetrics {
         new LiveMetrics(services.metrics())
                 .gauge(
                         "lockstep_staleness_bound_seconds",
-                        "How far this member lags at most, as far as it can prove; NaN if nothing is proven.",
+                        "The proven upper bound on how far this member lags; NaN if none is proven.",
                         () -> seconds(services.staleness().newest().ageMillis()));
     }
 

@@ -27,55 +27,65 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The way of every read: await the gate, or the revision, or nothing; take the proof of how stale this node may be, then
- * the newest view; read. The kinds of read differ by what they await, and bounded ones by a comparison.
+ * The read path of all services. A read takes three steps:
+ *
+ * <ol>
+ *   <li>It waits: a linearizable read for a round of {@link io.lockstep.node.read.ReadGate}, a read with a minimum
+ *       revision for that revision. Other reads don't wait.
+ *   <li>It takes the newest view. A read that is not linearizable first takes the proof of this node's staleness, and
+ *       compares it with its bound.
+ *   <li>It reads from the view: on the current thread if that is cheap, otherwise on the read pool.
+ * </ol>
  */
 public final class Reads {
-    /** What a read costs: a point read runs where it is, a scan on the read pool, and a range too, unless it turns out short. */
+    /**
+     * The expected cost of a read. A POINT read runs on the current thread, and a SCAN on the read pool. A RANGE starts
+     * on the current thread, and restarts on the pool unless it turns out to be short.
+     */
     public enum Cost {
         POINT,
         RANGE,
         SCAN
     }
 
-    /** What is read, and the header that its answer gets. */
+    /** Reads an answer from a view, and puts the given header into it. */
     @FunctionalInterface
     public interface Body<R> {
         R read(ReadView view, ResponseHeader header);
 
-        /** @return null: that would take a while */
+        /** Returns null if the read would take too long for an event loop. */
         default @Nullable R readIfShort(ReadView view, ResponseHeader header) {
             return null;
         }
 
-        /** @return null: the answer takes more memory than that, and can be written */
+        /** Returns null if the answer needs more than {@code maxBytes} of memory; {@link #write} is then called. */
         default @Nullable R readWithin(ReadView view, ResponseHeader header, long maxBytes) {
             return read(view, header);
         }
 
-        /** An answer of any length. */
+        /** Writes an answer of any length to the file. */
         default LongAnswer write(ReadView view, ResponseHeader header, AnswerFile file) {
             throw new UnsupportedOperationException();
         }
     }
 
-    /** How far an attempt at a read goes before it gives up, and the next one is made. */
+    /** How large an answer one attempt may build. If the answer is larger, the read restarts with a larger extent. */
     private enum Extent {
         SHORT,
         IN_SOME_MEMORY,
-        /** As far as there is memory: for callers that take an answer as a whole. */
+        /** No limit but the heap. Used for point reads, and for transports that can't send an answer in pieces. */
         IN_MEMORY,
         ON_DISK
     }
 
-    /** How a read is carried out. */
+    /** One attempt at a read. */
     @FunctionalInterface
     private interface Attempt<R> {
-        /** @throws TooLong if it goes further */
+        /** @throws TooLong if the answer exceeds the extent */
         CompletableFuture<R> read(Extent extent);
     }
 
-    /** Ends the attempt to answer with a shorter read. Nothing of it was sent. */
+    /** Signals that an answer exceeds the extent of its attempt. Nothing has been sent yet. */
     private static final class TooLong extends RuntimeException {
         private static final long serialVersionUID = 1;
 
@@ -84,7 +94,7 @@ public final class Reads {
         }
     }
 
-    /** Why a bound can't be proven, where others would have to be asked. */
+    /** The errors of a linearizable read which mean that the leader or the source did not answer. */
     private static final Set<KvError> NOBODY_ANSWERS =
             EnumSet.of(KvError.NO_LEADER, KvError.SOURCE_UNREACHABLE, KvError.TIMEOUT);
 
@@ -115,7 +125,7 @@ public final class Reads {
         this.longAnswers = services.longAnswers();
     }
 
-    /** A read of keys: none from a member that is known to hold others than the rest of the cluster. */
+    /** Reads keys with the given consistency. Fails with CORRUPT if this member's state is known to be corrupt. */
     <R> CompletableFuture<R> read(RpcCall call, ReadDial dial, Cost cost, Body<R> keys) {
         Body<R> body = new Body<>() {
             @Override
@@ -162,12 +172,14 @@ public final class Reads {
         }
     }
 
-    /** Of keys and leases. */
+    /** Reads keys or leases linearizably. At a standby, that includes the writes which its source has acknowledged. */
     public <R> CompletableFuture<R> linearizable(RpcCall call, Cost cost, Body<R> body) {
         return behind(services.readGate().await(call.deadlineNanos()), call, cost, body);
     }
 
-    /** Of what this cluster decides about itself: as linearizable, whatever happens to the source of a standby. */
+    /**
+     * Reads cluster-local state, such as members and users, linearizably. A standby does not ask its source for this.
+     */
     public <R> CompletableFuture<R> ofCluster(RpcCall call, Cost cost, Body<R> body) {
         return behind(services.readGate().awaitCluster(call.deadlineNanos()), call, cost, body);
     }
@@ -181,7 +193,7 @@ public final class Reads {
                         withView(call, view -> answer(call, view, ReadPath.READ_PATH_LINEARIZABLE, 0, body, extent))));
     }
 
-    /** On this node's state as it is: as old as it may be. */
+    /** Reads this node's current state, however stale it is. */
     public <R> CompletableFuture<R> local(RpcCall call, Cost cost, Body<R> body) {
         return on(call, cost, extent -> here(call, ReadDial.STALE, cost, body, extent));
     }
@@ -194,7 +206,7 @@ public final class Reads {
     }
 
     private <R> CompletableFuture<R> asItIs(RpcCall call, ReadDial dial, Cost cost, Body<R> body, Extent extent) {
-        // In this order: whatever holds this thread up in between only makes the age greater.
+        // Take the proof before the view, so that a pause in between can only overstate the age.
         Staleness.Proof proof = services.staleness().newest();
         return withView(call, view -> {
             long ageMillis = proof.ageMillis();
@@ -206,8 +218,8 @@ public final class Reads {
     }
 
     /**
-     * After a promotion the state is past every revision of the former source, and yet lacks its last changes: a session that has seen one
-     * of those must not go back in time without a word.
+     * Rejects a minimum revision that was lost in a promotion. The promoted site has skipped past all revisions of its
+     * former source, but lacks the last changes. A session that saw one of them must not silently go back in time.
      */
     private static void requireKnown(long minRevision, SiteRecord site) {
         if (minRevision > site.getSharedRevision() && minRevision < site.getFirstRevision()) {
@@ -225,7 +237,10 @@ public final class Reads {
         return dial.minRevision() > 0 ? ReadPath.READ_PATH_MIN_REVISION : ReadPath.READ_PATH_STALE;
     }
 
-    /** Not lagging at all meets every bound, if the caller allows to ask the others. */
+    /**
+     * Handles a read whose staleness bound is not met. Falls back to a linearizable read, unless the read must stay
+     * local.
+     */
     private <R> CompletableFuture<R> lagging(RpcCall call, ReadDial dial, long ageMillis, Cost cost, Body<R> body) {
         if (dial.local()) {
             return CompletableFuture.failedFuture(tooStale(dial, ageMillis, "and this read may use no other"));
@@ -279,7 +294,7 @@ public final class Reads {
             try {
                 return caught(() -> attempt.read(Extent.SHORT));
             } catch (TooLong e) {
-                // Then it is a scan.
+                // The range is not short, so it restarts on the read pool.
             }
         }
         long queuedNanos = System.nanoTime();

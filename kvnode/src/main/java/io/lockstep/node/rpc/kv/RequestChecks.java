@@ -17,11 +17,11 @@ import io.lockstep.node.rpc.RpcLimits;
 import io.lockstep.proto.range.StreamedRanges;
 
 /**
- * Rejects requests that are invalid by themselves. The checks run in etcd's order, so that a request with several errors gets the same
- * answer as from etcd. Pure.
+ * Rejects requests that are invalid by themselves. The checks run in etcd's order, so that a request with several
+ * errors gets the same answer as from etcd. The checks don't look at any state.
  */
 public final class RequestChecks {
-    /** How deep transactions may be nested. {@code apply.LogEntry} must be able to read them from the log. */
+    /** The deepest nesting of transactions. {@code apply.LogEntry} must be able to parse that depth from the log. */
     private static final int MAX_NESTED_TXNS = 100;
 
     private final RpcLimits limits;
@@ -39,7 +39,10 @@ public final class RequestChecks {
         refuseIf(sorts && request.getSortTarget() == RangeRequest.SortTarget.UNRECOGNIZED, KvError.INVALID_SORT_OPTION);
     }
 
-    /** Chunks follow each other in the order of keys. etcd also lets a target without an order pass, and sorts each chunk by itself. */
+    /**
+     * Checks a RangeStream, which must be in key order. etcd also accepts a sort target without an order, and then
+     * sorts each chunk by itself.
+     */
     void rangeStream(RangeRequest request) {
         range(request);
         RangeRequest.SortOrder order = request.getSortOrder();
@@ -70,29 +73,32 @@ public final class RequestChecks {
         refuseIf(bounded && !ReadOnlyTxn.is(request), KvError.BOUND_ON_WRITE);
     }
 
-    /** The checks of every write, after those of its kind. */
+    /** Checks the size of a write. Runs after the checks that are specific to its kind. */
     public void size(MessageLite request) {
         refuseIf(request.getSerializedSize() > limits.requests().maxBytes(), KvError.REQUEST_TOO_LARGE);
     }
 
     /**
-     * When to acknowledge a write. A write whose caller wants a result can't be acknowledged when it is only accepted. If the request
-     * itself demands that, it is rejected; if the client has set it for all its calls, the write waits for a quorum.
+     * Returns the level at which to acknowledge a write. ACK_ACCEPTED can't return a result. If a request that needs a
+     * result asks for that level, it is rejected; if the level comes from the metadata, ACK_QUORUM is used instead.
      *
-     * @param answers whether the caller wants a result of the write
+     * @param answers whether the caller needs a result of the write
      */
-    Ack ack(Ack asked, boolean answers, CallDial beside) {
+    Ack ack(Ack asked, boolean answers, CallDial fromMetadata) {
         refuseIf(asked == Ack.UNRECOGNIZED, KvError.ACK_UNKNOWN);
         refuseIf(asked == Ack.ACK_ACCEPTED && answers, KvError.ACCEPTED_HAS_NO_ANSWER);
-        Ack ack = asked != Ack.ACK_UNSET ? asked : beside.ack();
+        Ack ack = asked != Ack.ACK_UNSET ? asked : fromMetadata.ack();
         if (ack == Ack.ACK_ACCEPTED && answers) {
             return Ack.ACK_QUORUM;
         }
-        refuseIf(ack == Ack.ACK_ACCEPTED && beside.minRevision() > 0, KvError.ACCEPTED_IN_SESSION);
+        refuseIf(ack == Ack.ACK_ACCEPTED && fromMetadata.minRevision() > 0, KvError.ACCEPTED_IN_SESSION);
         return ack;
     }
 
-    /** Nested transactions get the operations that their parent leaves over. */
+    /**
+     * Checks the size and the steps of a transaction. A nested one may have only as many operations as its parent
+     * leaves unused.
+     */
     private void txnShape(TxnRequest request, int maxOps, int maxNested) {
         refuseIf(maxNested < 0, KvError.TOO_MANY_OPS);
         int ops = Math.max(request.getCompareCount(), Math.max(request.getSuccessCount(), request.getFailureCount()));
@@ -118,7 +124,7 @@ public final class RequestChecks {
             case REQUEST_PUT -> put(op.getRequestPut());
             case REQUEST_DELETE_RANGE -> deleteRange(op.getRequestDeleteRange());
             case REQUEST_TXN -> txnShape(op.getRequestTxn(), maxNestedOps, maxNested - 1);
-            // An odd text for an empty step, but it is etcd's.
+            // etcd reports an empty step with this unrelated error.
             case REQUEST_NOT_SET -> throw new KvException.Rejected(KvError.KEY_NOT_FOUND);
         }
     }

@@ -16,25 +16,24 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keys that one branch of a transaction may change, and the check that it changes none twice. Deletions may overlap
- * each other; a put may meet neither another put nor a deletion, except in the other branch of the same nested
- * transaction.
+ * Checks that a branch of a transaction changes no key twice. Deletions may overlap each other. A put may overlap
+ * neither another put nor a deletion, unless the two are in opposite branches of the same nested transaction.
  *
- * <p>The check is etcd 3.5.30's, which overlooks two cases: a deletion "from this key on" (range_end of one zero byte),
- * and a nested deletion behind another nested transaction with the put. Such a transaction may be sound, as when only
- * one of the two nested ones can be taken, so it passes here as it passes there; if it does change a key twice, it is
- * refused when it is executed.
+ * <p>This is the check of etcd 3.5.30, which misses two cases: a deletion with an open end (a range_end of one zero
+ * byte), and a nested deletion that follows another nested transaction with the put. Such a transaction may be valid,
+ * for example if only one of the nested branches can run, so it passes here too. If it does change a key twice, it is
+ * rejected when it is applied.
  *
- * <p>Cost is O(n log n) in the steps, since this runs on an event loop for whoever connects.
+ * <p>The cost is O(n log n) in the number of steps, because any client can make an event loop run this check.
  */
 final class TxnChanges {
     private static final Comparator<ByteString> BYTES = ByteString.unsignedLexicographicalComparator();
     private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
 
-    /** In order: hashes can be made to collide. */
+    /** The keys that are put. A sorted set, because a client could choose keys whose hashes collide. */
     private final Set<ByteString> puts = new TreeSet<>(BYTES);
 
-    /** Disjoint intervals of deleted keys: first key to end, which is not deleted. */
+    /** The disjoint intervals of deleted keys, from their first key to their exclusive end. */
     private final TreeMap<ByteString, ByteString> deletions = new TreeMap<>(BYTES);
 
     private TxnChanges() {}
@@ -84,7 +83,8 @@ final class TxnChanges {
         if (before != null && BYTES.compare(before.getValue(), from) >= 0) {
             start = before.getKey();
         }
-        // Swallows every interval that begins inside; each is swallowed once, so all inserts together stay O(n log n).
+        // Merge every interval that starts inside the new one. Each is merged only once, so all inserts together cost
+        // O(n log n).
         Map.@Nullable Entry<ByteString, ByteString> inside = deletions.ceilingEntry(start);
         while (inside != null && BYTES.compare(inside.getKey(), stop) <= 0) {
             stop = BYTES.compare(stop, inside.getValue()) >= 0 ? stop : inside.getValue();
@@ -101,7 +101,10 @@ final class TxnChanges {
         }
     }
 
-    /** Only one branch of a nested transaction is taken, so its two are held against all else and not each other. */
+    /**
+     * Adds a nested transaction. Only one of its branches runs, so they are checked against the rest but not against
+     * each other.
+     */
     private void addNested(TxnRequest txn) {
         TxnChanges success = of(txn.getSuccessList());
         TxnChanges failure = of(txn.getFailureList());

@@ -4,13 +4,13 @@ import io.lockstep.api.RequestOp;
 import io.lockstep.api.TxnRequest;
 import java.util.List;
 
-/** Whether a transaction that only reads may be answered from state that lags: if each of its ranges may. */
+/** Decides whether a read-only transaction may read stale state. It may if all of its ranges are serializable. */
 final class TxnLag {
     private TxnLag() {}
 
     /**
-     * One without any range says nothing of the kind, so it is linearizable. (etcd answers it from whatever state the
-     * member has, which makes a transaction of comparisons alone a read that may be stale unasked.)
+     * Whether the transaction may read stale state. One without any range is linearizable. That differs from etcd,
+     * where a transaction with only comparisons may be stale although its client never asked for that.
      */
     static boolean allowed(TxnRequest txn) {
         return hasRange(txn) && allSerializable(txn.getSuccessList()) && allSerializable(txn.getFailureList());

@@ -22,9 +22,9 @@ import io.lockstep.node.watch.WatchStream;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Watches: many on one stream. */
+/** Serves etcd's Watch service. One stream carries many watches. */
 public final class WatchService {
-    /** Requests of one stream that may wait for the watch thread. */
+    /** How many requests of one stream may wait for the watch thread. */
     private static final int MAX_OPEN_REQUESTS = 64;
 
     private final WatchHub hub;
@@ -61,18 +61,18 @@ public final class WatchService {
                 case CREATE_REQUEST -> create(request.getCreateRequest());
                 case CANCEL_REQUEST -> stream.cancel(request.getCancelRequest().getWatchId());
                 case PROGRESS_REQUEST -> stream.progress();
-                // As etcd: a request of a later version must not end what else the stream does.
+                // As in etcd, an unknown request from a newer client is ignored, so that the stream's watches continue.
                 case REQUESTUNION_NOT_SET -> StreamRpc.TAKEN;
             };
         }
 
-        /** One watch that is refused ends neither the stream nor the others on it. */
+        /** Creates a watch. If it is rejected, the stream and its other watches continue. */
         private CompletableFuture<?> create(WatchCreateRequest request) {
             try {
                 authorization.watch(call.opened(), request);
             } catch (KvException.Rejected refused) {
                 Status status = ErrorMapping.of(refused.error());
-                // As clients of etcd print an error, code included.
+                // The reason has the form in which etcd's clients print a gRPC error, including its code.
                 return stream.refuse("rpc error: code = " + RpcMetrics.codeName(status.getCode()) + " desc = "
                         + status.getDescription());
             }

@@ -30,7 +30,9 @@ import io.lockstep.node.watch.WatchHub;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Leadership for applications: see {@link Queueing}. A campaign may take as long as its client waits. */
+/**
+ * Serves leader elections for applications, built on {@link Queueing}. A campaign may take as long as its client waits.
+ */
 public final class ElectionService {
     private final Queueing queues;
     private final WatchHub watches;
@@ -89,7 +91,7 @@ public final class ElectionService {
 
     private CompletableFuture<TxnResponse> proclaim(LeaderKey leader, ByteString value, RpcCall call) {
         PutRequest.Builder put = PutRequest.newBuilder().setKey(leader.getKey()).setValue(value);
-        // Who does not say which lease it is keeps it: without one the leader would be one for ever.
+        // If the request names no lease, the key keeps its lease. Without a lease the leadership would never expire.
         boolean known = leader.getLease() != 0;
         TxnRequest.Builder txn = TxnRequest.newBuilder()
                 .addCompare(Queueing.created(leader.getKey(), leader.getRev()))

@@ -7,13 +7,16 @@ import io.lockstep.node.watch.WatchOutlet;
 import io.lockstep.node.watch.WatchStream;
 import java.util.concurrent.CompletableFuture;
 
-/** A watch of the node itself: waits for the first event, or until there will be none. */
+/** An internal watch that waits for its first event, or for its cancellation. */
 final class KeyWatch implements WatchOutlet {
     private final CompletableFuture<Void> changed = new CompletableFuture<>();
 
     private KeyWatch() {}
 
-    /** Completes on the watch thread, which dependents must leave at once. Cancelling it ends the watch. */
+    /**
+     * Starts a watch. The future completes on the watch thread, which callbacks must not hold up. Cancelling it ends
+     * the watch.
+     */
     static CompletableFuture<Void> next(WatchHub hub, WatchCreateRequest request) {
         KeyWatch watch = new KeyWatch();
         WatchStream stream = hub.open(watch);
@@ -29,7 +32,7 @@ final class KeyWatch implements WatchOutlet {
 
     @Override
     public void send(WatchResponse.Builder answer, long revision) {
-        // One that was cancelled, as its revision was compacted, has its caller look again, too.
+        // A watch that was cancelled by a compaction also wakes the caller, which then reads again.
         if (answer.getEventsCount() > 0 || answer.getCanceled()) {
             changed.complete(null);
         }

@@ -15,7 +15,7 @@ import io.lockstep.node.rpc.UnaryRpc;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Mutual exclusion: see {@link Queueing}. A call for a lock may take as long as its client waits. */
+/** Serves distributed locks, built on {@link Queueing}. A Lock call may take as long as its client waits. */
 public final class LockService {
     private final Queueing queues;
 

@@ -18,10 +18,10 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One client that observes an election: the present leader first, then each value that it proclaims, then the next leader.
- * While there is none, the first that comes. The end of a leader is not told: its successor is.
+ * The stream of a client that observes an election. The client gets the current leader, then each value that the leader
+ * proclaims, then the next leader. If nobody leads, the stream waits. The end of a leadership is not reported.
  *
- * <p>Begins on the stream's event loop; goes on where a read or a watch answers, one after the other.
+ * <p>Starts on the stream's event loop, and continues on the thread that completes each read or watch, one at a time.
  */
 final class Observation implements StreamListener<LeaderRequest> {
     private final StreamCall<LeaderResponse> call;
@@ -30,10 +30,10 @@ final class Observation implements StreamListener<LeaderRequest> {
     private final Headers headers;
     private ByteString prefix = ByteString.EMPTY;
 
-    /** Written by whoever goes on, read by the event loop: what is waited for now. */
+    /** The current watch. Written by the thread that starts it, read by the event loop. */
     private volatile @Nullable Wait wait;
 
-    /** Written by the event loop, read by whoever goes on. */
+    /** Written by the event loop, read by the threads that complete reads and watches. */
     private volatile boolean over;
 
     Observation(StreamCall<LeaderResponse> call, Queueing queues, WatchHub watches, Headers headers) {
@@ -101,7 +101,10 @@ final class Observation implements StreamListener<LeaderRequest> {
         }
     }
 
-    /** For what the leader does, or for the first one to come. Watch thread only, but for its beginning and its end. */
+    /**
+     * Watches the leader's key or, while nobody leads, all candidates. Runs on the watch thread, except to start and
+     * end.
+     */
     private final class Wait implements WatchOutlet {
         private final WatchStream stream;
         private final boolean ofLeader;

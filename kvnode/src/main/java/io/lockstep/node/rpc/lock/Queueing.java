@@ -28,15 +28,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * The queue behind locks and elections. It follows etcd's recipe, so that clients of etcd and ours can queue for the same name: each puts a
- * key of its own below the name, attached to a lease, and the oldest key has its turn. Each waits only for the key before its own to be
- * deleted, so that the end of a turn wakes one client and not all.
+ * The queue behind locks and elections. It follows etcd's recipe, so that etcd's clients and ours can queue for the
+ * same name. Each client puts its own key below the name, attached to a lease, and the oldest key has its turn. A
+ * client waits only for the deletion of the key just before its own, so a release wakes one client and not all.
  *
- * <p>The older keys are read from this node's own state, which may lag. That is safe: a key that is gone stays gone, since a key that is
- * created later is newer than one's own. Only the last read, whether one's own key still exists, is linearizable.
+ * <p>The older keys are read from this node's own state, which may lag. That is safe, because a deleted key can only
+ * come back as a newer one. Only the last read, which checks that the client's own key still exists, is linearizable.
  *
- * <p>The Java client's own locks follow the same recipe ({@code QueuePlace}) and share no code: they continue at another member when this
- * one dies.
+ * <p>The Java client's {@code QueuePlace} follows the same recipe, but shares no code: it works through the client's
+ * API and repeats its steps at another member after a failure, whereas this class reads local views within one call.
  */
 public final class Queueing {
     /** The TTL of the lease that a caller without one gets, as in etcd. Nobody keeps that lease alive. */
@@ -59,17 +59,18 @@ public final class Queueing {
     }
 
     /**
-     * @param watches notifies of deleted keys
-     * @param stepTimeout of each single read and write. The wait for one's turn has no limit except the client's own
+     * @param watches reports deleted keys
+     * @param stepTimeout the time limit of each single read and write. Only the client's deadline limits the wait for a
+     *     turn
      */
     public record Bounds(WatchHub watches, Duration stepTimeout) {}
 
-    /** A part of the call with a time limit of its own. */
+    /** Starts one read or write of the call, with a time limit of its own. */
     RpcCall step(RpcCall call) {
-        return call.another(limitNanos);
+        return call.subCall(limitNanos);
     }
 
-    /** The given lease, or a new one. */
+    /** Returns the given lease, or grants a new one if its id is 0. */
     CompletableFuture<Long> lease(long named, RpcCall call) {
         return named != 0 ? CompletableFuture.completedFuture(named) : leases.grantAny(OWN_LEASE_SECONDS, call);
     }
@@ -78,13 +79,13 @@ public final class Queueing {
         return name.concat(ByteString.copyFromUtf8("/"));
     }
 
-    /** The key for a lease. Its id is printed as in Go, a negative one with its sign. */
+    /** Returns the key with which a lease queues for a name. As in Go, a negative id is printed with its sign. */
     static ByteString key(ByteString name, long lease) {
         String id = lease < 0 ? "-" + Long.toHexString(-lease) : Long.toHexString(lease);
         return prefix(name).concat(ByteString.copyFromUtf8(id));
     }
 
-    /** The end of the range of a prefix, which ends with a slash. */
+    /** Returns the range end for a prefix that ends with a slash. */
     static ByteString endOf(ByteString prefix) {
         return prefix.substring(0, prefix.size() - 1).concat(ByteString.copyFromUtf8("0"));
     }
@@ -141,21 +142,25 @@ public final class Queueing {
     /**
      * A place in a queue.
      *
-     * @param created the revision that created its key: the lowest has its turn
-     * @param taken the revision at which this call got the place. A lease has one place, and a later call may have taken it over since
-     * @param first whether it was the first in the queue at that revision
-     * @param header of that revision
+     * @param created the revision that created its key; the place with the lowest one has its turn
+     * @param taken the revision at which this call got the place. A lease has only one place, which a later call may
+     *     take over
+     * @param first whether the place was first in the queue at {@code taken}
+     * @param header the response header at {@code taken}
      */
     record Place(ByteString name, ByteString key, long created, long taken, boolean first, ResponseHeader header) {}
 
-    /** Gets a place for the lease, or takes over the one that it has. If the caller is cancelled meanwhile, the place is released. */
+    /**
+     * Queues the lease, or takes over the place that it already has. Releases the place if the call is cancelled
+     * meanwhile.
+     */
     CompletableFuture<Place> enqueue(ByteString name, ByteString value, long lease, RpcCall call) {
         ByteString key = key(name, lease);
         TxnRequest.Builder enqueue = TxnRequest.newBuilder()
                 .addSuccess(put(key, value, lease))
                 .addSuccess(get(one(key)))
                 .addSuccess(get(oldest(prefix(name))));
-        // Not cancelled with the call: the outcome for the key must be known.
+        // This write is not cancelled with the call, because its outcome must be known to release the place.
         return txn(enqueue, step(call)).thenCompose(queued -> {
             long created = kv(queued, 1).getCreateRevision();
             boolean first = kv(queued, 2).getCreateRevision() == created;
@@ -171,8 +176,8 @@ public final class Queueing {
     }
 
     /**
-     * Releases the place if this call has created it, and no other call with the same lease has taken it over since: that one may hold the
-     * lock by it. Always fails with the reason.
+     * Releases the place, and then fails with {@code why}. The place is kept if another call with the same lease has
+     * created it or taken it over, because that call may hold the lock.
      */
     private <R> CompletableFuture<R> leave(Place place, RpcCall call, Throwable why) {
         if (place.created() != place.taken()) {
@@ -193,7 +198,7 @@ public final class Queueing {
                 .thenCompose(unused -> CompletableFuture.failedFuture(why));
     }
 
-    /** The key with the header of the read; empty if it does not exist. */
+    /** The result of reading one key: the header, and the key if it exists. */
     record Look(ResponseHeader header, Optional<KeyValue> found) {}
 
     CompletableFuture<Look> look(RangeRequest.Builder range, RpcCall call) {
@@ -211,10 +216,10 @@ public final class Queueing {
     }
 
     /**
-     * Waits without a time limit until there is no older key than one's own, and then checks that one's own still exists. If that fails, or
-     * if the call is cancelled, the place is released.
+     * Waits until no key is older than the place's key, and then checks that this key still exists. There is no time
+     * limit. If the wait fails or the call is cancelled, the place is released.
      *
-     * @return the header of the last read of one's own key, or of the revision at which it was the first
+     * @return the header of that last check, or the place's own header if it was first from the start
      */
     CompletableFuture<ResponseHeader> turn(Place place, RpcCall call) {
         CompletableFuture<ResponseHeader> turn = place.first()
@@ -225,7 +230,7 @@ public final class Queueing {
                         .thenApply(look -> headerIfThere(place, look));
         return turn.thenApply(header -> {
                     if (call.isCancelled()) {
-                        throw new KvException.Failed(KvError.CANCELLED); // nobody would use the turn
+                        throw new KvException.Failed(KvError.CANCELLED); // Nobody would use the turn.
                     }
                     return header;
                 })
@@ -243,7 +248,7 @@ public final class Queueing {
         return look.header();
     }
 
-    /** Finds the key before one's own, waits until it is deleted, and repeats that until there is none. */
+    /** Waits for the deletion of the next older key in the queue, again and again until there is no older key. */
     private final class Turn {
         private final ByteString prefix;
         private final long revision;

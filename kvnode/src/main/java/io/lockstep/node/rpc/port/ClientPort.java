@@ -35,19 +35,19 @@ import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The port that clients speak to. Started once the node can answer; closed before what it answers from. */
+/** The server for clients. It starts once the node can answer, and must be closed before the parts that it uses. */
 public final class ClientPort implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ClientPort.class);
 
-    /** etcd's clients ping this often, and gRPC would cut them off for it. */
+    /** etcd's clients ping this often. By default, gRPC would disconnect them for that. */
     private static final long PERMITTED_PING_SECONDS = 5;
 
-    /** gRPC's own default. All calls together may bring as many times that as there may be calls. */
+    /** The metadata limit of a call, which is gRPC's default. Every open call may hold this much memory. */
     private static final int MAX_METADATA_BYTES = 8 * 1024;
 
     /**
-     * A client that opens calls and resets them without end keeps its event loop from others; ending it costs a client with this many
-     * time-outs one new connection.
+     * A connection that resets more calls than this within the window is closed, because it would monopolise its event
+     * loop. An honest client with this many timeouts only has to reconnect.
      */
     private static final int MAX_RESETS = 20_000;
 
@@ -97,16 +97,16 @@ public final class ClientPort implements AutoCloseable {
     }
 
     /**
-     * Binds every address.
+     * Starts the port and binds every address.
      *
-     * @param loops which serve the connections; closed after the port
-     * @throws IOException with a one-line message that names the address that can't be bound and why
+     * @param loops serve the connections; must be closed after the port
+     * @throws IOException with a one-line message that names the address that can't be bound, and the reason
      */
     public static ClientPort start(ClientPortConfig config, EventLoops loops, NodeServices node) throws IOException {
         return start(config, loops, node, UnaryOperator.identity());
     }
 
-    /** @param exchanged for tests of what carries services: others in their place */
+    /** @param exchanged lets tests of the transports replace the services */
     static ClientPort start(
             ClientPortConfig config, EventLoops loops, NodeServices node, UnaryOperator<ServiceTable> exchanged)
             throws IOException {
@@ -138,7 +138,7 @@ public final class ClientPort implements AutoCloseable {
     }
 
     private ServerCredentials secured(Address address, HandshakeLog log) throws IOException {
-        // HTTP/2 first: a proxy that offers both sends gRPC and requests for pages over the one that is chosen.
+        // Prefer HTTP/2: a proxy that offers both protocols sends gRPC and plain requests over the one that is chosen.
         String[] protocols = address.grpc()
                 ? new String[] {ApplicationProtocolNames.HTTP_2, ApplicationProtocolNames.HTTP_1_1}
                 : new String[] {ApplicationProtocolNames.HTTP_1_1};
@@ -199,24 +199,26 @@ public final class ClientPort implements AutoCloseable {
         }
     }
 
-    /** The TCP addresses that serve gRPC, in the order of the settings, with the ports that were found for port 0. */
+    /**
+     * Returns the TCP addresses that serve gRPC, in the order of the settings. Port 0 is replaced by the actual port.
+     */
     public List<InetSocketAddress> addresses() {
         return List.copyOf(addresses);
     }
 
-    /** The same services without TCP, for callers in this process; closed with the port. */
+    /** Returns a channel to the same services for callers in this process. It closes with the port. */
     public Channel channel() {
         return inProcess.channel();
     }
 
-    /** Ends every connection at once, without an answer to what is under way. */
+    /** Closes every connection at once, without answering the calls in progress. */
     public void abandon() {
         inProcess.abandon();
         servers.forEach(Server::shutdownNow);
         http.close();
     }
 
-    /** Takes no more calls, ends streams, gives calls under way a little time, and ends what is left. Blocks. */
+    /** Stops accepting calls, ends all streams, and gives open calls 2 s to finish before it ends them. Blocks. */
     @Override
     public void close() {
         health.close();
@@ -240,7 +242,7 @@ public final class ClientPort implements AutoCloseable {
         awaitReads();
     }
 
-    /** What is being read must be left alone before the caller closes it. */
+    /** Waits for running reads, because the caller closes the state next. */
     private void awaitReads() {
         try {
             if (!readPool.awaitTermination(CLOSE_PATIENCE_MILLIS, TimeUnit.MILLISECONDS)) {

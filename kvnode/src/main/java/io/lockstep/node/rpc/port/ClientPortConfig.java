@@ -10,19 +10,19 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Where and how clients are served.
+ * The addresses and limits of the client port.
  *
- * @param listen port 0 takes a free one; empty: only calls in process are served
- * @param tls needed if any address is for TLS
+ * @param listen the addresses; port 0 picks a free port. If empty, only calls from this process are served
+ * @param tls required if any address uses TLS
  */
 public record ClientPortConfig(
         List<Address> listen, Optional<ClientTls> tls, RpcLimits limits, HttpLimits http, HttpAccess access) {
     /**
      * One listen URL.
      *
-     * @param socket of TCP, or a {@link java.net.UnixDomainSocketAddress}
-     * @param grpc whether it serves gRPC
-     * @param pages what it serves next to that
+     * @param socket a TCP address or a {@link java.net.UnixDomainSocketAddress}
+     * @param grpc whether this address serves gRPC
+     * @param pages the HTTP paths that this address serves
      */
     public record Address(SocketAddress socket, boolean tls, boolean grpc, PageSet pages) {
         public Address {
@@ -31,7 +31,7 @@ public record ClientPortConfig(
             }
         }
 
-        /** One that serves everything. */
+        /** Creates an address that serves gRPC and all HTTP paths. */
         public Address(SocketAddress socket, boolean tls) {
             this(socket, tls, true, PageSet.ALL);
         }

@@ -8,7 +8,7 @@ import java.util.Optional;
 /**
  * PEM files for the client port. They are read again when they change.
  *
- * @param trustedCa who must have signed the clients' certificates; empty: clients need none
+ * @param trustedCa the CA that must have signed the clients' certificates; if empty, clients need none
  */
 public record ClientTls(Path certificate, Path key, Optional<Path> trustedCa, TlsRules rules) {
     public ClientTls(Path certificate, Path key, Optional<Path> trustedCa) {

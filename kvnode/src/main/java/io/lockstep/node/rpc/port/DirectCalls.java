@@ -44,7 +44,7 @@ final class DirectCalls extends Http2FrameListenerDecorator {
     private final Http2Connection.PropertyKey served;
     private final Credentials credentials;
 
-    /** By stream. Bounded by the number of streams that a connection may have. */
+    /** The headers that are held back, by stream id. Bounded by the limit on streams per connection. */
     private final IntObjectMap<Held> held = new IntObjectHashMap<>();
 
     private boolean handOverScheduled;
@@ -64,9 +64,9 @@ final class DirectCalls extends Http2FrameListenerDecorator {
     }
 
     /**
-     * Steps in front of gRPC's listener. Must be called before the first frame is read.
+     * Intercepts the frames for gRPC's listener. Must be called before the first frame is read.
      *
-     * @param methods by their paths
+     * @param methods the methods to serve directly, by path
      */
     static void install(
             Map<AsciiString, UnaryMethod<?, ?>> methods, GrpcConnection connection, Credentials credentials) {
@@ -136,7 +136,7 @@ final class DirectCalls extends Http2FrameListenerDecorator {
                 && data.getInt(data.readerIndex() + 1) == data.readableBytes() - GrpcConnection.PREFIX_BYTES;
     }
 
-    /** Returns false, and has changed nothing, if the call is one for gRPC. */
+    /** Serves the call directly. Returns false, and changes nothing, if gRPC must handle it. */
     private <Q extends Message, R> boolean serve(UnaryMethod<Q, R> method, Http2Headers headers, int id, ByteBuf data) {
         Metadata metadata = GrpcHeaders.metadata(headers);
         CharSequence timeout = headers.get(GrpcHeaders.TIMEOUT);
@@ -190,7 +190,10 @@ final class DirectCalls extends Http2FrameListenerDecorator {
         }
     }
 
-    /** After the read: gRPC must count and time the calls whose requests are still missing. */
+    /**
+     * Passes all held calls to gRPC after a read from the socket, so that gRPC counts and times those without a
+     * request.
+     */
     private void handOverAll(ChannelHandlerContext ctx) {
         handOverScheduled = false;
         if (held.isEmpty()) {
@@ -206,7 +209,7 @@ final class DirectCalls extends Http2FrameListenerDecorator {
         connection.flush();
     }
 
-    /** gRPC parses a message from one array if it knows the length. */
+    /** A request body that reports its length, which lets gRPC parse it from a single array. */
     private static final class Body extends ByteBufInputStream implements KnownLength {
         Body(ByteBuf message) {
             super(message);

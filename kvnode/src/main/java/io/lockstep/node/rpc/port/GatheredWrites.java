@@ -10,16 +10,18 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies the small writes of a connection into one buffer, which it passes on at the next flush. HTTP/2 writes one answer as four or
- * more buffers of a few bytes. Queueing each of them, and having the kernel collect them, costs more than the copy.
+ * Copies the small writes of a connection into one buffer, which it passes on at the next flush. HTTP/2 writes one
+ * answer as four or more buffers of a few bytes. Queueing each of them, and having the kernel collect them, costs more
+ * than the copy.
  *
- * <p>Writes keep their order, and a write completes when its bytes have reached the socket. Runs on the connection's event loop.
+ * <p>Writes keep their order, and a write completes when its bytes have reached the socket. Runs on the connection's
+ * event loop.
  */
 final class GatheredWrites extends ChannelOutboundHandlerAdapter {
     /** Larger writes are passed on without a copy. */
     static final int MAX_COPIED_BYTES = 512;
 
-    /** The most that is held back. The connection does not count these bytes when it decides whether it is writable. */
+    /** The most bytes that are held back. The connection ignores them when it decides whether it is writable. */
     static final int BUFFER_BYTES = 2048;
 
     private @Nullable ByteBuf gathered;
@@ -64,7 +66,7 @@ final class GatheredWrites extends ChannelOutboundHandlerAdapter {
         passOn(ctx);
     }
 
-    /** The fields are reset first, because a write may call back into this handler. */
+    /** Writes the gathered buffer. Resets the fields first, because the write may call back into this handler. */
     private void passOn(ChannelHandlerContext ctx) {
         ByteBuf buffer = gathered;
         if (buffer == null) {

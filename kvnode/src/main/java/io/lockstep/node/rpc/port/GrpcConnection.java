@@ -15,11 +15,11 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The HTTP/2 connection below gRPC's calls, for what its interface can't do: to send a message piece by piece, to end a
- * call whose answer is on its way, and to answer {@link DirectCalls}. Runs on the connection's event loop.
+ * Direct access to the HTTP/2 connection, for what gRPC's API can't do: sending a message in pieces, resetting a call
+ * whose answer is being sent, and answering {@link DirectCalls}. Runs on the connection's event loop.
  */
 final class GrpcConnection {
-    /** In front of a message of gRPC: whether it is compressed, and how long it is. */
+    /** The size of the prefix of a gRPC message, which holds a compression flag and the length. */
     static final int PREFIX_BYTES = 5;
 
     private static final Attributes.Key<GrpcConnection> KEY = Attributes.Key.create("lockstep-connection");
@@ -40,7 +40,7 @@ final class GrpcConnection {
         attributes.set(KEY, this);
     }
 
-    /** Null: the call is one in process. */
+    /** Returns the call's connection; null if the call comes from this process. */
     static @Nullable GrpcConnection of(ServerCall<?, ?> call) {
         return call.getAttributes().get(KEY);
     }
@@ -82,7 +82,10 @@ final class GrpcConnection {
         return channel.alloc().directBuffer(bytes, bytes);
     }
 
-    /** Complete once the client's window has taken it and it is with the socket. Leaves with the next flush. */
+    /**
+     * Writes data with the next flush. The future completes once flow control has allowed it and it has reached the
+     * socket.
+     */
     ChannelFuture write(int stream, ByteBuf piece) {
         ChannelHandlerContext context = channel.pipeline().context(handler);
         if (context == null) {
@@ -92,7 +95,7 @@ final class GrpcConnection {
         return handler.encoder().writeData(context, stream, piece, 0, false, channel.newPromise());
     }
 
-    /** Leaves with the next flush. If it fails, netty resets the stream or closes the connection. */
+    /** Writes headers with the next flush. If that fails, netty resets the stream or closes the connection. */
     void write(int stream, Http2Headers headers, boolean last) {
         ChannelHandlerContext context = channel.pipeline().context(handler);
         if (context != null) {
@@ -100,7 +103,7 @@ final class GrpcConnection {
         }
     }
 
-    /** Writes a whole answer of at most {@link SmallAnswer#MAX_BYTES}. Leaves with the next flush. */
+    /** Writes a whole answer of at most {@link SmallAnswer#MAX_BYTES} with the next flush. */
     void writeSmall(Http2Stream stream, byte[] message, Http2Headers trailers) {
         handler.encoder().flowController().addFlowControlled(stream, new SmallAnswer(this, stream, message, trailers));
     }
@@ -118,7 +121,7 @@ final class GrpcConnection {
         }
     }
 
-    /** Whatever of the call's answer was not taken is dropped. */
+    /** Resets the stream, which drops the unsent part of its answer. */
     void reset(int stream) {
         ChannelHandlerContext context = channel.pipeline().context(handler);
         if (context != null && handler.connection().stream(stream) != null) {

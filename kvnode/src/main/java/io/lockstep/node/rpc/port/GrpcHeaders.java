@@ -38,7 +38,9 @@ final class GrpcHeaders {
 
     private GrpcHeaders() {}
 
-    /** The metadata of an ordinary request. Null if the headers have anything that gRPC would check or act on. */
+    /**
+     * Returns the metadata of an ordinary request; null if the headers have anything that gRPC would check or act on.
+     */
     static @Nullable Metadata metadata(Http2Headers request) {
         try {
             return HttpMethod.POST.asciiName().contentEquals(request.method()) ? metadataOfPost(request) : null;
@@ -74,14 +76,14 @@ final class GrpcHeaders {
         return text.isEntireArrayUsed() ? text.array() : text.toByteArray();
     }
 
-    /** What ends a call whose headers were sent. */
+    /** Returns the trailers for a call whose response headers have been sent. */
     static Http2Headers trailers(Status status, Map<String, String> more) {
         return status.isOk() && more.isEmpty()
                 ? SUCCESS
                 : ReadOnlyHttp2Headers.trailers(false, ending(status, more).toArray(new AsciiString[0]));
     }
 
-    /** What ends a call without a response: headers and trailers in one. */
+    /** Returns the combined headers and trailers that end a call without a response. */
     static Http2Headers trailersOnly(Status status, Map<String, String> more) {
         return response(ending(status, more));
     }
@@ -102,7 +104,7 @@ final class GrpcHeaders {
                         : AsciiString.of(Integer.toString(status.getCode().value())));
         String description = status.getDescription();
         if (description != null) {
-            // gRPC's key escapes what a header can't hold.
+            // gRPC's metadata key escapes the characters that a header can't hold.
             Metadata message = new Metadata();
             message.put(InternalStatus.MESSAGE_KEY, description);
             for (byte[] nameOrValue : InternalMetadata.serialize(message)) {

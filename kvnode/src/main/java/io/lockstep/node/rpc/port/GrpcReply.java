@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Answers a call that gRPC has started. */
 record GrpcReply<R>(ServerCall<?, R> call, @Nullable GrpcConnection connection, int stream) implements Reply<R> {
-    /** For the call that is starting right now. */
+    /** Creates the reply for the call that gRPC is starting right now. */
     static <R> GrpcReply<R> of(ServerCall<?, R> call) {
         GrpcConnection connection = GrpcConnection.of(call);
         return new GrpcReply<>(call, connection, connection == null ? 0 : connection.startingStream());

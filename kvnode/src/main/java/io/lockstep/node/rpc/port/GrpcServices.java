@@ -16,7 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The service table in gRPC's own terms. */
+/** Converts the {@link ServiceTable} to gRPC's service definitions. */
 final class GrpcServices {
     private final ServiceTable table;
     private final CallIntake intake;
@@ -35,14 +35,14 @@ final class GrpcServices {
     }
 
     /**
-     * The methods for {@link DirectCalls}, by path: those that read and write keys. They are the most frequent, and each
-     * ends by a deadline of its own, so they don't need gRPC's timer.
+     * The methods for {@link DirectCalls}, by path: those that read and write keys. They are the most frequent, and
+     * each ends by a deadline of its own, so they don't need gRPC's timer.
      */
     Map<AsciiString, UnaryMethod<?, ?>> direct() {
         return Collections.unmodifiableMap(direct);
     }
 
-    /** @param nowNanos of {@link System#nanoTime} */
+    /** @param nowNanos on the clock of {@link System#nanoTime} */
     void onTick(long nowNanos) {
         lateRequests.onTick(nowNanos);
     }
@@ -52,7 +52,7 @@ final class GrpcServices {
     }
 
     private ServerServiceDefinition definition(ServiceDescriptor service) {
-        // By name and not by descriptor, which would demand the generated marshallers.
+        // Build from the name, because building from the descriptor would require the generated marshallers.
         ServerServiceDefinition.Builder definition = ServerServiceDefinition.builder(service.getName());
         for (MethodDescriptor<?, ?> method : service.getMethods()) {
             UnaryRpc<?, ?> rpc = table.find(method.getFullMethodName());
@@ -62,14 +62,14 @@ final class GrpcServices {
             } else if (stream != null) {
                 addStream(definition, stream);
             }
-            // Only tables of tests lack methods; gRPC refuses what it does not know.
+            // Only tests have tables that lack methods. gRPC rejects calls to those.
         }
         return definition.build();
     }
 
     private <Q extends Message, R> void addUnary(ServerServiceDefinition.Builder definition, UnaryRpc<Q, R> rpc) {
-        // gRPC lets a server end a call without a message of gRPC's own making only if it may have any number. The
-        // client can't tell.
+        // A long answer bypasses gRPC, and gRPC lets a call end without a message only if the method is streaming. The
+        // client sees no difference.
         MethodDescriptor<Q, R> method = rpc.mayAnswerInPieces()
                 ? rpc.method().toBuilder().setType(MethodType.SERVER_STREAMING).build()
                 : rpc.method();

@@ -8,8 +8,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says in the node's log why a client gets no TLS connection, since the client itself hears next to nothing. A client tries again and again,
- * so at most {@value #MAX_LINES} lines a minute are written; the next one tells how many were left out.
+ * Logs why a client's TLS handshake failed, since the client itself learns very little. Clients keep retrying, so at
+ * most {@value #MAX_LINES} lines a minute are logged; the next line reports how many were left out.
  */
 final class HandshakeLog {
     static final int MAX_LINES = 10;
@@ -17,7 +17,9 @@ final class HandshakeLog {
 
     private final Consumer<String> log;
 
-    /** Guarded by this: all event loops of the port report. */
+    /**
+     * The start of the current minute. Guarded by this, as are the counters, because all event loops report failures.
+     */
     private long openedNanos;
 
     private int lines;
@@ -51,7 +53,7 @@ final class HandshakeLog {
         log.accept(line);
     }
 
-    /** Null: the client only looked whether the port is open, as load balancers do. */
+    /** Returns the reason to log; null if the client only probed the port, as load balancers do. */
     private static @Nullable String reason(Throwable failure) {
         if (failure instanceof ClosedChannelException) {
             return null;

@@ -13,9 +13,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The services of the client port for callers in this process: the same checks, deadlines, metadata and trailers, and no
- * TCP. Calls run on the port's event loops, answers on the channel's own threads, so that a caller that blocks in a
- * callback holds up nobody here.
+ * Serves callers in this process without TCP, with the same checks, deadlines, metadata and trailers. Calls run on the
+ * port's event loops. Answers arrive on the channel's own threads, so a blocking callback can't delay the server.
  */
 final class InProcessPort {
     private static final int MAX_METADATA_BYTES = 64 * 1024;
@@ -52,7 +51,7 @@ final class InProcessPort {
         server.awaitTermination(Math.max(0, deadlineNanos - System.nanoTime()), TimeUnit.NANOSECONDS);
     }
 
-    /** Ends the calls under way too, and the channel. */
+    /** Closes the server and the channel, and ends the calls in progress. */
     void abandon() {
         channel.shutdownNow();
         server.shutdownNow();

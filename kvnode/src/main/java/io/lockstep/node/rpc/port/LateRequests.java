@@ -9,22 +9,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The calls whose request is not there yet. Each holds one of the places for calls, so one whose client does not send it in time is
- * ended. Any thread; one ticks.
+ * Ends calls whose request does not arrive by their deadline, because each counts against the limit on open calls. Any
+ * thread may call; one thread ticks.
  */
 final class LateRequests {
     private static final Logger LOG = LoggerFactory.getLogger(LateRequests.class);
 
-    /** A call that waits for its request. Equal only to itself. */
+    /** A call that waits for its request. Compared by identity. */
     interface Waiting {
-        /** Until when the call may take, by {@link System#nanoTime}. */
+        /** The call's deadline, on the clock of {@link System#nanoTime}. */
         long deadlineNanos();
 
-        /** That time is over, and it is not waiting any more. */
+        /** Ends the call, because its deadline has passed. */
         void late();
     }
 
-    /** The longest waiting one first: those behind it are looked at once it is gone. */
+    /** The waiting calls, oldest first. A tick stops at the first call that is not overdue. */
     private final Set<Waiting> calls = new LinkedHashSet<>();
 
     void await(Waiting call) {
@@ -33,14 +33,14 @@ final class LateRequests {
         }
     }
 
-    /** Whether the call was still waiting: false for all but the first who ask, so that one alone decides what becomes of it. */
+    /** Removes the call. Only the first caller gets true, and so decides alone how the call continues. */
     boolean take(Waiting call) {
         synchronized (calls) {
             return calls.remove(call);
         }
     }
 
-    /** @param nowNanos of {@link System#nanoTime} */
+    /** @param nowNanos on the clock of {@link System#nanoTime} */
     void onTick(long nowNanos) {
         List<Waiting> late = new ArrayList<>();
         synchronized (calls) {

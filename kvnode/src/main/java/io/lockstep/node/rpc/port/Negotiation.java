@@ -19,16 +19,20 @@ import java.util.function.Function;
 import javax.net.ssl.SSLSession;
 
 /**
- * The client port's one class that touches grpc-netty's internal API: it lets a handler of ours look at a connection before gRPC has
- * it. grpc's own pipeline on a new connection is {@code [negotiation handler, WriteBufferingAndExceptionHandler]}; the
- * second ends every connection that does not become gRPC's, so it has to go where we keep one.
+ * Lets our handlers inspect a connection before gRPC gets it. This is the client port's only class that uses
+ * grpc-netty's internal API. gRPC's pipeline for a new connection is {@code [negotiation handler,
+ * WriteBufferingAndExceptionHandler]}. The second handler closes any connection that does not become gRPC's, so it is
+ * removed from HTTP/1 connections.
  */
 final class Negotiation {
     private static final String WRITE_BUFFER = "io.grpc.netty.WriteBufferingAndExceptionHandler";
 
     private Negotiation() {}
 
-    /** Fails early, and not with the first connection, where a newer grpc has changed what this class relies on. */
+    /**
+     * Fails at startup, instead of at the first connection, if a newer gRPC lacks the handler that this class relies
+     * on.
+     */
     static void requireKnownGrpc() {
         try {
             Class.forName(WRITE_BUFFER, false, GrpcHttp2ConnectionHandler.class.getClassLoader());
@@ -37,7 +41,7 @@ final class Negotiation {
         }
     }
 
-    /** Credentials under which each new connection begins with a handler of ours. */
+    /** Returns server credentials that start each new connection with the given handler. */
     static ServerCredentials credentials(
             boolean tls, Function<GrpcHttp2ConnectionHandler, ChannelHandler> firstHandler) {
         return InternalNettyServerCredentials.create(new InternalProtocolNegotiator.ProtocolNegotiator() {
@@ -57,7 +61,7 @@ final class Negotiation {
     }
 
     /**
-     * Makes the connection gRPC's: puts its handlers behind the given one, which then leaves.
+     * Hands the connection to gRPC: adds gRPC's handlers after the calling handler, which must then remove itself.
      *
      * @param direct the methods for {@link DirectCalls}
      */
@@ -93,7 +97,7 @@ final class Negotiation {
         throw new IllegalStateException("no " + WRITE_BUFFER + " in " + pipeline);
     }
 
-    /** Whether an event says that gRPC waits for the negotiation: it is ours to swallow until we know. */
+    /** Whether the event is gRPC's signal to start negotiating. It must be held back until the protocol is known. */
     static boolean isStart(Object event) {
         return event.getClass() == InternalProtocolNegotiationEvent.getDefault().getClass();
     }

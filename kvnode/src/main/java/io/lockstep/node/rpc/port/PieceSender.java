@@ -10,14 +10,14 @@ import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 
 /**
- * Sends a long answer as the one message of its call, in pieces of which a few are in memory: the next one is read once the client has taken one.
- * On the event loop of the connection.
+ * Sends a long answer as a single gRPC message, piece by piece. At most two pieces are in memory, and the next one is
+ * read from disk when one has been sent. Runs on the connection's event loop.
  */
 final class PieceSender {
     private static final int PIECE_BYTES = 256 << 10;
     private static final int MAX_PIECES = 2;
 
-    /** Of one answer, in memory. */
+    /** The most memory that one answer holds. */
     static final int MAX_BYTES = MAX_PIECES * PIECE_BYTES;
 
     private final GrpcConnection connection;
@@ -27,7 +27,7 @@ final class PieceSender {
     private int inMemory;
     private boolean over;
 
-    /** @param end told once, unless the answer is cancelled: how the call ends */
+    /** @param end receives the call's final status once, unless the answer is cancelled */
     PieceSender(GrpcConnection connection, int stream, LongAnswer answer, Consumer<Status> end) {
         this.connection = connection;
         this.stream = stream;
@@ -35,7 +35,7 @@ final class PieceSender {
         this.end = end;
     }
 
-    /** Once the headers are on their way. */
+    /** Starts sending. The response headers must have been written. */
     void start() {
         ByteBuf head =
                 connection.buffer(GrpcConnection.PREFIX_BYTES).writeByte(0).writeInt(answer.sizeBytes());
@@ -66,7 +66,7 @@ final class PieceSender {
         connection.flush();
     }
 
-    /** @return false: that was the last one */
+    /** Fills the piece from the answer. Returns false if the answer has ended. */
     private boolean fill(ByteBuf piece) {
         while (piece.isWritable()) {
             ByteBuffer target = piece.nioBuffer(piece.writerIndex(), piece.writableBytes());
@@ -89,7 +89,7 @@ final class PieceSender {
         if (!done.isSuccess()) {
             end(ErrorMapping.of(KvError.CANCELLED));
         } else if (!over) {
-            // Not from here, where the connection is in the middle of a write.
+            // Continue in a separate task, because the connection is in the middle of a write.
             connection.loop().execute(this::next);
         }
     }
@@ -100,7 +100,7 @@ final class PieceSender {
         }
     }
 
-    /** @return false: all was handed over, or it had failed */
+    /** Stops sending and closes the answer. Returns false if sending had already finished or failed. */
     boolean cancel() {
         boolean first = !over;
         over = true;

@@ -12,8 +12,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the first bytes of a connection (behind TLS, where there is TLS) and hands it to gRPC or to HTTP/1. ALPN is not
- * asked: clients without it exist, and the bytes tell for certain. What begins like neither is closed.
+ * Reads the first bytes of a connection, after TLS if there is any, and hands the connection to gRPC or to HTTP/1. It
+ * ignores ALPN, because some clients lack it and the bytes are conclusive. Any other protocol closes the connection.
  */
 final class ProtocolSniffer extends ByteToMessageDecoder {
     private final ByteBuf preface = Http2CodecUtil.connectionPrefaceBuf();
@@ -23,8 +23,8 @@ final class ProtocolSniffer extends ByteToMessageDecoder {
     private @Nullable Future<?> timeout;
 
     /**
-     * @param grpc puts the handlers of gRPC around this one
-     * @param http1 puts the handlers of HTTP/1 in place of those of gRPC
+     * @param grpc adds gRPC's handlers around this one
+     * @param http1 replaces gRPC's handlers with those of HTTP/1
      */
     ProtocolSniffer(
             Consumer<ChannelHandlerContext> grpc, Consumer<ChannelHandlerContext> http1, long firstBytesTimeoutMillis) {

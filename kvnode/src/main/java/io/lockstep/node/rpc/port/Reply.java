@@ -4,9 +4,9 @@ import io.grpc.Status;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The way back to the client of a unary call. Any thread may use it, but only one at a time. */
+/** Sends the answer of a unary call to its client. Any thread may use it, but only one at a time. */
 sealed interface Reply<R> permits GrpcReply, DirectReply {
-    /** Null if the client is in this process. */
+    /** The client's connection; null if the client is in this process. */
     @Nullable
     GrpcConnection connection();
 

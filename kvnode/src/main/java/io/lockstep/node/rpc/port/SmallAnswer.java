@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * and as many promises. Netty still compresses the headers, and its flow control still decides when to write how much.
  */
 final class SmallAnswer implements FlowControlled {
-    /** Every client accepts frames of this size. */
+    /** The largest answer that is written this way. Every HTTP/2 client accepts frames of this size. */
     static final int MAX_BYTES = Http2CodecUtil.DEFAULT_MAX_FRAME_SIZE;
 
     /** Enough for three frame heads and the usual headers. The buffer grows if it has to. */
@@ -89,7 +89,7 @@ final class SmallAnswer implements FlowControlled {
     private void addHeaders(ByteBuf frames, Http2Headers headers, int flags) throws Http2Exception {
         int start = frames.writerIndex();
         addFrameHead(frames, 0, Http2FrameTypes.HEADERS, flags | Http2Flags.END_HEADERS);
-        // Netty's compression is its own configuration; there is no other way to reach it.
+        // Netty's header encoder is also its own configuration object, which is the only way to reach it.
         ((Http2HeadersEncoder) connection.handler().encoder().configuration().headersConfiguration())
                 .encodeHeaders(stream.id(), headers, frames);
         frames.setMedium(start, frames.writerIndex() - start - Http2CodecUtil.FRAME_HEADER_LENGTH);

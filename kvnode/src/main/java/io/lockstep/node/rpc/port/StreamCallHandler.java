@@ -20,7 +20,7 @@ import io.lockstep.node.rpc.intake.OpenStreams;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Brings a gRPC stream to its method and the answers back. Listener methods run on the call's event loop. */
+/** Connects a gRPC stream to its method. The listener's methods run on the call's event loop. */
 final class StreamCallHandler<Q extends Message, R extends Message> implements ServerCallHandler<Q, R> {
     private final StreamRpc<Q, R> rpc;
     private final Admission admission;
@@ -41,7 +41,7 @@ final class StreamCallHandler<Q extends Message, R extends Message> implements S
         metrics.begun();
         call.setOnReadyThreshold(openStreams.bytesForAnother());
         RpcCall opened = RpcCall.beginStream();
-        opened.comesWith(Credentials.of(call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION)));
+        opened.setCredentials(Credentials.of(call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION)));
         try {
             admission.open(rpc.method().getFullMethodName(), metadata, opened);
         } catch (RuntimeException e) {
@@ -60,7 +60,7 @@ final class StreamCallHandler<Q extends Message, R extends Message> implements S
             openStreams.end(stream);
             return new ServerCall.Listener<>() {};
         }
-        // One more than there may be, so that a second message is seen and refused.
+        // If the method takes one request, ask for two, so that a second one is noticed and rejected.
         call.request(rpc.takesOneRequest() ? 2 : rpc.maxOpenRequests());
         return new Listener(call, stream, listener);
     }
@@ -71,7 +71,7 @@ final class StreamCallHandler<Q extends Message, R extends Message> implements S
         return new ServerCall.Listener<>() {};
     }
 
-    /** Its methods are called by one thread at a time, so the flag needs no more. */
+    /** Sends answers through gRPC. Only one thread sends or closes at a time, so the flag needs no synchronisation. */
     private static final class Outlet<R> implements StreamCall.Outlet<R> {
         private final ServerCall<?, R> call;
         private final RpcCall opened;
@@ -102,9 +102,9 @@ final class StreamCallHandler<Q extends Message, R extends Message> implements S
                 call.sendHeaders(new Metadata());
             }
             try {
-                call.close(status, GrpcReply.metadata(opened.aside()));
+                call.close(status, GrpcReply.metadata(opened.servedHeaders()));
             } catch (IllegalStateException closed) {
-                // By grpc, when it could not send an answer; the client has heard of it.
+                // gRPC has closed the call itself because it could not send an answer, and has notified the client.
             }
         }
     }
@@ -114,7 +114,10 @@ final class StreamCallHandler<Q extends Message, R extends Message> implements S
         private final StreamCall<R> stream;
         private final StreamListener<Q> listener;
 
-        /** Requests that are done with while the client took no answers. Any thread adds, the event loop takes. */
+        /**
+         * Requests that completed while the client was not reading answers. As many new ones are requested once it
+         * reads again. Any thread may update the count.
+         */
         private final AtomicInteger owed = new AtomicInteger();
 
         private int requests;

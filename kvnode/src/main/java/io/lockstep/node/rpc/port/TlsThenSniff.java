@@ -6,7 +6,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 
-/** Begins a connection with TLS, with the certificate of this moment, and leaves the rest to the sniffer behind it. */
+/** Starts TLS on a connection with the current certificate, and adds the protocol sniffer after it. */
 final class TlsThenSniff extends ChannelInboundHandlerAdapter {
     private final SslContext context;
     private final ChannelHandler sniffer;

@@ -16,8 +16,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Brings a request to its method and the answer back, and accounts for the answer's memory until the client has read
- * it. The call's event loop serves and ends it; the answer may arrive on any thread.
+ * Passes a request to its method and sends the answer. Accounts for the answer's memory until the client has read it.
+ * The call's event loop starts and ends the call; the answer may arrive on any thread.
  */
 final class UnaryCall<Q extends Message, R> implements UnreadAnswers.Unread {
     /** The value of {@link #heldBytes} once the call is over. */
@@ -86,7 +86,9 @@ final class UnaryCall<Q extends Message, R> implements UnreadAnswers.Unread {
         }
     }
 
-    /** The connection may be gone meanwhile, or be done as soon as it has the answer. */
+    /**
+     * Accounts for the answer's memory. The call may end concurrently, in which case the memory is released at once.
+     */
     private void hold(long bytes) {
         openCalls.hold(bytes);
         if (bytes >= UnreadAnswers.MIN_BYTES && reply.connection() != null) {
@@ -167,6 +169,6 @@ final class UnaryCall<Q extends Message, R> implements UnreadAnswers.Unread {
     void close(Status status) {
         metrics.took(call);
         metrics.ended(status);
-        reply.close(status, call.aside());
+        reply.close(status, call.servedHeaders());
     }
 }

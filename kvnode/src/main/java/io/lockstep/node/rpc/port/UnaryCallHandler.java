@@ -33,7 +33,7 @@ final class UnaryCallHandler<Q extends Message, R> implements ServerCallHandler<
         if (call == null) {
             return new ServerCall.Listener<>() {};
         }
-        // One more than there may be, so that a second message is seen and refused.
+        // Ask for two requests, so that a second one is noticed and rejected.
         grpcCall.request(2);
         Listener listener = new Listener(call, metadata);
         lateRequests.await(listener);
@@ -43,7 +43,7 @@ final class UnaryCallHandler<Q extends Message, R> implements ServerCallHandler<
     private final class Listener extends ServerCall.Listener<Q> implements LateRequests.Waiting {
         private final UnaryCall<Q, R> call;
 
-        /** Null once the request is there, or the call is over: it may be long, and an answer may take its time. */
+        /** The call's metadata; cleared once the request has arrived or the call is over, because it may be large. */
         private @Nullable Metadata metadata;
 
         private @Nullable Q request;
@@ -102,7 +102,7 @@ final class UnaryCallHandler<Q extends Message, R> implements ServerCallHandler<
             if (metadata != null && lateRequests.take(this)) {
                 call.countCancelled();
             }
-            // The transport may know the call for as long as its client does not end it.
+            // Clear both, because the transport may keep this listener until the client ends the call.
             metadata = null;
             request = null;
             call.end();

@@ -12,16 +12,16 @@ import io.lockstep.node.rpc.intake.CallIntake;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** A unary method of the client port, with what counts and limits its calls. */
+/** A unary method, together with the metrics and limits for its calls. */
 record UnaryMethod<Q extends Message, R>(UnaryRpc<Q, R> rpc, CallIntake intake, RpcMetrics.ForMethod metrics) {
     UnaryMethod(UnaryRpc<Q, R> rpc, CallIntake intake) {
         this(rpc, intake, intake.metrics().of(rpc.method()));
     }
 
     /**
-     * Counts a call that starts now. If the node has too many, refuses it and returns null.
+     * Starts and counts a call. If too many calls are open, rejects it and returns null.
      *
-     * @param clientNanos until the client's deadline; {@link Long#MAX_VALUE} if it has none
+     * @param clientNanos the time until the client's deadline; {@link Long#MAX_VALUE} if it has none
      */
     @Nullable
     UnaryCall<Q, R> begin(Reply<R> reply, long clientNanos, Credentials credentials) {
@@ -33,7 +33,7 @@ record UnaryMethod<Q extends Message, R>(UnaryRpc<Q, R> rpc, CallIntake intake, 
             return null;
         }
         RpcCall call = RpcCall.begin(clientNanos, intake.limitNanos());
-        call.comesWith(credentials);
+        call.setCredentials(credentials);
         if (reply.connection() != null && rpc.mayAnswerInPieces()) {
             call.takesPieces();
         }

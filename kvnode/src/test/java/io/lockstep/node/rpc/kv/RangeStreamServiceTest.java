@@ -221,7 +221,7 @@ class RangeStreamServiceTest {
     void boundInMetadata_isAnsweredWithHowItWasServed() {
         Client client = new Client(ALL.toBuilder(), CHUNKS + 1, "lockstep-max-staleness", "1s");
 
-        assertThat(client.call.opened().aside())
+        assertThat(client.call.opened().servedHeaders())
                 .isEqualTo(Map.of("lockstep-served", "bounded", "lockstep-staleness-millis", "7"));
     }
 

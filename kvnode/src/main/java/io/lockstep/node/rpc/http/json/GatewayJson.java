@@ -16,7 +16,7 @@ import java.io.UncheckedIOException;
 import java.util.Locale;
 import java.util.Map;
 
-/** Requests, answers and headers of the gateway in etcd's JSON: bytes in base64, 64-bit numbers as strings. */
+/** Parses and prints the gateway's messages as etcd's JSON, and converts HTTP headers to gRPC metadata. */
 public final class GatewayJson {
     static final String METADATA_PREFIX = "grpc-metadata-";
     static final String DIAL_PREFIX = "lockstep-";
@@ -26,7 +26,7 @@ public final class GatewayJson {
 
     private GatewayJson() {}
 
-    /** The type of message that a generated method takes or gives. */
+    /** Returns the default instance of the message type that a generated marshaller handles. */
     public static Message prototype(MethodDescriptor.Marshaller<?> marshaller) {
         if (marshaller instanceof PrototypeMarshaller<?> typed
                 && typed.getMessagePrototype() instanceof Message message) {
@@ -38,8 +38,8 @@ public final class GatewayJson {
     /**
      * Reads a request from JSON.
      *
-     * @param prototype of the method's own request
-     * @throws Unreadable what is wrong with it, without its content
+     * @param prototype the default instance of the method's request type
+     * @throws Unreadable with a message that says what is wrong, but never quotes the body
      */
     public static <Q extends Message> Q parse(ByteString body, Message prototype, int maxBytes) {
         Message.Builder request = prototype.newBuilderForType();
@@ -61,7 +61,10 @@ public final class GatewayJson {
         }
     }
 
-    /** Headers that are meant for gRPC: etcd's gateway passes those with its prefix on; our dial's need none. */
+    /**
+     * Converts headers to gRPC metadata. As in etcd, that applies to {@code Authorization} and to headers with the
+     * prefix {@code Grpc-Metadata-}. Lockstep's own headers need no such prefix.
+     */
     public static Metadata metadata(HttpHeaders headers) {
         GrpcTimeout.check(headers);
         Metadata metadata = new Metadata();
@@ -90,7 +93,7 @@ public final class GatewayJson {
         return cause instanceof Unreadable unreadable ? unreadable.status : ErrorMapping.toStatus(cause, method);
     }
 
-    /** A body or header that never became a request. */
+    /** Thrown if a body or header can't be parsed. */
     public static final class Unreadable extends RuntimeException {
         private static final long serialVersionUID = 1L;
 

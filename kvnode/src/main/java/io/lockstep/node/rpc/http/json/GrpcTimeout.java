@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The header {@code Grpc-Timeout}: how long a client waits at most, such as {@code 5S} or {@code 300m}. */
+/** Parses the header {@code Grpc-Timeout}, which is the client's timeout, such as {@code 5S} or {@code 300m}. */
 public final class GrpcTimeout {
     public static final long NONE = Long.MAX_VALUE;
 
@@ -15,12 +15,12 @@ public final class GrpcTimeout {
 
     private GrpcTimeout() {}
 
-    /** {@link #NONE} without the header, or if it can't be read. */
+    /** Returns the timeout, or {@link #NONE} if the header is missing or malformed. */
     public static long nanos(HttpHeaders headers) {
         return nanos(text(headers));
     }
 
-    /** {@link #NONE} if the header's value can't be read. */
+    /** Returns the timeout, or {@link #NONE} if the value is malformed. */
     public static long nanos(CharSequence value) {
         Matcher form = FORM.matcher(value);
         if (!form.matches()) {
@@ -37,7 +37,7 @@ public final class GrpcTimeout {
         return unit.toNanos(Long.parseLong(form.group(1)));
     }
 
-    /** @throws GatewayJson.Unreadable with etcd's text */
+    /** @throws GatewayJson.Unreadable with etcd's error text, if the header is malformed */
     static void check(HttpHeaders headers) {
         String text = text(headers);
         if (!text.isEmpty() && !FORM.matcher(text).matches()) {
@@ -49,7 +49,10 @@ public final class GrpcTimeout {
         return headers.get("grpc-timeout", "");
     }
 
-    /** What the client hears of a call that failed: of its own time limit, where that was what ended it. */
+    /**
+     * Returns the status for a failed call. UNAVAILABLE becomes DEADLINE_EXCEEDED if the client's own timeout has
+     * passed.
+     */
     public static Status status(Status failure, boolean isOver) {
         return isOver && failure.getCode() == Status.Code.UNAVAILABLE ? ErrorMapping.deadlineExceeded() : failure;
     }

@@ -6,13 +6,13 @@ import io.netty.buffer.ByteBuf;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Cuts a body into the JSON objects that stand in it one behind the other, as its bytes come in. Only finds where objects
- * end; whether they make sense is the parser's affair. One thread.
+ * Splits a body into its consecutive JSON objects while its bytes arrive. It only finds where each object ends, and
+ * leaves validation to the parser. Not thread-safe.
  */
 public final class JsonObjects {
     private final int maxObjectBytes;
 
-    /** Of the object that is not whole yet. */
+    /** The bytes of the incomplete object. */
     private ByteString.Output object = ByteString.newOutput();
 
     private int objectBytes;
@@ -25,10 +25,10 @@ public final class JsonObjects {
     }
 
     /**
-     * Reads on to the end of the next object.
+     * Reads up to the end of the next object.
      *
-     * @return null: the bytes are used up, and what they began is kept for the next ones
-     * @throws GatewayJson.Unreadable there is something else than an object, or one that is too large
+     * @return null if the bytes run out first; the incomplete object is kept for the next call
+     * @throws GatewayJson.Unreadable if the input is not an object, or the object is too large
      */
     public @Nullable ByteString next(ByteBuf bytes) {
         while (bytes.isReadable()) {

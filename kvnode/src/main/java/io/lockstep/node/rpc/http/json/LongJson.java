@@ -13,24 +13,25 @@ import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A long answer as JSON, piece by piece: the text that {@link GatewayJson#print} would make of the whole message. Short fields are printed by that;
- * around them this walks through the long ones, whose fields stand in the order of their numbers, as they were written. One thread at a time.
+ * Converts a long answer to JSON piece by piece, with the same result as {@link GatewayJson#print} for the whole
+ * message. Short messages are printed by that method. Long ones are traversed field by field, which relies on their
+ * fields being serialised in the order of their numbers. Only one thread may call at a time.
  */
 public final class LongJson implements AutoCloseable {
     private static final int PIECE_CHARS = 256 << 10;
 
-    /** A longer message is walked through. */
+    /** A message above this size is traversed instead of being parsed as a whole. */
     private static final int SHORT_BYTES = 64 << 10;
 
-    /** A message that is being walked through. */
+    /** A message that is being traversed. */
     private static final class Level {
         final Message prototype;
 
-        /** Where the one around it ends. */
+        /** The input limit of the enclosing message. */
         final int outerLimit;
 
         boolean begun;
-        /** Whose array is open. */
+        /** The repeated field whose JSON array is open, if any. */
         @Nullable
         FieldDescriptor repeated;
 
@@ -46,7 +47,7 @@ public final class LongJson implements AutoCloseable {
     private final Deque<Level> levels = new ArrayDeque<>();
     private final StringBuilder text = new StringBuilder("{");
 
-    /** @param strict whether {@link OwnFields} are left out; in an answer that is long, only headers have any */
+    /** @param strict whether to omit {@link OwnFields}; in a long answer, only headers have such fields */
     public LongJson(LongAnswer answer, Message prototype, boolean strict) {
         this.strict = strict;
         this.answer = answer;
@@ -58,7 +59,7 @@ public final class LongJson implements AutoCloseable {
         return answer.sizeBytes();
     }
 
-    /** @return null: that was all */
+    /** Returns the next piece, or null at the end. */
     @Nullable
     String next() throws IOException {
         while (!levels.isEmpty() && text.length() < PIECE_CHARS) {
@@ -93,7 +94,7 @@ public final class LongJson implements AutoCloseable {
         }
     }
 
-    /** Everything in front of a value. */
+    /** Writes what precedes a value: a comma, and the field's name and opening bracket where needed. */
     private void begin(Level level, FieldDescriptor field) {
         boolean another = level.repeated == field;
         if (!another) {
@@ -131,7 +132,7 @@ public final class LongJson implements AutoCloseable {
         }
     }
 
-    /** As the printer has it, out of a message that has nothing else. */
+    /** Writes a scalar value, by printing a message with only this field and cutting the value out. */
     private void value(Level level, int tag, FieldDescriptor field) throws IOException {
         UnknownFieldSet.Builder one = UnknownFieldSet.newBuilder();
         one.mergeFieldFrom(tag, in);
@@ -142,7 +143,7 @@ public final class LongJson implements AutoCloseable {
         text.append(json, field.getName().length() + "{\"\":".length(), json.length() - 1);
     }
 
-    /** Frees the space on disk. */
+    /** Deletes the answer's file. */
     @Override
     public void close() {
         answer.close();

@@ -17,7 +17,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Writes a long answer to an HTTP/1 connection: the next piece is printed, in the read pool, once the client has taken the one before. */
+/**
+ * Writes a long answer to an HTTP/1 connection. The read pool prints each piece once the previous one has been sent.
+ */
 public final class LongJsonSender implements UnreadAnswers.Unread {
     private static final Logger LOG = LoggerFactory.getLogger(LongJsonSender.class);
 
@@ -37,9 +39,9 @@ public final class LongJsonSender implements UnreadAnswers.Unread {
     }
 
     /**
-     * On the event loop.
+     * Starts sending. Must run on the event loop.
      *
-     * @param then called there once the last piece was handed over; never, if the connection ends before
+     * @param then runs on the event loop after the last piece is written; not at all if the connection closes first
      */
     public void start(ChannelHandlerContext ctx, HttpResponse head, Runnable then) {
         connection = ctx;
@@ -60,7 +62,7 @@ public final class LongJsonSender implements UnreadAnswers.Unread {
         try {
             pool.execute(this::print);
         } catch (RejectedExecutionException full) {
-            // What has begun must not be lost over a burst of scans.
+            // The pool is full, but an answer that has started must be finished.
             ctx().executor().execute(this::print);
         }
     }

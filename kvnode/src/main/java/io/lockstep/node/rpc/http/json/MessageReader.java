@@ -29,12 +29,12 @@ import org.jspecify.annotations.Nullable;
  * Reads one request from JSON the way etcd's gateway does: fields by either of their names, numbers bare or in quotes,
  * enums by name or number; unknown fields are skipped, and so is what follows the object.
  *
- * <p>protobuf's own {@code JsonFormat} is not used here for two reasons. Its errors quote the value that it cannot read,
- * and that may be a password. And where it skips unknown fields it also skips misspelt enum names, so that a comparison
- * with {@code "GRATER"} becomes one with {@code EQUAL}.
+ * <p>protobuf's own {@code JsonFormat} is not used here for two reasons. Its errors quote the value that it cannot
+ * read, and that may be a password. And where it skips unknown fields it also skips misspelt enum names, so that a
+ * comparison with {@code "GRATER"} becomes one with {@code EQUAL}.
  */
 final class MessageReader {
-    /** protobuf reads no deeper nesting from the wire, where each request goes next. */
+    /** The nesting limit of protobuf's binary parser, which must be able to read the request later. */
     private static final int MAX_DEPTH = 100;
 
     /** Longer than any number that fits; {@link BigDecimal} takes quadratic time for long texts. */
@@ -46,7 +46,7 @@ final class MessageReader {
 
     private final JsonReader json;
 
-    /** The fields around the value being read, by the names in the API: never the client's own text. */
+    /** The path of fields to the current value. It holds the API's names, and never text from the client. */
     private final Deque<String> place = new ArrayDeque<>();
 
     private MessageReader(JsonReader json) {
@@ -55,9 +55,9 @@ final class MessageReader {
     }
 
     /**
-     * Reads the first object of the body; nothing in the body is an empty request.
+     * Reads the first object of the body. An empty body is an empty request.
      *
-     * @throws GatewayJson.Unreadable with the place in the JSON and what belongs there, never what was found
+     * @throws GatewayJson.Unreadable with the position in the JSON and what was expected, but never what was found
      */
     static void merge(ByteString body, Message.Builder request) {
         MessageReader reader =
@@ -90,7 +90,7 @@ final class MessageReader {
         return (place.isEmpty() ? "it" : String.join(".", place)) + " must be " + misfit.expected + position();
     }
 
-    /** The library's own words for where it is also name the fields that the client sent. */
+    /** Returns only the line and column. Gson's own description of a position also quotes the client's field names. */
     private String position() {
         Matcher position = POSITION.matcher(json.toString());
         return position.find() ? " (" + position.group(1) + ")" : "";
@@ -222,7 +222,10 @@ final class MessageReader {
         return things.stream().map(name).collect(Collectors.joining(", "));
     }
 
-    /** Either alphabet, padded or not; line breaks, as {@code base64} on the command line makes them, don't count. */
+    /**
+     * Reads base64 in the standard or URL alphabet, with or without padding. Line breaks are ignored, since the
+     * {@code base64} command adds them.
+     */
     private ByteString bytes() throws IOException {
         String expected = "bytes in base64";
         expect(JsonToken.STRING, expected);

@@ -33,9 +33,11 @@ public final class OwnFields {
         return !without(request).equals(request);
     }
 
-    /** Also clears them in nested messages, such as the headers in a transaction's answer. */
+    /**
+     * Returns the message without Lockstep's fields, also in nested messages such as the headers within a transaction.
+     */
     public static Message without(Message message) {
-        // Most of a long answer consists of these, and they have none.
+        // These types make up most of a long answer, and have none of Lockstep's fields.
         if (message instanceof KeyValue || message instanceof Event) {
             return message;
         }

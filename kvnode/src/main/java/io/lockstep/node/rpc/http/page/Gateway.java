@@ -28,9 +28,9 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 
 /**
- * One method as JSON: {@code POST} with the request as an object, bytes in base64, 64-bit numbers as strings. The call
- * goes through the same checks and the same service as one of gRPC. Parsing and printing happen in the read pool, so
- * that a large body holds up no event loop.
+ * Serves one unary method as JSON. The client sends a {@code POST} with the request as an object, bytes in base64 and
+ * 64-bit numbers as strings. The call passes the same checks and the same service as a gRPC call. Parsing and printing
+ * run on the read pool, so that a large body delays no event loop.
  */
 final class Gateway<Q extends Message, R> {
     private final UnaryRpc<Q, R> rpc;
@@ -42,7 +42,7 @@ final class Gateway<Q extends Message, R> {
     private final Executor pool;
     private final boolean strictJson;
 
-    /** @param generated the method as generated from the API, which knows the messages' types */
+    /** @param generated the method's generated descriptor, which knows the types of its messages */
     Gateway(
             UnaryRpc<Q, R> rpc,
             MethodDescriptor<?, ?> generated,
@@ -95,7 +95,10 @@ final class Gateway<Q extends Message, R> {
         }
     }
 
-    /** The call has been served, perhaps a write: a full pool must not turn that into an error (invariant I16). */
+    /**
+     * Runs the task on the pool, or on this thread if the pool is full. The call may have been a write that succeeded,
+     * which must not be reported as an error (invariant I16).
+     */
     private void inPoolOrHere(Runnable task) {
         try {
             pool.execute(task);
@@ -109,7 +112,7 @@ final class Gateway<Q extends Message, R> {
     }
 
     private HttpAnswer success(R response, RpcCall call, boolean strict) {
-        Map<String, String> headers = new HashMap<>(call.aside());
+        Map<String, String> headers = new HashMap<>(call.servedHeaders());
         headers.put("content-type", "application/json");
         headers.put("grpc-metadata-content-type", "application/grpc");
         LongAnswer longAnswer = call.longAnswer();
@@ -134,7 +137,7 @@ final class Gateway<Q extends Message, R> {
         return new HttpAnswer(HttpResponseStatus.OK, headers, ByteString.copyFromUtf8(json));
     }
 
-    /** Of an answer that exists only as bytes for the wire. */
+    /** Builds the message of an answer that exists only in serialised form. */
     private Message reparse(R response) throws IOException {
         try (InputStream bytes = rpc.method().streamResponse(response)) {
             return responsePrototype.getParserForType().parseFrom(bytes);

@@ -5,8 +5,8 @@ import io.grpc.Status;
 import io.netty.handler.codec.http.HttpResponseStatus;
 
 /**
- * A gRPC status in HTTP's terms. etcd's releases put it in other JSON than the builds that Debian ships, and clients are
- * written for either, so each error has the fields of both.
+ * Converts a gRPC status to an HTTP status and a JSON body. etcd's own releases and Debian's builds use different JSON
+ * for errors, and clients exist for both, so each error has the fields of both forms.
  */
 public final class GatewayErrors {
     private GatewayErrors() {}
@@ -18,7 +18,7 @@ public final class GatewayErrors {
         return HttpAnswer.json(httpStatus(status.getCode()), error.toString());
     }
 
-    /** The last line of a stream. */
+    /** Returns the last line of a stream that has failed. */
     public static String line(Status status) {
         HttpResponseStatus http = httpStatus(status.getCode());
         JsonObject error = new JsonObject();

@@ -16,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/** Which method answers which path of the JSON gateway; the paths are etcd's. */
+/** Maps the paths of the JSON gateway to their methods. Each method's row ({@link Rpc}) names its paths. */
 public final class GatewayRoutes implements Pages {
     /** etcd serves every path under both prefixes. */
     private static final List<String> PREFIXES = List.of("/v3/", "/v3beta/");
@@ -44,7 +44,7 @@ public final class GatewayRoutes implements Pages {
         }
     }
 
-    /** Those of streams; a POST to one of them never comes to {@link #answer}. */
+    /** Returns the streaming methods by path. A POST to one of these paths bypasses {@link #answer}. */
     public Map<String, StreamGateway<?, ?>> streams() {
         return streamsByPath;
     }

@@ -18,7 +18,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Stream;
 
-/** {@code /health}, {@code /livez} and {@code /readyz}: bodies and codes are etcd's, since probes compare them. */
+/**
+ * Serves {@code /health}, {@code /livez} and {@code /readyz}. Bodies and status codes match etcd's, because probes
+ * compare them.
+ */
 final class HealthPages {
     /** The checks of {@code /readyz}, as in etcd. */
     static final List<String> READY =
@@ -26,7 +29,7 @@ final class HealthPages {
 
     private final NodeServices services;
 
-    /** Raised by any thread that answers, read by scrapes. */
+    /** Incremented by any thread that answers, read when metrics are scraped. */
     private final LongAdder failures = new LongAdder();
 
     HealthPages(NodeServices services) {
@@ -39,7 +42,10 @@ final class HealthPages {
                         failures::sum);
     }
 
-    /** 200 if this member can serve: no alarm, a leader, and a linearizable read (any read with ?serializable=true). */
+    /**
+     * Answers 200 if there is no alarm, a leader is known, and a linearizable read succeeds. With
+     * {@code ?serializable=true}, no leader is needed and a local read is enough.
+     */
     CompletableFuture<HttpAnswer> health(HttpRequestIn request, RpcCall call) {
         Set<String> excluded = Set.copyOf(request.query().getOrDefault("exclude", List.of()));
         boolean serializable =
@@ -88,7 +94,7 @@ final class HealthPages {
                 : HttpAnswer.text(HttpResponseStatus.SERVICE_UNAVAILABLE, health + "\n");
     }
 
-    /** Whether the process is worth keeping. The check that etcd lacks is only listed when it fails. */
+    /** Answers the liveness probe. Lockstep's own check, "progress", is listed only when it fails. */
     CompletableFuture<HttpAnswer> live(HttpRequestIn request, RpcCall call) {
         return probe(
                 request,
@@ -98,7 +104,7 @@ final class HealthPages {
                         : List.of("serializable_read", "progress"));
     }
 
-    /** Whether calls may be sent here. The check that etcd lacks is only listed when it fails. */
+    /** Answers the readiness probe. Lockstep's own check, "site", is listed only when it fails. */
     CompletableFuture<HttpAnswer> ready(HttpRequestIn request, RpcCall call) {
         return probe(
                 request,
@@ -108,7 +114,7 @@ final class HealthPages {
                         : Stream.concat(READY.stream(), Stream.of("site")).toList());
     }
 
-    /** One check of a probe by its own path, such as {@code /readyz/linearizable_read}. */
+    /** Answers the path of a single check, such as {@code /readyz/linearizable_read}. */
     CompletableFuture<HttpAnswer> single(String check, HttpRequestIn request, RpcCall call) {
         return probe(request, call, List.of(check));
     }
@@ -141,7 +147,7 @@ final class HealthPages {
                 : HttpAnswer.text(HttpResponseStatus.OK, (verbose ? detail : "") + "ok\n");
     }
 
-    /** Empty: passed; else why not. */
+    /** Runs one check. Returns the reason for its failure, or an empty string if it passed. */
     private CompletableFuture<String> check(String name, RpcCall call) {
         return switch (name) {
             case "data_corruption" ->
@@ -170,7 +176,7 @@ final class HealthPages {
         }
     }
 
-    /** Of this cluster: a standby serves whatever happens to its source. */
+    /** Checks a linearizable read of this cluster only, so that a standby stays healthy while its source is down. */
     private CompletableFuture<String> linearizableRead(RpcCall call) {
         return services.readGate()
                 .awaitCluster(call.deadlineNanos())

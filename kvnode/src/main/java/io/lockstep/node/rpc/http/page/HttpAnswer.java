@@ -8,9 +8,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What goes back; the length and the headers that every answer has are added on the way out.
+ * An HTTP response. The content length and the CORS headers are added when it is sent.
  *
- * @param pieces sends the body where it is too long for memory; null: it is there
+ * @param pieces sends a body that is too large for memory; null if {@code body} holds it
  */
 public record HttpAnswer(
         HttpResponseStatus status,
@@ -46,7 +46,7 @@ public record HttpAnswer(
         return text(HttpResponseStatus.NOT_FOUND, "404 page not found\n");
     }
 
-    /** @param allowed the one method that the path has */
+    /** Returns a 405 response for a path that allows only this method. */
     static HttpAnswer only(HttpMethod allowed) {
         return new HttpAnswer(
                 HttpResponseStatus.METHOD_NOT_ALLOWED,

@@ -6,7 +6,7 @@ import io.netty.handler.codec.http.HttpMethod;
 import java.util.List;
 import java.util.Map;
 
-/** A whole request, off netty's buffers. */
+/** A complete HTTP request, copied out of netty's buffers. */
 public record HttpRequestIn(HttpMethod method, RequestTarget target, HttpHeaders headers, ByteString body) {
     public String path() {
         return target.path();

@@ -17,8 +17,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes the log level of this member's process: {@code PUT} of {@code {"Level":"debug"}}, as etcd had it up to 3.4. Unlike there, it is for
- * those who may do everything.
+ * Changes the log level of this process on a {@code PUT} of {@code {"Level":"debug"}}, like etcd up to 3.4. Unlike in
+ * etcd, the caller must be root if auth is enabled.
  */
 final class LogLevelPage implements Pages {
     static final String PATH = "/config/local/log";
@@ -40,7 +40,7 @@ final class LogLevelPage implements Pages {
         }
         return CompletableFuture.completedFuture(request.headers())
                 .thenCompose(headers -> {
-                    call.comesWith(Credentials.NONE.withTokenOf(GatewayJson.metadata(headers)));
+                    call.setCredentials(Credentials.NONE.withTokenOf(GatewayJson.metadata(headers)));
                     return authorization.admitOperator(call, () -> CompletableFuture.completedFuture(set(request)));
                 })
                 .exceptionally(failure -> GatewayErrors.answer(GatewayJson.status(failure, PATH)));
@@ -65,7 +65,7 @@ final class LogLevelPage implements Pages {
         return GatewayErrors.answer(status.withDescription(why));
     }
 
-    /** Null: there is none. */
+    /** Returns the level that the body names; null if it names none or is malformed. */
     private static @Nullable String level(ByteString body) {
         if (body.size() > MAX_BODY_BYTES) {
             return null;
@@ -74,7 +74,7 @@ final class LogLevelPage implements Pages {
             for (Map.Entry<String, JsonElement> field : JsonParser.parseString(body.toStringUtf8())
                     .getAsJsonObject()
                     .entrySet()) {
-                // As Go reads names.
+                // Go's JSON parser ignores the case of field names.
                 if (field.getKey().equalsIgnoreCase("level")) {
                     return field.getValue().getAsString();
                 }

@@ -14,7 +14,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
-/** {@code /metrics}: what stands in the node's registry, as text. */
+/** Serves {@code /metrics}: the node's registry in a text format. */
 final class MetricsPage implements Pages {
     private final PrometheusRegistry registry;
     private final Executor pool;
@@ -27,7 +27,7 @@ final class MetricsPage implements Pages {
 
     @Override
     public CompletableFuture<HttpAnswer> answer(HttpRequestIn request, RpcCall call) {
-        // Sizes may touch the disk, so not on the event loop.
+        // Some metrics access the disk, so they are not scraped on the event loop.
         try {
             return CompletableFuture.supplyAsync(() -> scrape(request.headers().get("accept")), pool);
         } catch (RejectedExecutionException full) {
@@ -37,9 +37,8 @@ final class MetricsPage implements Pages {
     }
 
     private HttpAnswer scrape(@Nullable String accept) {
-        // Prometheus asks for protobuf too once native histograms are on. That format is not on board, and these
-        // metrics
-        // have none, so it gets the next one in its list.
+        // With native histograms enabled, Prometheus prefers protobuf. That format is not bundled, and no metric needs
+        // it, so Prometheus gets its next choice.
         ExpositionFormatWriter openMetrics = formats.getOpenMetricsTextFormatWriter();
         ExpositionFormatWriter writer =
                 openMetrics.accepts(accept) ? openMetrics : formats.getPrometheusTextFormatWriter();

@@ -3,7 +3,7 @@ package io.lockstep.node.rpc.http.page;
 import io.lockstep.node.rpc.RpcCall;
 import java.util.concurrent.CompletableFuture;
 
-/** What answers a path. Does not block. */
+/** Answers the HTTP requests for a path. Must not block. */
 @FunctionalInterface
 public interface Pages {
     CompletableFuture<HttpAnswer> answer(HttpRequestIn request, RpcCall call);

@@ -12,22 +12,22 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the first line of a request asks for, read as Go's HTTP server does it for etcd: a malformed part of the query is
- * dropped, a malformed path refuses the request.
+ * The path and query of a request, parsed as by Go's HTTP server in etcd: a malformed query parameter is dropped, and a
+ * malformed path rejects the request.
  *
- * @param path decoded
- * @param cleanUri null: the path is clean; else the URI that the client is sent to, without doubled slashes and dots
+ * @param path the decoded path
+ * @param cleanUri the URI to redirect to, without double slashes and dot segments; null if the path has none
  */
 public record RequestTarget(
         String path,
         Map<String, List<String>> query,
         @Nullable String cleanUri) {
-    /** Null: it can't be read. */
+    /** Parses the request's URI; returns null if it is malformed. */
     public static @Nullable RequestTarget of(HttpRequest request) {
         String uri = request.uri();
         int scheme = uri.indexOf("://");
         if (scheme > 0 && uri.charAt(0) != '/') {
-            // As sent to a proxy: the host is ours.
+            // An absolute URI, as it is sent to a proxy. Its host is ignored.
             int slash = uri.indexOf('/', scheme + "://".length());
             uri = slash < 0 ? "/" : uri.substring(slash);
         }

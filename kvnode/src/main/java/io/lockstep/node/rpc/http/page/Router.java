@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
-/** All that HTTP/1 is answered with, by path. */
+/** Routes each HTTP request to the page for its path. */
 public final class Router implements Pages {
     private final GatewayRoutes gateway;
     private final Map<String, Pages> pages;
@@ -40,7 +40,10 @@ public final class Router implements Pages {
         pages.put("/metrics", new MetricsPage(services.metrics(), pool));
     }
 
-    /** Exactly etcd's two fields, three numbers each: there are clients that hand all of them on as arguments. */
+    /**
+     * Returns the body of {@code /version}. It has exactly etcd's two fields, because some clients pass all fields on
+     * as arguments.
+     */
     private static String version() {
         JsonObject version = new JsonObject();
         version.addProperty("etcdserver", ApiLevel.SERVER_VERSION);
@@ -51,7 +54,7 @@ public final class Router implements Pages {
     @Override
     public CompletableFuture<HttpAnswer> answer(HttpRequestIn request, RpcCall call) {
         if (request.method().equals(HttpMethod.OPTIONS)) {
-            // A browser asks before it posts across origins; the headers that let it are on every answer.
+            // This is a browser's CORS preflight request. Every answer has the headers that it asks for.
             return CompletableFuture.completedFuture(HttpAnswer.empty(HttpResponseStatus.OK));
         }
         String cleanUri = request.target().cleanUri();

@@ -13,7 +13,10 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** {@code /site/leader} and {@code /site/standby}: 200 only at a site in that role, for load balancers. */
+/**
+ * Serves {@code /site/leader} and {@code /site/standby} for load balancers. Each answers 200 only at a site in that
+ * role.
+ */
 final class SitePages {
     private final NodeServices services;
 
@@ -35,7 +38,10 @@ final class SitePages {
                 : "";
     }
 
-    /** Such a standby needs an operator, but stays ready: it may have the last good copy. */
+    /**
+     * Whether this standby rejects its source's changes. It then needs an operator, but stays ready, because it may
+     * have the last good copy.
+     */
     static CompletableFuture<Boolean> refusesSource(NodeServices services) {
         return services.status().site().getRole() == Role.FOLLOWS
                 ? services.sites().linkOfLeader().thenApply(SourceLink::getRefusesSource)
@@ -55,7 +61,7 @@ final class SitePages {
         return inRole(Role.LEADS, () -> services.readGate().await(call.deadlineNanos()));
     }
 
-    /** A standby serves stale reads whatever happens to its source. */
+    /** Asks only this cluster, because a standby serves stale reads even while its source is down. */
     CompletableFuture<HttpAnswer> standby(HttpRequestIn request, RpcCall call) {
         return inRole(Role.FOLLOWS, () -> services.readGate().awaitCluster(call.deadlineNanos()));
     }

@@ -18,7 +18,7 @@ import io.lockstep.node.rpc.intake.OpenStreams;
 import io.netty.handler.codec.http.HttpHeaders;
 import org.jspecify.annotations.Nullable;
 
-/** One streaming method as JSON: objects one behind the other in the body, a line for each answer. */
+/** Serves one streaming method as JSON. The body holds consecutive request objects, and each answer is one line. */
 public final class StreamGateway<Q extends Message, R extends Message> {
     private final StreamRpc<Q, R> rpc;
     private final Message requestPrototype;
@@ -36,12 +36,14 @@ public final class StreamGateway<Q extends Message, R extends Message> {
         this.openStreams = intake.openStreams();
     }
 
-    /** A stream that has been opened: the client's signals go to the listener. */
+    /** An open stream, with the listener that handles its events. */
     public record Open<Q>(StreamCall<?> call, StreamListener<Q> listener) {}
 
     /**
-     * @param outlet takes the answers, and the refusal if it comes to that
-     * @return null: refused
+     * Opens a stream.
+     *
+     * @param outlet receives the answers, or the error if the stream is rejected
+     * @return null if the stream is rejected
      */
     public @Nullable Open<Q> open(StreamCall.Outlet<R> outlet, HttpHeaders headers) {
         metrics.begun();
@@ -85,7 +87,7 @@ public final class StreamGateway<Q extends Message, R extends Message> {
         return GatewayJson.parse(json, requestPrototype, intake.limits().maxMessageBytes());
     }
 
-    /** Of answers, for the client of one more stream. */
+    /** Returns how many bytes of answers a new stream may queue. */
     public int maxWaitingBytes() {
         return openStreams.bytesForAnother();
     }
