@@ -22,7 +22,10 @@ sealed interface Retention {
         if (setting instanceof CompactionRule.KeepRevisions keep) {
             return Optional.of(new KeepRevisions(keep.count()));
         }
-        return Optional.empty();
+        if (setting instanceof CompactionRule.Off) {
+            return Optional.empty();
+        }
+        throw new IllegalArgumentException("no retention is implemented for " + setting);
     }
 
     /**

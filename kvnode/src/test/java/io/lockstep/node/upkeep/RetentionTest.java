@@ -2,6 +2,7 @@ package io.lockstep.node.upkeep;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lockstep.node.config.CompactionRule;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,11 +10,11 @@ import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** A revision is made every second; the time is looked at every 20 s. */
+/** Simulates a store that gets one revision a second, and asks the rule every 20 s. */
 class RetentionTest {
     private static final int STEP_SECONDS = 20;
 
-    /** "minute:revision" of each compaction. */
+    /** Returns each compaction as "minute:revision". */
     private static List<String> run(Retention rule, Duration time, int leadsFromMinute) {
         List<String> compactions = new ArrayList<>();
         for (int second = 0; second <= time.toSeconds(); second += STEP_SECONDS) {
@@ -25,6 +26,21 @@ class RetentionTest {
             }
         }
         return compactions;
+    }
+
+    /** Java 17 can't check that {@link Retention#of} covers the sealed type, so a new rule must fail here. */
+    @Test
+    void of_everyKindOfRule_compactsUnlessItIsOff() {
+        CompactionRule off = new CompactionRule.Off();
+        CompactionRule periodic = new CompactionRule.Periodic(Duration.ofHours(1));
+        CompactionRule revisions = new CompactionRule.KeepRevisions(10);
+
+        assertThat(CompactionRule.class.getPermittedSubclasses())
+                .as("the rules that Retention.of and this test know")
+                .containsExactlyInAnyOrder(off.getClass(), periodic.getClass(), revisions.getClass());
+        assertThat(Retention.of(off)).isEmpty();
+        assertThat(Retention.of(periodic)).containsInstanceOf(Retention.Periodic.class);
+        assertThat(Retention.of(revisions)).containsInstanceOf(Retention.KeepRevisions.class);
     }
 
     @Test
