@@ -13,9 +13,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Everything of an API that a peer on the wire can notice, one line each, so that two APIs compare as two maps and a
- * difference reads as itself: {@code field etcdserverpb.RangeRequest.limit} is {@code 3 int64}. Options, file names and
- * comments are not part of it.
+ * Flattens an API into a map of everything that is visible on the wire, so that differences are easy to read. For
+ * example, {@code field etcdserverpb.RangeRequest.limit} maps to {@code 3 int64}. Options, file names and comments are
+ * left out.
  */
 final class ApiShape {
     private final SortedMap<String, String> lines = new TreeMap<>();
@@ -28,7 +28,7 @@ final class ApiShape {
         return shape.lines;
     }
 
-    /** The lines of theirs that ours lacks or has otherwise. */
+    /** Returns the lines of their API that are missing or different in ours. */
     static List<String> notIn(SortedMap<String, String> ours, SortedMap<String, String> theirs) {
         return theirs.entrySet().stream()
                 .filter(line -> !line.getValue().equals(ours.get(line.getKey())))

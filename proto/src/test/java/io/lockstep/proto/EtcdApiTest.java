@@ -20,15 +20,15 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Our API is etcd's and the few fields of ours: a client or a server of etcd can't tell the difference. */
+/** Checks that our API is etcd's plus a few fields, so that etcd's clients and servers can't tell the difference. */
 class EtcdApiTest {
     /**
-     * The patch releases of 3.5 carry one and the same API (3.5.16 and 3.5.30 were compared), so only what 3.6 and 3.7
-     * added is excused. A server of another minor version is no measure.
+     * All patch releases of 3.5 have the same API (3.5.16 and 3.5.30 were compared), so only the additions of 3.6 and
+     * 3.7 may differ. A server of another minor version is not used for the comparison.
      */
     private static final String API_LEVEL = "3.5.";
 
-    /** What etcd 3.6 and 3.7 added, by their sources. */
+    /** The additions of etcd 3.6 and 3.7, taken from their sources. */
     private static final List<String> SINCE_3_5 = List.of(
             "method etcdserverpb.KV.RangeStream = etcdserverpb.RangeRequest -> stream etcdserverpb.RangeStreamResponse",
             "message etcdserverpb.RangeStreamResponse = ",
@@ -42,7 +42,7 @@ class EtcdApiTest {
             "field etcdserverpb.HashKVResponse.hash_revision = 4 int64",
             "field etcdserverpb.SnapshotResponse.version = 4 string");
 
-    /** What jetcd has and no etcd 3.5 serves: there, progress is asked for on the watch stream. */
+    /** A method that jetcd defines but etcd 3.5 does not serve. etcd takes progress requests on the watch stream. */
     private static final List<String> JETCD_ALONE = List.of(
             "method etcdserverpb.Watch.Progress = etcdserverpb.WatchProgressRequest -> etcdserverpb.WatchResponse");
 
@@ -71,7 +71,7 @@ class EtcdApiTest {
                 .containsExactlyInAnyOrderElementsOf(SINCE_3_5);
     }
 
-    /** jetcd follows etcd late: it need not have everything that we have. */
+    /** jetcd lags behind etcd, so it may lack parts of our API. */
     @Test
     void etcdPart_besideJetcd_hasAllThatJetcdHas() {
         SortedMap<String, String> theirs = ApiShape.of(Stream.of(
@@ -87,7 +87,7 @@ class EtcdApiTest {
         assertThat(ApiShape.notIn(LockstepApi.etcdPart(), theirs)).containsExactlyElementsOf(JETCD_ALONE);
     }
 
-    /** Released clients know these numbers: one may be added here, none may change. */
+    /** Released clients depend on these numbers. Fields may be added to the list, but none may change. */
     @Test
     void ownPart_isExactlyTheDial() {
         assertThat(LockstepApi.ownPart())

@@ -18,9 +18,9 @@ import java.util.regex.Pattern;
 import java.util.zip.DataFormatException;
 import java.util.zip.Inflater;
 
-/** A real etcd server: named by the environment's ETCD_BIN, or found on the PATH. */
+/** A real etcd server, named by the environment variable ETCD_BIN or found on the PATH. */
 record EtcdBinary(Path path, String version) {
-    /** What the API consists of; the binary carries its inner formats too. */
+    /** The files of the public API. The binary also contains descriptors of etcd's internal formats. */
     private static final Set<String> API_FILES =
             Set.of("rpc.proto", "kv.proto", "auth.proto", "v3lock.proto", "v3election.proto");
 
@@ -29,7 +29,7 @@ record EtcdBinary(Path path, String version) {
     private static final int GZIP_HEADER_BYTES = 10;
     private static final int MAX_DESCRIPTOR_BYTES = 1 << 20;
 
-    /** Empty: there is none. An ETCD_BIN that can't be run is an error: whoever set it meant it. */
+    /** Returns the binary, if there is one. It fails if ETCD_BIN is set but can't be run. */
     static Optional<EtcdBinary> find() throws IOException, InterruptedException {
         String named = System.getenv("ETCD_BIN");
         if (named != null && !named.isEmpty()) {
@@ -63,7 +63,7 @@ record EtcdBinary(Path path, String version) {
         }
     }
 
-    /** The API's descriptors as Go's protobuf embeds them: serialised, each in a gzip stream of its own. */
+    /** Extracts the API's descriptors from the binary. Go's protobuf embeds each one as a separate gzip stream. */
     List<FileDescriptorProto> apiFiles() throws IOException {
         byte[] binary = Files.readAllBytes(path);
         List<FileDescriptorProto> files = new ArrayList<>();
@@ -77,7 +77,7 @@ record EtcdBinary(Path path, String version) {
         return files;
     }
 
-    /** Empty: these bytes only look like a gzip header, or the stream holds something else. */
+    /** Returns the descriptor at this offset, or empty if the bytes are no gzip stream or hold something else. */
     private static Optional<FileDescriptorProto> descriptorAt(byte[] binary, int at) {
         Inflater inflater = new Inflater(true);
         try {

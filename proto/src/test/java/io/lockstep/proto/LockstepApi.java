@@ -19,8 +19,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Our API in two parts: etcd's, and what we added. Ours is a field numbered {@link #FIRST_OWN_NUMBER} or more, and a
- * top-level enum that nothing but such fields uses.
+ * Splits our API into etcd's part and our additions. The additions are the fields numbered from
+ * {@link #FIRST_OWN_NUMBER}, and the top-level enums that only such fields use.
  */
 final class LockstepApi {
     static final int FIRST_OWN_NUMBER = 1001;

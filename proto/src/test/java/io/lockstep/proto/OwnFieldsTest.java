@@ -16,7 +16,7 @@ import io.lockstep.api.StatusResponse;
 import io.lockstep.api.TxnRequest;
 import org.junit.jupiter.api.Test;
 
-/** etcd's clients and servers, here those of jetcd, skip our fields, keep them, and never set them. */
+/** Checks with jetcd's classes that etcd's clients and servers skip and preserve our fields, and never set them. */
 class OwnFieldsTest {
     private static final ByteString KEY = ByteString.copyFromUtf8("key");
     private static final ByteString VALUE = ByteString.copyFromUtf8("value");

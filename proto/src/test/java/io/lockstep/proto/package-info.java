@@ -1,4 +1,4 @@
-/** Holds the API against what the etcd world ships: one thread, no state, used by nobody. */
+/** Compares the API with the definitions that etcd and jetcd ship. */
 @NullMarked
 package io.lockstep.proto;
 

@@ -16,7 +16,7 @@ class KeyIntervalsTest {
         return intervals(grants).cover(bytes(key), bytes(end));
     }
 
-    /** Of grants "key" or "key..end", separated by blanks. */
+    /** Parses grants of the form "key" or "key..end", separated by spaces. */
     private static KeyIntervals intervals(String grants) {
         KeyIntervals.Builder builder = new KeyIntervals.Builder();
         for (String grant : grants.split(" ")) {
@@ -54,7 +54,7 @@ class KeyIntervalsTest {
         assertThat(covers("b..\0", "a", "\0")).isFalse();
     }
 
-    /** A lease may have 100,000 keys, and is judged at each put that names it. */
+    /** A lease may have 100,000 keys, and they are checked for each put that names the lease. */
     @Test
     void keysOfALease_areLookedAtOncePerInterval() {
         TreeSet<ByteString> keys = new TreeSet<>(ByteString.unsignedLexicographicalComparator());

@@ -5,11 +5,13 @@ import io.lockstep.api.auth.User;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
-/** Permissions with users and no roles, for tests of who somebody is. */
+/** Builds permissions with users and no roles, for tests of authentication. */
 public final class KnownUsers {
     private KnownUsers() {}
 
-    /** @param namesAndPasswords two by two; the passwords as they are stored */
+    /**
+     * @param namesAndPasswords pairs of a name and its password as stored
+     */
     public static Permissions at(long revision, String... namesAndPasswords) {
         NavigableMap<ByteString, User> users = new TreeMap<>(Names.ORDER);
         for (int i = 0; i < namesAndPasswords.length; i += 2) {

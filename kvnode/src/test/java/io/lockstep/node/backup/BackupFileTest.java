@@ -120,7 +120,7 @@ class BackupFileTest {
         }
     }
 
-    /** Not only the digest finds damage: each part has a checksum of its own. */
+    /** Each part of a backup has its own checksum, so damage is found even without the digest. */
     @Test
     void check_contentChangedAndDigestNotLookedAt_isRefusedAllTheSame() throws IOException {
         byte[] damaged = whole.clone();

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 
-/** Any file is unpacked as a backup, and only into its directory, or refused with a {@link BackupException}. */
+/** Any input is either unpacked, without writing outside its directory, or refused with a {@link BackupException}. */
 public final class BackupFuzzTest {
     private static final int MANIFEST_AT = Layout.MAGIC.length + 2 * Integer.BYTES;
 
@@ -50,7 +50,7 @@ public final class BackupFuzzTest {
         }
     }
 
-    /** Otherwise no changed manifest would be parsed. */
+    /** Corrects the manifest's checksum, so that mutated manifests reach the parser. */
     private static byte[] withRightChecksum(byte[] input) {
         ByteBuffer file = ByteBuffer.wrap(input.clone());
         int length = input.length < MANIFEST_AT ? -1 : file.getInt(MANIFEST_AT - Integer.BYTES);

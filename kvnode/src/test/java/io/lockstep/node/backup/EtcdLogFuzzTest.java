@@ -11,9 +11,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Any input is read as a file of etcd's log, and as a request in it, since few inputs have the right checksums. */
+/** Reads each input both as a file of etcd's log and as a single request, since few inputs have valid checksums. */
 public final class EtcdLogFuzzTest {
-    /** A log, and then its requests. */
+    /** Returns a log, followed by each of its requests. */
     public static List<byte[]> samples() throws IOException {
         try (FuzzFolder folder = new FuzzFolder()) {
             byte[] log = Files.readAllBytes(
@@ -36,7 +36,7 @@ public final class EtcdLogFuzzTest {
                 assertThat(command.getUserChangePassword().getPassword()).isEmpty();
             });
         } catch (IllegalArgumentException | InvalidProtocolBufferException refused) {
-            // EtcdStore reports both.
+            // EtcdStore turns both exceptions into a message for the operator.
         }
     }
 

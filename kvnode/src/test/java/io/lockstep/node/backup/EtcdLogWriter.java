@@ -23,7 +23,7 @@ public final class EtcdLogWriter {
         record(4, ByteString.EMPTY);
     }
 
-    /** A message with these fields, from number 1 on. Each is a number, or bytes. */
+    /** Builds a message with these fields, numbered from 1. Each is a number or a byte string. */
     public static ByteString message(Object... fields) {
         UnknownFieldSet.Builder message = UnknownFieldSet.newBuilder();
         for (int i = 0; i < fields.length; i++) {

@@ -7,7 +7,7 @@ import java.util.Objects;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 
-/** What real etcds have stored and answered; {@code compat.EtcdRecording} makes and describes these samples. */
+/** Data and responses that were recorded from real etcd servers by {@code compat.EtcdRecording}. */
 public final class EtcdSamples {
     public static final String DATABASE = "killed/member/snap/db";
     public static final String LOG = "killed/member/wal/0000000000000000-0000000000000000.wal";

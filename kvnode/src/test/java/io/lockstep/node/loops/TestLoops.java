@@ -1,8 +1,8 @@
 package io.lockstep.node.loops;
 
-/** For tests of parts that serve no clients themselves. */
+/** Event loops for tests of components that serve no clients themselves. */
 public final class TestLoops {
-    /** Of all tests, and never closed. */
+    /** The loops that all tests share. They are never closed. */
     public static final EventLoops CLIENTS = new EventLoops(1, "test-clients");
 
     private TestLoops() {}

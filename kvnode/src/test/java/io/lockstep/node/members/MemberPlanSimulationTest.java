@@ -204,7 +204,9 @@ class MemberPlanSimulationTest {
                 new MemberPlan.Sight(leader, running::contains, caughtUp::contains));
     }
 
-    /** @param lost the leader is lost in the middle of what takes two changes */
+    /**
+     * @param lost whether the leader is lost between the two changes of a promotion
+     */
     private void step(boolean lost) {
         MemberStep step = next();
         if (step instanceof MemberStep.Report report) {

@@ -49,7 +49,7 @@ class ReplacementTest {
                 id, (key, member) -> change.apply(member.toBuilder()).build());
     }
 
-    /** Asks as the node does, which stores the lost member. Time passes between two requests. */
+    /** Sends a request as the node would, and stores the lost member from the reply. Time passes between requests. */
     private Optional<Replacement.Step> ask() {
         Replacement.Sight sight =
                 new Replacement.Sight(List.copyOf(members.values()), gone, id -> !down.contains(id), 2);
@@ -61,7 +61,7 @@ class ReplacementTest {
         return step;
     }
 
-    /** The first command that a few requests cause. */
+    /** Sends a few requests, and returns the first command that they cause. */
     private Optional<Command> command() {
         return Stream.generate(this::ask)
                 .limit(5)

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Which rows are left on disk: no answer shows it, so it is looked at directly. */
+/** Checks which rows remain on disk. No response reveals that, so the test reads the column families directly. */
 class CompactorTest {
     @TempDir
     Path temp;

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class KeyCountsTest {
-    /** So small that a few keys are cut into many. */
+    /** A tiny piece size, so that a few keys already need many pieces. */
     private static final int PIECE_KEYS = 8;
 
     private static final StoredKeyValue ANYTHING =

@@ -12,9 +12,9 @@ import net.jqwik.api.Provide;
 import net.jqwik.api.Tuple;
 import net.jqwik.api.constraints.LongRange;
 
-/** Rows must lie in the order of user keys, unsigned, and within a key by revision; no key may reach into another's. */
+/** Rows must sort by unsigned user key and then by revision, and the rows of two keys must never interleave. */
 class KeyEncodingTest {
-    /** Mostly of the bytes that escapes and signs go wrong with. */
+    /** Generates keys that consist mostly of the bytes that break escaping and signed comparisons. */
     @Provide
     Arbitrary<byte[]> keys() {
         Arbitrary<Byte> awkward = Arbitraries.of((byte) 0, (byte) 1, (byte) 2, (byte) 0xff, (byte) 0x80, (byte) 0x7f);

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What an old version costs. That it is the right one is the matter of {@code StateAgainstModelTest}. */
+/** Checks the cost of reading an old version. {@code StateAgainstModelTest} checks that it is the right version. */
 class KeyHistoryTest {
     private static final Runnable ALLOWED = () -> {};
 

@@ -40,7 +40,7 @@ class LongAnswerTest {
     private Revisions revisions;
     private RangeExecutor ranges;
 
-    /** 300 keys, of which some were changed often, some late, and some are gone. */
+    /** Writes 300 keys. Some change often, some change late, and some are deleted. */
     @BeforeEach
     void fill() {
         opened = OpenDatabase.in(temp);

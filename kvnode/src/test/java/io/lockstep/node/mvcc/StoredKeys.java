@@ -12,7 +12,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 
-/** A state with the keys k0000, k0001, … on disk, for tests of what reads it. Each value is filled with the last digit of its key. */
+/** A stored state with the keys k0000, k0001, …, for tests of readers. Each value repeats the last digit of its key. */
 public final class StoredKeys implements AutoCloseable {
     private final OpenDatabase opened;
     private final MvccWriter writer;
@@ -31,7 +31,7 @@ public final class StoredKeys implements AutoCloseable {
         batch.write();
     }
 
-    /** Whoever asks for it holds it. */
+    /** Returns a new view, which the caller must close. */
     public ReadView view() {
         return new DatabaseView(
                 opened.database().snapshot(),

@@ -6,7 +6,7 @@ import io.lockstep.node.storage.Database;
 import io.lockstep.node.storage.OpenDatabase;
 import java.nio.file.Path;
 
-/** A new store that a test writes by hand: the first change is revision 2. */
+/** A new store that a test writes to directly. Its first change is revision 2. */
 final class WrittenStore implements AutoCloseable {
     final Database database;
     final ApplyBatch batch;

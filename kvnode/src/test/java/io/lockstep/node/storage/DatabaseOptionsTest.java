@@ -30,7 +30,9 @@ final class DatabaseOptionsTest {
         }
     }
 
-    /** A table whose rows a snapshot still told apart by age is in the last level when that snapshot goes. */
+    /**
+     * RocksDB would rewrite a table of the last level once the last snapshot that needs its sequence numbers closes.
+     */
     @Test
     void historyThatIsMerged_isNotWrittenAgain() throws IOException {
         try (OpenDatabase opened = OpenDatabase.in(temp)) {
@@ -45,7 +47,7 @@ final class DatabaseOptionsTest {
                 put(database, Family.CURRENT, 1);
             }
             database.flush();
-            // Merges run one at a time: one of history would have come first.
+            // Merges run one at a time, so a pending merge of history finishes before this one.
             database.merge(Family.CURRENT);
             assertThat(history).hasSize(1);
             assertThat(tables()).containsAll(history);

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 final class DeletedStretchesTest {
     private static final int KEYS = 10_000;
-    /** Deletions side by side that are noticed for sure. */
+    /** Enough adjacent deletions to be certain that they become a stretch. */
     private static final int MANY = 2_000;
 
     @TempDir
@@ -80,7 +80,7 @@ final class DeletedStretchesTest {
 
     private record Moment(Snapshot snapshot, TreeSet<String> model) {}
 
-    /** Stretches are deleted and filled again, here and there; old snapshots are walked over beside the newest state. */
+    /** Deletes and refills random ranges, and scans old snapshots as well as the newest state. */
     @Test
     void walk_ofAnySnapshot_afterAnyHistory_hasAllKeys_andNoOthers() {
         SplittableRandom random = new SplittableRandom(1);
@@ -145,7 +145,7 @@ final class DeletedStretchesTest {
         assertThat(next(0)).isNull();
     }
 
-    /** A queue that is empty again and again, and never ends. */
+    /** Simulates an endless queue that runs empty again and again. */
     @Test
     void queue_thatIsMostlyEmpty_staysOneStretch() {
         for (int number = 0; number < MANY * 4; number++) {
@@ -170,7 +170,7 @@ final class DeletedStretchesTest {
         return count;
     }
 
-    /** Each piece that is left costs every walk an iterator. */
+    /** Each remaining stretch costs every scan another iterator. */
     @Test
     void stretch_thatIsFilledAgain_leavesFewPieces() {
         put(0, KEYS);

@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Walks on the event loops, which must not hold up the other calls there. */
+/** Tests the scans that run on event loops, where they must not delay other calls. */
 final class HurriedWalkTest {
     private static final int KEYS = 10_000;
 
@@ -40,7 +40,7 @@ final class HurriedWalkTest {
         return count;
     }
 
-    /** Nobody told of these deletions, as after a start. */
+    /** The deletions are not recorded as a stretch, as after a restart. */
     @Test
     void walk_behindManyUnknownDeletions_givesUp() {
         try (OpenDatabase opened = OpenDatabase.in(temp)) {
@@ -70,7 +70,7 @@ final class HurriedWalkTest {
                 Snapshot snapshot = opened.database().snapshot()) {
             assertThatThrownBy(() -> walk(snapshot.hurried(), 0, 10)).isInstanceOf(WalkTooLongException.class);
             assertThat(walk(snapshot, 0, 10)).isEqualTo(10);
-            // It has a millisecond, in which a busy machine may do something else.
+            // Retry, because a busy machine may use up the scan's one millisecond on other work.
             await().ignoreException(WalkTooLongException.class).until(() -> walk(snapshot.hurried(), 0, 10) == 10);
         }
     }

@@ -14,9 +14,12 @@ import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
-/** Of any file, the part that {@link WalScan} calls whole is whole by itself: the log is cut there after a power cut. */
+/**
+ * For any file, the prefix that {@link WalScan} reports as intact must scan as intact by itself, because the log is
+ * truncated there after a power cut.
+ */
 public final class LogTailFuzzTest {
-    /** Small writes, and one that crosses the border of a block. */
+    /** Returns logs with small writes, and with a write that crosses a block boundary. */
     public static List<byte[]> samples() throws IOException, RocksDBException {
         Database.loadLibrary();
         return List.of(logOf(1, 20, 300), logOf(10, 33_000, 10));

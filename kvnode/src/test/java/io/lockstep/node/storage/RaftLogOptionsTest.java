@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.DBOptions;
 
-/** What keeps the writing of a table from holding up the puts of a whole cluster. */
+/** Tests the options that keep a flush of the Raft log from delaying the writes of the whole cluster. */
 final class RaftLogOptionsTest {
     @Test
     void table_goesToDiskBitByBit() {

@@ -75,7 +75,7 @@ final class RecentRowsTest {
         for (int key = 0; key < 100; key++) {
             write(bytes(key), large);
         }
-        // From the last one on: what is read takes the room of others, too.
+        // Read backwards, because a cache miss evicts other rows too.
         for (int key = 99; key >= 0; key--) {
             get(bytes(key), rows.writes(), null);
         }
@@ -91,7 +91,7 @@ final class RecentRowsTest {
         assertThat(places).isGreaterThan(9_000);
     }
 
-    /** Once this was a call for each row that had to go, one within the other, and ended the thread that applies entries. */
+    /** Eviction must not recurse for each row, or it would overflow the stack of the apply thread. */
     @Test
     void put_oneLargeRow_makesManySmallOnesGo_onAnyStack() throws InterruptedException {
         int small = 200_000;
@@ -127,7 +127,9 @@ final class RecentRowsTest {
         });
     }
 
-    /** Few keys, of which several share a place; the value of a key is the number of the last write that changed it. */
+    /**
+     * Uses a few keys, several of which share a slot. A key's value is the number of the last write that changed it.
+     */
     @Test
     void get_besideAWriter_isAlwaysWhatTheSnapshotHas() throws Exception {
         List<byte[]> keys = keysOfOnePlace(4);

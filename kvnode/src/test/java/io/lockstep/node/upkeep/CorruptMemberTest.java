@@ -40,7 +40,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** One member's disk holds another value than was written. */
+/** Tests a cluster in which one member's disk holds a different value than was written. */
 @Tag("cluster")
 class CorruptMemberTest {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
@@ -114,7 +114,7 @@ class CorruptMemberTest {
     @Test
     void member_withAnotherState_isFoundWhenItStartsAndServesNoKeys() throws Exception {
         int victim = (cluster.awaitLeader() + 1) % 3;
-        put(cluster.channel(victim), "right"); // answered there, so applied there
+        put(cluster.channel(victim), "right"); // the member answered, so it has applied the write
         long member = cluster.node(victim).memberId();
         cluster.stop(victim);
         corrupt(victim);
@@ -136,7 +136,7 @@ class CorruptMemberTest {
         assertThatThrownBy(() -> get(cluster.channel(victim), false)).hasMessage(CORRUPT);
         assertThatThrownBy(() -> put(cluster.channel(other), "more")).hasMessage(CORRUPT);
 
-        // Those who watch there would take what is wrong for what is right.
+        // Watches on that member must end, or their clients would trust wrong data.
         await().atMost(PATIENCE).until(() -> begunBefore.status != null);
         Watch begunAfter = new Watch(cluster.channel(victim));
         await().atMost(PATIENCE).until(() -> begunAfter.status != null);

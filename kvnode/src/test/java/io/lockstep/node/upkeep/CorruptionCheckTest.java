@@ -16,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** Member 1 of three; the others answer as they are told. */
+/** The test acts as member 1 of three, and scripts the answers of the other two. */
 class CorruptionCheckTest implements CorruptionCheck.Cluster {
     private static final int HASH = 7;
 
@@ -34,7 +34,7 @@ class CorruptionCheckTest implements CorruptionCheck.Cluster {
         return new CorruptionCheck(this, interval, Runnable::run);
     }
 
-    /** So long after the start, by the node's clock. */
+    /** Returns the node's clock at this many seconds after the start. */
     private long after(int seconds) {
         return startNanos + TimeUnit.SECONDS.toNanos(seconds);
     }

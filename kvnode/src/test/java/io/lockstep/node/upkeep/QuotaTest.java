@@ -25,7 +25,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A full state and a full disk, on real nodes. */
+/** Tests an exhausted quota and a full disk on real nodes. */
 @Tag("cluster")
 class QuotaTest {
     private static final String NO_SPACE = "RESOURCE_EXHAUSTED: etcdserver: mvcc: database space exceeded";
@@ -52,7 +52,7 @@ class QuotaTest {
 
     private static void put(Channel channel, String key, int bytes) {
         byte[] value = new byte[bytes];
-        RANDOM.nextBytes(value); // what compresses well takes no room
+        RANDOM.nextBytes(value); // random, because a compressible value would take no space
         kv(channel)
                 .put(PutRequest.newBuilder()
                         .setKey(ByteString.copyFromUtf8(key))
@@ -80,7 +80,7 @@ class QuotaTest {
             int written = fill(cluster.channel(0));
             assertThat(written).isGreaterThan(10);
 
-            // Every member watches its own state, so any of them may have been the first.
+            // Every member measures its own state, so any of them may have raised the first alarm.
             AlarmResponse raised = alarm(cluster.channel(1), AlarmRequest.AlarmAction.GET, 0, AlarmType.NONE);
             assertThat(raised.getAlarmsList())
                     .isNotEmpty()
@@ -104,7 +104,7 @@ class QuotaTest {
                     .setPhysical(true)
                     .build());
 
-            // Each member may have raised its own alarm by now, and may still be taking off what was compacted.
+            // Each member may have raised its own alarm by now, and may still be deleting compacted history.
             await().atMost(PATIENCE).ignoreExceptions().untilAsserted(() -> {
                 for (int node = 0; node < 3; node++) {
                     maintenance(cluster.channel(node)).defragment(DefragmentRequest.getDefaultInstance());

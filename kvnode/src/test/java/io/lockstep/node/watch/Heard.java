@@ -7,7 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** A client that notes all it hears, and takes as many answers as it is allowed to. */
+/** A client that records all responses, and accepts only as many as the test allows. */
 final class Heard implements WatchOutlet {
     record Answer(WatchResponse response, long revision) {}
 

@@ -11,7 +11,7 @@ import io.lockstep.node.mvcc.KeyChange;
 import java.util.ArrayList;
 import java.util.List;
 
-/** All that ever happened in a store in memory, and how much of it is compacted. */
+/** The complete history of a store, in memory, with its compact revision. */
 final class History implements ChangeHistory {
     final List<KeyChange> changes = new ArrayList<>();
     long revision = 1;

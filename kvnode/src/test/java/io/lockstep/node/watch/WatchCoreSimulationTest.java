@@ -22,15 +22,16 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Random histories, watchers, slow clients, lost batches, snapshots and compactions, in every order: each watcher hears what
- * it must, once, in order, whole revisions (invariant I7); progress never overtakes; only a compaction ends a watcher.
+ * Simulates random histories, watchers, slow clients, lost batches, snapshots and compactions. Each watcher must get
+ * its events once, in order and in whole revisions (invariant I7). A progress notification never overtakes an event,
+ * and only a compaction cancels a watcher.
  */
 class WatchCoreSimulationTest {
     private static final List<String> KEYS = List.of("a", "b", "c", "ca", "cb", "d", "e");
     private static final int STEPS = 600;
     private static final WatchLimits LIMITS = new WatchLimits(
             1 << 20, new ChangeChunk.Limit(3, 1 << 20, 1 << 20), 4, 1 << 20, 60, 120, Duration.ofSeconds(10));
-    /** Only the threads' side of it, which nothing here uses. */
+    /** The streams need a hub, but the simulation never uses its threads. */
     private static final WatchHub HUB = new WatchHub(LIMITS, () -> {
         throw new IllegalStateException("not asked here");
     });
@@ -230,7 +231,7 @@ class WatchCoreSimulationTest {
         checkAnswers(client, watcher);
     }
 
-    /** What it heard is what it had to hear up to the revision; of one that ended, the beginning of that. */
+    /** Checks that the watcher got exactly its events up to the revision, or a prefix of them if it has ended. */
     private void checkUpTo(Client client, Expected watcher, long revision) {
         List<String> heard = client.heard.of(watcher.id());
         List<String> expected = history.changes.stream()

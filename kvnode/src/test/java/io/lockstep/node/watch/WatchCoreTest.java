@@ -17,7 +17,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 
-/** The rules of etcd's watch one by one. */
+/** Tests the rules of etcd's watches one by one. */
 class WatchCoreTest {
     private static final WatchLimits LIMITS = new WatchLimits(
             1 << 20, new ChangeChunk.Limit(100, 1 << 20, 1 << 20), 100, 1 << 20, 1000, 2000, Duration.ofSeconds(10));
@@ -143,7 +143,7 @@ class WatchCoreTest {
         assertThat(heard.of(0)).containsExactly("2+a");
     }
 
-    /** It would go back from there otherwise, as the other watcher is not that far. */
+    /** An earlier notification would take this watcher back to the revision of the other one. */
     @Test
     void progress_whileHistoryWasAheadOfTheBatches_waitsForThem() {
         core.create(stream, watch("b").build());
@@ -203,7 +203,7 @@ class WatchCoreTest {
         assertThat(heard.of(1)).containsExactly("3+a", "4+a");
     }
 
-    /** etcd #17529: what a slow client has not taken is read from disk later, never dropped. */
+    /** etcd #17529: events that a slow client has not accepted are read from disk later, never dropped. */
     @Test
     void slowClient_fallsBackToHistoryAndMissesNothing() {
         core.create(stream, watch("a").build());
@@ -224,7 +224,7 @@ class WatchCoreTest {
         assertThat(core.unsynced()).isZero();
     }
 
-    /** Otherwise a watcher would read for ever behind a store that is never quiet. */
+    /** Without the buffer of recent changes, a watcher could never catch up with a busy store. */
     @Test
     void changesWhileHistoryIsRead_needNoSecondReading() {
         happen("a");
@@ -265,7 +265,7 @@ class WatchCoreTest {
         assertThat(heard.of(0)).containsExactly("2+a", "3+a");
     }
 
-    /** etcd #15271: after a snapshot a watcher goes on where it was, neither before nor behind. */
+    /** etcd #15271: after a snapshot, a watcher resumes at exactly its next revision. */
     @Test
     void snapshotInstalled_watchersGoOnFromTheirOwnCursors() {
         core.create(stream, watch("a").build());
