@@ -6,8 +6,8 @@ import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.storage.ApplyBatch;
 import io.lockstep.node.storage.Family;
+import io.lockstep.node.storage.Reader;
 import io.lockstep.proto.log.LeaseRecord;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -173,7 +173,7 @@ public final class LeaseTable {
                     batch.delete(Family.LEASE_KEY, first);
                 } else {
                     byte[] last = LeaseRows.key(lease, share.last);
-                    batch.deleteRange(Family.LEASE_KEY, first, Arrays.copyOf(last, last.length + 1));
+                    batch.deleteRange(Family.LEASE_KEY, first, Reader.successor(last));
                 }
             });
         }
@@ -204,7 +204,7 @@ public final class LeaseTable {
     private void weigh(long id, int keys, long bytes) {
         LeaseRecord record = LeaseRows.record(batch, id);
         if (record == null) {
-            throw new IllegalStateException("a key carries the lease " + id + ", which is not there");
+            throw new IllegalStateException("a key is attached to lease " + id + ", which does not exist");
         }
         int allKeys = record.getKeys() + keys;
         long allBytes = record.getRevokeBytes() + bytes;

@@ -6,9 +6,9 @@ import io.lockstep.node.storage.ApplyBatch;
 import io.lockstep.node.storage.Cursor;
 import io.lockstep.node.storage.Database;
 import io.lockstep.node.storage.Family;
+import io.lockstep.node.storage.Reader;
 import io.lockstep.node.storage.Mutations;
 import io.lockstep.node.storage.SortedRows;
-import java.util.Arrays;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -52,7 +52,7 @@ public final class LargeDeletion {
     /** Deletes the keys. Returns the range from the first deleted key to the last, or null if there were none. */
     @Nullable
     KeyRange delete(KeyRange range) {
-        byte[] end = range.single() ? successor(range.start()) : range.end();
+        byte[] end = range.single() ? Reader.successor(range.start()) : range.end();
         if (range.isEmpty()) {
             return null;
         }
@@ -82,14 +82,9 @@ public final class LargeDeletion {
         if (first == null || last == null) {
             return null;
         }
-        byte[] behind = successor(last);
+        byte[] behind = Reader.successor(last);
         batch.deleteRange(Family.CURRENT, first, behind);
         return new KeyRange(first, behind, false);
-    }
-
-    /** Returns the smallest key that sorts after the given one. */
-    private static byte[] successor(byte[] key) {
-        return Arrays.copyOf(key, key.length + 1);
     }
 
     /** Removes the history of a deletion that a crash interrupted. Must run before the state is read. */

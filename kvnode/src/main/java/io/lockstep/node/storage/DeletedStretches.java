@@ -109,7 +109,7 @@ final class DeletedStretches {
         Stretch cut = all.get(place);
         List<Stretch> parts = new ArrayList<>(2);
         if (cut.cuts < MAX_CUTS) {
-            byte[] next = successor(key);
+            byte[] next = Reader.successor(key);
             if (!Arrays.equals(cut.from, key)) {
                 parts.add(new Stretch(cut.from, key, cut.write, cut.cuts + 1));
             }
@@ -165,7 +165,7 @@ final class DeletedStretches {
         }
         Stretch before = all.get(right - 1);
         Stretch after = all.get(right);
-        if (Arrays.equals(before.to, key) && Arrays.equals(after.from, successor(key))) {
+        if (Arrays.equals(before.to, key) && Arrays.equals(after.from, Reader.successor(key))) {
             int cuts = Math.max(0, Math.min(before.cuts, after.cuts) - 1);
             replace(right - 1, right + 1, List.of(new Stretch(before.from, after.to, write, cuts)));
         }
@@ -195,8 +195,8 @@ final class DeletedStretches {
             }
             if (first < last || passed.getInternalDeleteSkippedCount() >= MIN_MARKERS) {
                 Stretch found = new Stretch(
-                        rowBefore == null ? FIRST_KEY : successor(rowBefore),
-                        rowAfter == null ? successor(to) : rowAfter,
+                        rowBefore == null ? FIRST_KEY : Reader.successor(rowBefore),
+                        rowAfter == null ? Reader.successor(to) : rowAfter,
                         write,
                         0);
                 replace(first, last, List.of(found));
@@ -259,10 +259,5 @@ final class DeletedStretches {
             oldest = all.get(i).write < all.get(oldest).write ? i : oldest;
         }
         return oldest;
-    }
-
-    /** Returns the smallest key that sorts after the given one. */
-    private static byte[] successor(byte[] key) {
-        return Arrays.copyOf(key, key.length + 1);
     }
 }

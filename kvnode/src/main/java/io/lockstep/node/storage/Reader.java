@@ -1,5 +1,6 @@
 package io.lockstep.node.storage;
 
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /** A source of rows: a snapshot, the live database, or a batch overlaid on it. */
@@ -11,4 +12,9 @@ public interface Reader {
      * Opens a cursor at the first row of {@code [from, to)}, in unsigned order. A null {@code to} means no upper bound.
      */
     Cursor cursor(Family family, byte[] from, byte @Nullable [] to);
+
+    /** Returns the smallest key that sorts after the given one: the exclusive end of a range that ends with it. */
+    static byte[] successor(byte[] key) {
+        return Arrays.copyOf(key, key.length + 1);
+    }
 }
