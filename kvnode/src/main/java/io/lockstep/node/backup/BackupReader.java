@@ -78,7 +78,7 @@ public final class BackupReader {
                             + " a backup of it with \"kv snapshot save backup.db --data-dir " + file + "\"");
         }
         if (!Files.isRegularFile(file)) {
-            throw new BackupException(file + " is no regular file: a backup is read twice, so save it to one first");
+            throw new BackupException(file + " is not a regular file: a backup is read twice, so save it to one first");
         }
         try (InputStream in = new BufferedInputStream(Files.newInputStream(file), BUFFER_BYTES)) {
             String step = directory == null ? "checking the file" : "unpacking the file";
@@ -103,7 +103,7 @@ public final class BackupReader {
         ByteBuffer numbers = ByteBuffer.wrap(fixed).position(Layout.MAGIC.length);
         if (!Arrays.equals(fixed, 0, Layout.MAGIC.length, Layout.MAGIC, 0, Layout.MAGIC.length)) {
             boolean isPacked = (fixed[0] == 0x1F && fixed[1] == (byte) 0x8B) || (fixed[0] == 'P' && fixed[1] == 'K');
-            throw new BackupException(file + " is no backup of Lockstep and no snapshot of etcd: "
+            throw new BackupException(file + " is neither a Lockstep backup nor an etcd snapshot: "
                     + (isPacked ? "it is compressed, so unpack it first" : "it does not begin like one"));
         }
         int version = numbers.getInt();
@@ -209,7 +209,7 @@ public final class BackupReader {
     }
 
     private BackupException cut() {
-        return new BackupException(file + " is cut off: it ends before all that its manifest names");
+        return new BackupException(file + " is cut off: it is shorter than its manifest says");
     }
 
     private BackupException damaged(String what) {

@@ -215,7 +215,7 @@ public final class EtcdDatabase implements Closeable {
             return ifAbsent;
         }
         if (value.size() < Long.BYTES || value.byteAt(0) < 0) {
-            throw bolt.damaged("its " + name + " is no number");
+            throw bolt.damaged("its " + name + " is not a number");
         }
         return value.asReadOnlyByteBuffer().getLong();
     }

@@ -115,9 +115,9 @@ public final class EtcdStore implements Closeable {
         log = new EtcdLog(memberIn(path).resolve("wal"), database.appliedIndex());
         int members = database.members();
         if (members > 1) {
-            listener.warning(path + " is of one of " + members + " members of etcd, and lacks what the others accepted"
-                    + " without it: restore all new members from the directory with the highest revision, and name them"
-                    + " all in --initial-cluster");
+            listener.warning(path + " is from one of " + members + " members of etcd, and lacks what the others"
+                    + " accepted without it: restore all new members from the directory with the highest revision, and"
+                    + " name them all in --initial-cluster");
         }
     }
 
@@ -133,7 +133,7 @@ public final class EtcdStore implements Closeable {
                         + " are only in etcd's log";
         if (digest == Digest.REQUIRED) {
             throw new BackupException(
-                    bare + ": name the data directory instead, or restore it without them with --skip-hash-check");
+                    bare + ": name the data directory instead, or add --skip-hash-check to restore it without those writes");
         }
         listener.warning(bare);
     }

@@ -41,7 +41,7 @@ public final class CopiedLeases {
         LeaseRecord.Builder record = leases.computeIfAbsent(id, none -> LeaseRecord.newBuilder());
         if (record.getKeys() > limits.maxKeysPerLease() || record.getRevokeBytes() > limits.maxRevokeBytes()) {
             throw new IllegalArgumentException("lease " + Long.toHexString(id) + " has " + record.getKeys()
-                    + " keys, and their end would change " + record.getRevokeBytes() + " bytes; a lease may have "
+                    + " keys, and deleting them would change " + record.getRevokeBytes() + " bytes; a lease may have "
                     + limits.maxKeysPerLease() + " keys and change " + limits.maxRevokeBytes()
                     + " bytes here: put some of the keys under other leases first");
         }

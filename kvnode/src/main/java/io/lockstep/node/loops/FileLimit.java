@@ -82,7 +82,7 @@ final class FileLimit {
             loggedNanos = nowNanos;
         }
         LOG.warn(
-                "{}: connections are refused, since this process may open {} files and keeps {} for its own: raise the"
+                "{}: connections are refused, since this process may open {} files and reserves {} for its data: raise the"
                         + " limit (ulimit -n) or close connections",
                 connections,
                 maxFiles,

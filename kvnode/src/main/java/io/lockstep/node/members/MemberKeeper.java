@@ -87,7 +87,7 @@ public final class MemberKeeper implements AutoCloseable {
                 step();
             }
         } catch (RuntimeException e) {
-            LOG.error("a change of the members failed", e);
+            LOG.error("a membership change failed", e);
         }
     }
 
@@ -105,7 +105,7 @@ public final class MemberKeeper implements AutoCloseable {
         }
         LOG.info("members: {}", step);
         underway = make(step).orTimeout(STEP_SECONDS, TimeUnit.SECONDS).exceptionallyCompose(failure -> {
-            LOG.info("members: {} is tried again: {}", step, String.valueOf(failure.getMessage()));
+            LOG.info("members: {} failed, will try again: {}", step, String.valueOf(failure.getMessage()));
             return CompletableFuture.supplyAsync(
                     () -> null, CompletableFuture.delayedExecutor(PAUSE_MILLIS, TimeUnit.MILLISECONDS));
         });

@@ -167,7 +167,7 @@ final class ChangeReader {
         open.forEach((key, revision) -> {
             byte[] then = KeyHistory.at(reader, key, revisions.past(revision));
             if (then == null) {
-                throw new IllegalStateException("revision " + revision + " changed a key of which it has no version");
+                throw new IllegalStateException("history lacks the version that revision " + revision + " wrote");
             }
             written.put(key, then);
         });

@@ -276,7 +276,7 @@ public final class DatabaseView implements ReadView {
     public void close() {
         int left = holders.decrementAndGet();
         if (left < 0) {
-            throw new IllegalStateException("a view was let go more often than it was acquired");
+            throw new IllegalStateException("a view was released more often than it was acquired");
         }
         if (left == 0) {
             dropBaseUse();

@@ -72,7 +72,7 @@ final class KeyHistory {
     static byte @Nullable [] replacedAt(Reader reader, byte[] key, long revision) {
         byte[] row = reader.get(Family.HISTORY, Change.rowKey(revision, key));
         if (row == null) {
-            throw new IllegalStateException("history does not tell what revision " + revision + " did to a key");
+            throw new IllegalStateException("history lacks the change of a key at revision " + revision);
         }
         return Change.replacedIn(row);
     }

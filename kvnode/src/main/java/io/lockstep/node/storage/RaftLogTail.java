@@ -83,7 +83,7 @@ public final class RaftLogTail {
         }
         if (found.goesOnAfterDamage()) {
             return Outcome.damaged(file + " is damaged at byte " + found.wholeBytes()
-                    + ", and what follows was written after that had been synchronised");
+                    + ", and later writes prove that this part had been synchronised");
         }
         long last = lastEntryBefore(file, found.wholeBytes());
         if (last < synchronisedEntry) {

@@ -201,7 +201,7 @@ public final class CorruptionCheck {
                     question.revision());
             return CompletableFuture.completedFuture(outcome);
         }
-        LOG.error("members {} hold another state than the others at revision {}: {}", corrupt, question, hashes);
+        LOG.error("members {} have a different state than the others at {}: {}", corrupt, question, hashes);
         List<CompletableFuture<?>> alarms = new ArrayList<>();
         corrupt.forEach(member -> alarms.add(cluster.accuse(member)));
         return CompletableFuture.allOf(alarms.toArray(new CompletableFuture<?>[0]))
@@ -242,7 +242,7 @@ public final class CorruptionCheck {
             }
             return Optional.of(view.hashKv(question.revision(), new Breaks()).hash());
         } catch (KvException tooLate) {
-            LOG.info("no hash of revision {}: {}", question.revision(), tooLate.getMessage());
+            LOG.info("revision {} can't be hashed for the comparison: {}", question.revision(), tooLate.getMessage());
             return Optional.empty();
         } catch (RuntimeException unreadable) {
             LOG.error("the state can't be read to compare it", unreadable);

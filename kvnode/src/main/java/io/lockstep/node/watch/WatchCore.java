@@ -158,7 +158,7 @@ final class WatchCore {
             case UNSYNCED -> unsynced.remove(watcher);
             case BLOCKED -> watcher.stream.blocked.remove(watcher);
             case READING -> {}
-            case GONE -> throw new IllegalStateException("a watcher ends once");
+            case GONE -> throw new IllegalStateException("the watcher has already ended");
         }
         progressing.remove(watcher);
         watcher.state = Watcher.State.GONE;

@@ -172,7 +172,7 @@ public final class WatchHub implements AutoCloseable {
 
     /** Fails all streams after a bug, because their watchers may have missed events. The clients then watch again. */
     private void stop(Throwable bug) {
-        LOG.error("watching failed, all watches end", bug);
+        LOG.error("the watch thread failed, so all watches are cancelled", bug);
         core = newCore();
         List<WatchStream> all = List.copyOf(streams);
         streams.clear();
@@ -192,7 +192,7 @@ public final class WatchHub implements AutoCloseable {
             CatchUp.Found found = asked.read(view, limits.history());
             submit(to -> to.caughtUp(found));
         } catch (RuntimeException e) {
-            LOG.warn("history can't be read for watches, they try again", e);
+            LOG.warn("history can't be read for watchers that are behind; will try again", e);
             CatchUp.Found nothing = asked.nothing(view.compactRevision());
             reads.schedule(() -> submit(to -> to.caughtUp(nothing)), RETRY_MILLIS, TimeUnit.MILLISECONDS);
         } finally {

@@ -147,9 +147,9 @@ class BackupFileTest {
         assertThatThrownBy(() -> BackupReader.check(temp.resolve("nowhere"), false))
                 .hasMessageEndingWith("does not exist");
         assertThatThrownBy(() -> BackupReader.check(Path.of("/dev/null"), false))
-                .hasMessageContaining("/dev/null is no regular file");
+                .hasMessageContaining("/dev/null is not a regular file");
         Files.write(file, new byte[4096]);
-        assertThatThrownBy(() -> BackupReader.check(file, false)).hasMessageContaining("is no backup of Lockstep");
+        assertThatThrownBy(() -> BackupReader.check(file, false)).hasMessageContaining("is neither a Lockstep backup");
     }
 
     private void refused(byte[] damaged) throws IOException {

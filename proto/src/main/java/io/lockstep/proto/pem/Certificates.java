@@ -62,7 +62,7 @@ public final class Certificates {
             Set<? extends X509CRLEntry> entries = list.getRevokedCertificates();
             return entries == null ? Set.of() : entries;
         } catch (GeneralSecurityException e) {
-            throw new IOException("\"" + file + "\" is no certificate revocation list, or is not whole", e);
+            throw new IOException("\"" + file + "\" holds no certificate revocation list, or is truncated", e);
         }
     }
 }

@@ -75,7 +75,7 @@ public final class PrivateKeys {
                 last = e;
             }
         }
-        throw new IOException("\"" + file + "\" is no private key of RSA, EC or Ed25519", last);
+        throw new IOException("\"" + file + "\" holds no private key of type RSA, EC or Ed25519", last);
     }
 
     private static byte[] labelled(byte[] algorithm, byte[] key) {
@@ -98,7 +98,7 @@ public final class PrivateKeys {
                 return curve;
             }
         }
-        throw new IOException("\"" + file + "\" holds an EC key that does not say on which curve it is");
+        throw new IOException("\"" + file + "\" holds an EC key that does not name its curve");
     }
 
     private static int nextTag(ByteBuffer in) {

@@ -60,7 +60,7 @@ public final class PublicKeys {
                 last = e;
             }
         }
-        throw new IOException("\"" + file + "\" is no public key of RSA, EC or Ed25519", last);
+        throw new IOException("\"" + file + "\" holds no public key of type RSA, EC or Ed25519", last);
     }
 
     /**
@@ -75,7 +75,7 @@ public final class PublicKeys {
         } else if (key instanceof ECPrivateKey ec && ec.getParams().getCurve().getField() instanceof ECFieldFp field) {
             return of(ec, field.getP());
         }
-        throw new InvalidKeySpecException("the public key does not follow from this private one");
+        throw new InvalidKeySpecException("the public key can't be derived from this private key");
     }
 
     /**
@@ -100,7 +100,7 @@ public final class PublicKeys {
                 return candidate;
             }
         }
-        throw new InvalidKeySpecException("the curve is none of NIST's");
+        throw new InvalidKeySpecException("the curve is not a NIST curve");
     }
 
     /** Returns whether the public key verifies a signature of the private key. */

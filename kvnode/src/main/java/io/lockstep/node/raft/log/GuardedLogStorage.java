@@ -133,7 +133,7 @@ public final class GuardedLogStorage implements LogStorage {
         return mark.index();
     }
 
-    /** The changes of the log on disk. */
+    /** Returns the tracker of the log's disk writes, with which a stalled disk is detected. */
     public Activity writes() {
         return writes;
     }

@@ -33,7 +33,7 @@ public final class GuardedServiceFactory extends DefaultJRaftServiceFactory {
         return current == null ? 0 : current.term();
     }
 
-    /** The writes of term and vote. JRaft holds its lock during each. */
+    /** Returns the tracker of the disk writes of term and vote. JRaft holds its lock during each write. */
     public Activity voteWrites() {
         return voteWrites;
     }

@@ -3,9 +3,9 @@ package io.lockstep.node.raft.transport;
 import com.alipay.sofa.jraft.rpc.RpcRequests;
 import com.google.protobuf.Message;
 
-/** The messages of JRaft that are held back while this member is stalled, so that it does not lead. */
+/** Decides which of JRaft's messages are held back while this member is stalled, so that it does not lead. */
 public final class Abstention {
-    /** Written by the watchdog, read by the threads that send and receive JRaft's messages, like the next field. */
+    /** The watchdog writes this field and the next. The threads that send and receive JRaft's messages read them. */
     private volatile boolean fromElections;
 
     private volatile boolean fromLeading;

@@ -167,7 +167,7 @@ final class PeerLink implements LaneStream.Owner {
         takeWrongChannels().forEach(ManagedChannel::shutdownNow);
     }
 
-    /** While TLS is optional, an attempt that has failed is followed by one of the other kind. */
+    /** Removes the channels that failed to connect while TLS is optional. Their next attempt switches TLS on or off. */
     private synchronized List<ManagedChannel> takeWrongChannels() {
         List<Connection> failed = connections.stream()
                 .filter(connection -> connection.hasFailed && PeerTransport.isTlsOptional(config))
@@ -189,7 +189,10 @@ final class PeerLink implements LaneStream.Owner {
         return !config.port().gate().isOpen(peer.memberId());
     }
 
-    /** On a starved machine every attempt would be too slow, so the next one gets twice the time. */
+    /**
+     * Returns whether a handshake has timed out. If so, it doubles the timeout, or an overloaded machine could never
+     * connect.
+     */
     private synchronized boolean givesUpHandshake(Connection connection, long nowNanos) {
         if (isStuck(connection, nowNanos)) {
             connection.doublings = Math.min(MAX_DOUBLINGS, connection.doublings + 1);
@@ -366,7 +369,7 @@ final class PeerLink implements LaneStream.Owner {
         private int doublings;
         /** Whether the channel has failed to connect. */
         private boolean hasFailed;
-        /** Whether the next channel does without TLS. Never set unless TLS is optional. */
+        /** Whether the next channel connects without TLS. It is never set unless TLS is optional. */
         private boolean plain;
 
         Connection(Dialer open, List<Lane> lanes) {

@@ -117,7 +117,7 @@ public final class PeerTransport implements AutoCloseable {
         return start(config, guests, clientLoops, RaftMetrics.NONE);
     }
 
-    /** The same, and measures the traffic with each peer. */
+    /** Opens the port, starts to connect to the peers, and records metrics of the traffic with each of them. */
     public static PeerTransport start(
             RaftConfig config, Predicate<PeerMember> guests, EventLoops clientLoops, RaftMetrics metrics)
             throws RaftStartException {

@@ -15,8 +15,9 @@ import io.netty.util.AsciiString;
 import java.util.List;
 
 /**
- * Lets the peer port accept connections with and without TLS, while the members change over one by one. The first byte
- * tells which it is. This takes grpc-netty's internal API, because gRPC itself would speak before that byte arrives.
+ * Lets the peer port accept connections with and without TLS, while the members switch over one by one. A connection's
+ * first byte tells which kind it is. This needs grpc-netty's internal API, because gRPC would otherwise send its
+ * preface before that byte arrives.
  */
 final class TlsOrPlain implements ProtocolNegotiator {
     private static final int TLS_HANDSHAKE = 22;
