@@ -7,7 +7,7 @@ import java.util.List;
 
 /** Called by the apply thread after each batch is visible, in the order of these methods. Must not block and must not throw. */
 public interface ApplyListener {
-    /** For a state that no node runs on. */
+    /** A listener that ignores everything, for a state that is opened without a node. */
     ApplyListener NOBODY = new ApplyListener() {
         @Override
         public void onViewPublished(ReadView view) {}

@@ -150,7 +150,10 @@ public record CommandKind(
         };
     }
 
-    /** A node stops if the member list has an address that its release can't use: IPv6 before level 2, an underscore before 3. */
+    /**
+     * Returns the feature level that these peer URLs need: 2 for IPv6, 3 for an underscore. An older node would stop on
+     * such an address in the member list.
+     */
     private static int levelOf(List<String> peerUrls) {
         if (peerUrls.stream().anyMatch(url -> url.indexOf('_') >= 0)) {
             return 3;

@@ -26,7 +26,7 @@ final class Housekeeping implements AutoCloseable {
      */
     private final AtomicBoolean flushQueued = new AtomicBoolean();
 
-    /** Raised by the background thread before and after each of its flushes, read by the watchdog. */
+    /** Incremented by the background thread before and after each of its flushes, and read by the watchdog. */
     private final AtomicLong flushMark = new AtomicLong();
 
     private @Nullable HousekeepingThread ownThread;

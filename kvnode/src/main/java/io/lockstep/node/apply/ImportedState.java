@@ -27,18 +27,18 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds a state from etcd's data, in bounded memory. First come the rows of its database, then {@link #attachKeys}, then the commands
- * of its log, and last {@link #finish}. No node starts from this state directly: {@link RestoredState} takes it like that of a backup.
- * Not thread-safe.
+ * Builds a state from etcd's data, in bounded memory. The caller first adds the rows of etcd's database, then calls
+ * {@link #attachKeys}, executes the commands of etcd's log, and calls {@link #finish}. No node starts from this state
+ * directly: {@link RestoredState} treats it like the state of a backup. Not thread-safe.
  */
 public final class ImportedState implements AutoCloseable {
     private static final long MEMORY_BYTES = 64L << 20;
     private static final long BYTES_A_WRITE = 2L << 20;
 
     /**
-     * The complete state.
+     * Describes the finished state.
      *
-     * @param digest the same for states with the same rows, and for no others
+     * @param digest a hash of all rows, which is equal only for equal states
      */
     public record Result(int format, Revisions revisions, long keys, byte[] digest) {}
 
@@ -52,8 +52,10 @@ public final class ImportedState implements AutoCloseable {
     private @Nullable CommandExecutor executor;
 
     /**
+     * Creates an empty state.
+     *
      * @param directory where to create the state; must be absent or empty
-     * @param compactRevision etcd's; -1 if it was never compacted
+     * @param compactRevision etcd's compact revision, or -1 if it was never compacted
      */
     public ImportedState(Path directory, long clusterId, long compactRevision) throws IOException {
         StateConfig config = new StateConfig(directory, clusterId, 0, 0, List.of(), StateLimits.defaults());
@@ -84,16 +86,17 @@ public final class ImportedState implements AutoCloseable {
         ImportedUsers.put(batch, users, authRevision);
     }
 
-    /** An alarm decides what the commands of the log did. The restored cluster has none. */
+    /** Imports an alarm, because it affects the outcome of the commands in etcd's log. The restore clears it later. */
     public void raise(AlarmMember alarm) {
         StateMeta.putAlarm(batch, alarm);
         writeIfFull();
     }
 
     /**
-     * Attaches the keys to their leases. etcd keeps a key for ever if it has lost the lease, so such a lease gets the longest TTL.
+     * Attaches the keys to their leases. etcd keeps a key forever if its lease is missing, so a missing lease is
+     * granted with the longest TTL.
      *
-     * @return how many leases were lost
+     * @return the number of missing leases
      */
     public long attachKeys() {
         batch.write();
@@ -115,9 +118,9 @@ public final class ImportedState implements AutoCloseable {
     }
 
     /**
-     * Executes a command of etcd's log. One that etcd has rejected is rejected here too.
+     * Executes a command of etcd's log. A command that etcd rejected is rejected here too.
      *
-     * @throws IllegalArgumentException it is rejected here, but etcd may have executed it
+     * @throws IllegalArgumentException if the command is rejected here, but etcd may have executed it
      */
     public void execute(Command command) {
         CommandExecutor.Outcome outcome = Objects.requireNonNull(executor).execute(command, 0, false);
@@ -129,7 +132,10 @@ public final class ImportedState implements AutoCloseable {
         writeIfFull();
     }
 
-    /** etcd has none of our limits, and its releases differ in the permissions for transactions and leases. */
+    /**
+     * Returns whether etcd certainly rejected the command too. etcd has none of our limits, and its releases differ in
+     * the permissions for transactions and leases.
+     */
     private static boolean etcdRejects(Command command, KvError rejection) {
         return switch (rejection) {
             case PERMISSION_DENIED, USER_EMPTY, AUTH_OLD_REVISION ->
@@ -156,7 +162,7 @@ public final class ImportedState implements AutoCloseable {
         return new Result(format, revisions, count, digest.hash().asBytes());
     }
 
-    /** Returns the number of rows. */
+    /** Adds all rows of a family to the digest, and returns their number. */
     private long hash(Family family, Hasher digest) {
         long count = 0;
         try (Cursor rows = batch.longWalk(family, new byte[0], null)) {

@@ -77,7 +77,7 @@ public final class MemberRules {
         return member.getIncarnation() == 0 || member.getClaimedBy() != 0;
     }
 
-    /** Whether the member has a fixed address, and these URLs differ from its own in nothing but http and https. */
+    /** Returns whether the member has a fixed address, and these URLs differ from its own only in the scheme. */
     public static boolean needsOtherScheme(MemberRecord member, List<String> urls) {
         return hasFixedAddress(member)
                 && !member.getPeerUrlsList().equals(urls)

@@ -226,7 +226,7 @@ public final class ReplicatedState implements AutoCloseable {
         housekeeping.flush();
     }
 
-    /** How often a flush of the background thread has begun or ended: odd while one runs. Any thread. */
+    /** Counts the starts and ends of background flushes, so it is odd during a flush. Any thread may call this. */
     public long flushMark() {
         return housekeeping.flushMark();
     }

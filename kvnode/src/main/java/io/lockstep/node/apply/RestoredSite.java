@@ -7,7 +7,7 @@ import io.lockstep.proto.site.Timeline;
 import java.util.List;
 
 /**
- * Decides the site record with which a state begins a new log.
+ * Decides which site record a state gets when it starts a new log.
  *
  * @param now the record in the backup, or in the state of the member that continues alone
  * @param revision the newest revision of that state

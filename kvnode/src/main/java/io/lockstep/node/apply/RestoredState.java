@@ -13,10 +13,10 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Makes the state of a backup the first state of a new cluster. Keys, leases and users stay; members, alarms and the position in the log
- * are replaced. Every founder starts with the same state, before the first entry of a new log.
+ * Turns the state of a backup into the initial state of a new cluster. Keys, leases and users stay; members, alarms and
+ * the position in the log are replaced. All initial members start with the same state and an empty log.
  *
- * <p>A member that continues alone passes its own state through here too: see {@link Cause}.
+ * <p>A member that continues its cluster alone converts its own state in the same way: see {@link Cause}.
  */
 public final class RestoredState {
     private static final long CACHE_BYTES = 32L << 20;
@@ -25,14 +25,14 @@ public final class RestoredState {
 
     /** Why a state begins a new log. */
     public enum Cause {
-        /** A backup becomes another cluster. */
+        /** A new cluster is restored from a backup. */
         RESTORED,
         /**
          * One member continues its cluster without the others. They count as removed, so they stop if they return.
          * Writes that only they had are lost.
          */
         FORCED,
-        /** A cluster of one has another peer address. Nothing else changes. */
+        /** A single-member cluster gets a new peer address. Nothing else changes. */
         MOVED
     }
 

@@ -13,7 +13,7 @@ import java.util.Map;
 
 /** Reads a site's record, and keeps its lists within their bounds. */
 public final class SiteRecords {
-    /** Beyond this number the oldest timelines are dropped. A store that is older still is compared by its content. */
+    /** The most timelines that a record keeps. A store that has only dropped ones is compared by its content. */
     private static final int MAX_TIMELINES = 1_000;
 
     private static final int MAX_OTHERS = 32;
@@ -55,7 +55,7 @@ public final class SiteRecords {
         return byId.values().stream().limit(MAX_OTHERS).toList();
     }
 
-    /** Returns the timelines that stay when one is added. */
+    /** Returns the timelines to keep so that one more fits into the record. */
     static List<Timeline> newest(List<Timeline> timelines) {
         return timelines.subList(Math.max(0, timelines.size() - MAX_TIMELINES + 1), timelines.size());
     }

@@ -124,7 +124,7 @@ public final class SiteRules {
         long skipped = change.getSkippedRevisions();
         require(skipped >= 0, "revisions can't be skipped backwards");
         if (change.getTimeline().getCause() == Timeline.Cause.DETACH) {
-            // The epoch stays, because a source of release 0.2.0 takes a higher one for a promotion.
+            // The epoch stays, because a source of release 0.2.0 would mistake a higher one for a promotion.
             return withTimeline(SiteRecord.newBuilder().setEpoch(now.getEpoch()), now.getTimelinesList(), change);
         }
         requireNew(change.getEpoch());
@@ -144,7 +144,7 @@ public final class SiteRules {
         return change.hasTimeline() ? withInheritance(leads, change) : leads;
     }
 
-    /** Adds the new timeline, and the sites that this one or the site that has yielded knew. */
+    /** Adds the new timeline, and the other sites that this site or the yielding site knew. */
     private SiteRecord.Builder withInheritance(SiteRecord.Builder leads, Lead change) {
         SiteRecord yielded = change.getYielded();
         Set<Long> named = Set.copyOf(List.of(
@@ -208,7 +208,7 @@ public final class SiteRules {
                 : next.clearTimelines().addAllTimelines(change.getTimelinesList());
     }
 
-    /** Compares what this site holds with everything that the timelines may ever hold. */
+    /** Compares this site's history with the given timelines, taking the last of them as unbounded. */
     private static Relation relationTo(List<Timeline> timelines, History held) {
         return Relation.of(
                 held,
@@ -270,7 +270,7 @@ public final class SiteRules {
         return from.hasFormerSource() ? record.setFormerSource(from.getFormerSource()) : record;
     }
 
-    /** Stops the search for the given site, which is back or is forgotten. */
+    /** Removes a site that has returned or been forgotten from the sites that this one keeps looking for. */
     private static SiteRecord.Builder returned(SiteRecord.Builder record, Site site) {
         List<Site> others = SiteRecords.distinct(record.getOthersList(), site.getClusterId());
         record.clearOthers().addAllOthers(others);

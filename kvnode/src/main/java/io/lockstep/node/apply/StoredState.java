@@ -13,7 +13,7 @@ import java.util.Optional;
 /**
  * What a state on disk says about its cluster, for a node that has not opened it yet. The log may be ahead of it.
  *
- * @param isEmpty whether the state has neither applied an entry nor got keys from a backup
+ * @param isEmpty whether the state has no applied entry and no keys from a backup
  */
 public record StoredState(long clusterId, List<MemberRecord> members, boolean isEmpty) {
     private static final long CACHE_BYTES = 32L << 20;

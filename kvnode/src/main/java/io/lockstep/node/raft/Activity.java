@@ -4,8 +4,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 
 /**
- * Shows the watchdog whether a step of some work is in progress, and whether it is still the same step. One thread at a
- * time does the work. It reads no clock and takes no lock for this.
+ * Shows the watchdog whether a thread is in the middle of a step of its work, and whether it is still the same step.
+ * One thread at a time does the work. Recording a step needs no clock and no lock.
  */
 public final class Activity {
     /** Written by the working thread, read by the watchdog. */
@@ -55,7 +55,7 @@ public final class Activity {
         return mark.get();
     }
 
-    /** The thread of the step that {@link #mark} has just shown. */
+    /** Returns the id of the thread that runs the step. Call {@link #mark} first. */
     long threadId() {
         return threadId;
     }

@@ -98,7 +98,7 @@ final class Bootstrap {
         return Optional.of(record);
     }
 
-    /** Records a bootstrap that needs nobody else. */
+    /** Records the bootstrap of a single-member cluster, which needs no other member's agreement. */
     static void foundAlone(Path raftDirectory) throws IOException {
         Files.createDirectories(raftDirectory);
         DurableFiles.write(
@@ -124,7 +124,7 @@ final class Bootstrap {
         return record.getFounded();
     }
 
-    /** Whether this member's cluster was bootstrapped, and the disk with this nonce had no part in that. */
+    /** Returns whether this member's cluster was bootstrapped without the data directory that has this nonce. */
     synchronized boolean isDoneWithout(long nonce) {
         return (record.getFounded() || config.joined())
                 && !record.getSeenNoncesMap().containsValue(nonce);

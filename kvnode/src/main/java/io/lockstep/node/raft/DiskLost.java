@@ -1,8 +1,8 @@
 package io.lockstep.node.raft;
 
 /**
- * The cause with which a founder's group stops if its cluster already runs without it, and lost members are to be
- * replaced. The founder has neither voted nor stored an entry, so its node may start again and ask to join.
+ * Stops the Raft group of an initial member that finds its cluster already running without it, if lost members are to
+ * be replaced. The member has neither voted nor stored an entry, so its node may restart and ask to join.
  */
 public final class DiskLost extends Exception {
     private static final long serialVersionUID = 1L;

@@ -55,7 +55,7 @@ final class GroupView {
         return standsAside ? leadership.lost() : leadership;
     }
 
-    /** What the apply thread does for JRaft. The view is out of date while a step of it is stuck. */
+    /** Returns the tracker of the apply thread's work. This view is out of date while that work is stuck. */
     Activity applying() {
         return applying;
     }

@@ -90,8 +90,8 @@ public final class Identity {
     }
 
     /**
-     * Makes the directory that of a cluster's only founder, with an empty log. The vote stays, so that the term never
-     * falls: some clients take a member with a lower term for a stale one. May be repeated after a crash.
+     * Turns the directory into that of a single-member cluster with an empty log. The vote file stays so that the term
+     * never decreases, because some clients treat a member with a lower term as stale. Safe to repeat after a crash.
      */
     public static void foundAlone(Path directory, Owner owner, String productVersion) throws IOException {
         Path raft = directory.resolve(RAFT);

@@ -46,8 +46,8 @@ public final class Joining {
     /**
      * The node that wants to join.
      *
-     * @param request who it is, and whether it asks to replace a lost member
-     * @param others addresses of members of the cluster
+     * @param request the node's description, and whether it asks to replace a lost member
+     * @param others the addresses of members of the cluster
      */
     public record Asker(JoinRequest request, List<PeerAddress> others, Optional<PeerTls> tls) {
         public Asker {
@@ -77,8 +77,8 @@ public final class Joining {
     /**
      * Asks until the cluster accepts this node, and stores the answer. Blocks.
      *
-     * @param patience how long to ask. A node that asks to replace a member has no limit, since nobody may be there to
-     *     start it again
+     * @param patience how long to keep asking. A node that asks to replace a member never gives up, because no operator
+     *     may be there to restart it
      * @throws RaftStartException if the cluster refuses, or if no member answers in time
      */
     public static JoinReply join(Path directory, Asker asker, Duration patience)
@@ -115,7 +115,7 @@ public final class Joining {
             if (reply.hasLost()) {
                 save(record.toBuilder().setLost(reply.getLost()).build());
             }
-            // A member that replaces nobody, such as an older one, does not speak for those that do.
+            // A refusal from a member that can't replace lost members, such as an older one, is not final.
             boolean speaksForAll = !asker.request().getReplace() || reply.getReplacesLost();
             if (!reply.getTryAgain()
                     && (speaksForAll || ++refusals == asker.others().size())) {

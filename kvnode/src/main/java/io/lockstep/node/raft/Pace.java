@@ -1,11 +1,11 @@
 package io.lockstep.node.raft;
 
 /**
- * How one kind of work progresses, judged from a look at its {@link Activity} on each tick.
+ * Judges how one kind of work progresses, by sampling its {@link Activity} on each tick.
  *
- * <p>Time is counted in ticks, so a pause of the whole process counts as one tick, however long it lasts. A step only
- * <i>waits</i> in a tick in which its thread does not compute. A step that has computed for some time may wait for as
- * long again: after it has written gigabytes, it has to synchronise them.
+ * <p>Time is counted in ticks, so a pause of the whole process counts as one tick, however long it lasts. A step
+ * <i>waits</i> during a tick if its thread uses no CPU. A step that has computed for some time may wait for as long
+ * again: after it has written gigabytes, it has to synchronise them.
  *
  * <p>This class has no clock or I/O.
  */
@@ -15,10 +15,10 @@ final class Pace {
     /** How much longer than its timeout a step waits until it counts as hung. */
     static final long HUNG_TICKS = 8_000 / TICK_MILLIS;
 
-    /** A step that computes for longer is taken for an endless loop. */
+    /** A step that computes for longer than this counts as an endless loop. */
     static final long MAX_COMPUTING_TICKS = 600_000 / TICK_MILLIS;
 
-    /** From best to worst. */
+    /** How well the work progresses, from best to worst. */
     enum Level {
         SOUND,
         /** A step has recently waited for a quarter of the timeout. */

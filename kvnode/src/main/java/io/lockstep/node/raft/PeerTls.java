@@ -9,7 +9,7 @@ import java.util.Optional;
 /**
  * TLS on the peer port. The files are reloaded when they change.
  *
- * @param optional whether peers without TLS are accepted and connected to as well, while the members change over
+ * @param optional whether peers without TLS are allowed too, in both directions, while the members switch to TLS
  */
 public record PeerTls(MemberTls member, boolean optional) {
     /**

@@ -13,18 +13,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
 /**
- * Asks other members how their cluster stands, before this node takes part in it. The questions are requests to join
- * that name no address, so members of every release answer them, and change nothing. All members are asked at once;
- * the methods block until the last one has answered or timed out.
+ * Asks other members about the state of their cluster, before this node takes part in it. A probe is a join request
+ * without an address, so members of every release answer it and change nothing. All members are asked at once, and the
+ * methods block until the last one has answered or timed out.
  */
 public record Probes(List<PeerAddress> members, Optional<PeerTls> tls) {
     public Probes {
         members = List.copyOf(members);
     }
 
-    /** Whether a member says that the cluster was bootstrapped without the disk that has this data directory. */
+    /** Returns whether any member reports that the cluster was bootstrapped without this data directory. */
     public boolean runsWithout(Path directory) throws IOException, RaftStartException {
-        // An older member takes the probe for a request to join, and refuses that for good if its cluster runs.
+        // An older member treats the probe as a join request, and gives a final refusal if its cluster is running.
         return ask(directory).stream().anyMatch(reply -> reply.getRunning() || !reply.getTryAgain());
     }
 
@@ -36,7 +36,9 @@ public record Probes(List<PeerAddress> members, Optional<PeerTls> tls) {
                 JoinRequest.newBuilder().setProbe(true).setFoundingNonce(nonce).build());
     }
 
-    /** Returns a member that has a majority of this cluster behind it. Only such a member refuses a join for good. */
+    /**
+     * Returns a member that is in contact with a majority of this cluster. Only such a member gives a final refusal.
+     */
     public Optional<PeerAddress> withMajority(long clusterId) {
         List<JoinReply> replies = ask(JoinRequest.getDefaultInstance());
         return IntStream.range(0, members.size())

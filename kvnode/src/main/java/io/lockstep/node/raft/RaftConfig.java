@@ -65,7 +65,7 @@ public record RaftConfig(
         }
     }
 
-    /** One address of the peer port. While TLS is optional, each accepts peers with and without it. */
+    /** One address of the peer port. While TLS is optional, it accepts peers with and without TLS. */
     public record Listener(InetSocketAddress address, boolean tls) {}
 
     /**

@@ -39,7 +39,9 @@ final class SoundPeers {
         return CompletableFuture.completedFuture(selfIsSound ? SOUND : SLOW);
     }
 
-    /** Notes that this member is sound. It asks nobody then, so the answers that it has would become outdated. */
+    /**
+     * Records that this member is sound, and forgets the others' answers, which it will not refresh while it is sound.
+     */
     void selfIsSound() {
         if (!selfIsSound) {
             selfIsSound = true;

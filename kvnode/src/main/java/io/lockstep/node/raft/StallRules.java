@@ -24,7 +24,7 @@ import java.util.Map;
 final class StallRules {
     private static final long MIN_TIMEOUT_MILLIS = 2_000;
 
-    /** What a member must be able to do. Causes come before their effects: the apply thread waits for the log. */
+    /** The kinds of work that can stall. A cause is listed before its effects: the apply thread waits for the log. */
     enum Work {
         LOG(1, "writes to the Raft log hang or are very slow"),
         VOTE(1, "the write of term and vote hangs"),

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 final class StallWatchdog {
     private static final Logger LOG = LoggerFactory.getLogger(StallWatchdog.class);
 
-    /** A thread that uses less CPU time in a tick only polls for something. */
+    /** The CPU time in a tick from which a thread counts as computing. A thread that uses less is only polling. */
     private static final long COMPUTING_NANOS = 1_000_000;
 
     private final GroupContext context;
@@ -47,7 +47,7 @@ final class StallWatchdog {
         this.context = context;
         this.transport = transport;
         this.handOver = handOver;
-        // Not on the peer port's event loops: they wait for JRaft's lock.
+        // Use the client event loops, because those of the peer port may be waiting for JRaft's lock.
         this.peers = new SoundPeers(transport.clientCalls(), context.config().deadPeerTimeout());
         this.electionTicks = Math.max(1, context.config().electionTimeout().toMillis() / Pace.TICK_MILLIS);
         for (Work work : Work.values()) {
@@ -90,7 +90,7 @@ final class StallWatchdog {
         };
     }
 
-    /** Whether the apply thread has used the CPU for a step that lasts. Without a CPU clock, it is assumed to. */
+    /** Returns whether the apply thread is using the CPU within one long step. Without a CPU clock it returns true. */
     private boolean applyComputes(long mark) {
         long before = applyCpuNanos;
         boolean lasts = mark == applyMark && Activity.isBusy(mark);
@@ -111,8 +111,8 @@ final class StallWatchdog {
     }
 
     /**
-     * A transfer is the quickest way, but JRaft refuses it while a configuration waits to be applied, as after each
-     * election. So a leader falls silent after one election timeout, and the others elect another one.
+     * Gives up leadership. A transfer is quickest, but JRaft refuses it while a configuration waits to be applied, as
+     * after each election. So after one election timeout the leader also falls silent, and the others elect a new one.
      */
     private void giveWay(RaftNode node, Verdict next, List<Long> sound) {
         if (next.handsOver() && node.jraft().isLeader(false) && yieldingTicks % (3 * electionTicks) == 0) {
@@ -128,7 +128,7 @@ final class StallWatchdog {
         }
         context.view().stall(next.trouble(), next.standsAside());
         if (next.isStalled() != verdict.isStalled()) {
-            // The log file may be on the disk that hangs.
+            // Log on another thread, because the log file may be on the disk that hangs.
             DaemonThreads.newThread(() -> log(next), "raft-stall-report").start();
         }
         verdict = next;

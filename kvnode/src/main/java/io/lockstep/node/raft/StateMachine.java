@@ -29,7 +29,7 @@ public interface StateMachine {
     /** Makes the applied state durable, so that the next checkpoint is quick. Called by a background thread; blocks. */
     void flush() throws IOException;
 
-    /** How often a flush that the state makes by itself has begun or ended: odd while one runs. Any thread. */
+    /** Counts the starts and ends of background flushes, so it is odd during a flush. Any thread may call this. */
     default long flushMark() {
         return 0;
     }

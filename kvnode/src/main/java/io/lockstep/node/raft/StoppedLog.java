@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Applies all that a stopped member's snapshot and log hold, without a group.
+ * Applies a stopped member's snapshot and log to its state, without starting a Raft group.
  *
  * <p>A member can't know which entries at the end of its log were committed: the leader acknowledges a write before the
  * followers hear of that. So all of them are applied. An entry that was not committed is a write whose client got no

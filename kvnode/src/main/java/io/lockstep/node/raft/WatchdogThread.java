@@ -52,7 +52,7 @@ final class WatchdogThread implements AutoCloseable {
         var unusedToo = stallTimer.scheduleWithFixedDelay(tick, 0, Pace.TICK_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    /** Bypasses {@link Membership}, whose threads may be waiting for the disk. */
+    /** Transfers leadership directly, because the threads of {@link Membership} may be waiting for the disk. */
     private void handOverToOneOf(List<Long> heirs) {
         RaftNode node = context.life().running();
         heirs.stream()
