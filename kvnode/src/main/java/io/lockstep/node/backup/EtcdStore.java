@@ -133,7 +133,7 @@ public final class EtcdStore implements Closeable {
                         + " are only in etcd's log";
         if (digest == Digest.REQUIRED) {
             throw new BackupException(
-                    bare + ": name the data directory instead, or add --skip-hash-check to restore it without those writes");
+                    bare + ": name the data directory instead, or accept their loss with --skip-hash-check");
         }
         listener.warning(bare);
     }

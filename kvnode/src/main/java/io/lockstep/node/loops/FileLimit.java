@@ -82,8 +82,8 @@ final class FileLimit {
             loggedNanos = nowNanos;
         }
         LOG.warn(
-                "{}: connections are refused, since this process may open {} files and reserves {} for its data: raise the"
-                        + " limit (ulimit -n) or close connections",
+                "{}: connections are refused, since this process may open {} files and reserves {} for its data:"
+                        + " raise the limit (ulimit -n) or close connections",
                 connections,
                 maxFiles,
                 reserved);

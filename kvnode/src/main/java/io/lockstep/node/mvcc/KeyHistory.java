@@ -8,17 +8,19 @@ import org.jspecify.annotations.Nullable;
 /**
  * Finds the version that a key had at an old revision.
  *
- * <p><b>Problem.</b> The database holds the newest version of each key in one place, so that reads of the present are fast. A read at any
- * older revision that is not compacted must still find the version of that time, without a walk through all of history.
+ * <p><b>Problem.</b> The database holds the newest version of each key in one place, so that reads of the present are
+ * fast. A read at any older revision that is not compacted must still find the version of that time, without a walk
+ * through all of history.
  *
- * <p><b>Rule.</b> Each change holds the version that it replaced. So a read starts with a version that is too new and goes back, from
- * change to change, until it has one that is old enough. It starts with what the first <i>landmark</i> after its revision replaced, or with
- * the newest version if there is no such landmark. Each deletion and each 16th version of a key is a landmark, so a read takes 16 steps at
- * most.
+ * <p><b>Rule.</b> Each change holds the version that it replaced. So a read starts with a version that is too new and
+ * goes back, from change to change, until it has one that is old enough. It starts with what the first <i>landmark</i>
+ * after its revision replaced, or with the newest version if there is no such landmark. Each deletion and each 16th
+ * version of a key is a landmark, so a read takes 16 steps at most.
  *
- * <p><b>Why it is safe.</b> There is no deletion between the revision and the start, since that would be a landmark. So if the version at
- * hand was created after the revision, the key was absent then. And no row is missing: a read at revision R needs only changes after R, a
- * compaction to C removes only changes before C, and reads below C are rejected.
+ * <p><b>Why it is safe.</b> There is no deletion between the revision and the start, since that would be a landmark. So
+ * if the version at hand was created after the revision, the key was absent then. And no row is missing: a read at
+ * revision R needs only changes after R, a compaction to C removes only changes before C, and reads below C are
+ * rejected.
  *
  * <p><b>Example.</b> A key is put as "a" in revision 5, as "b" in 7, deleted in 9, and put as "c" in 12:
  *

@@ -1,7 +1,7 @@
 /**
- * What a node does without being asked, so that the state stays correct and fits on the disk: it watches the space, compacts history, and
- * compares its state with the other members'. It proposes commands like any client. The node's clock drives it; work that may wait for the
- * disk runs on the thread that it is given.
+ * Background maintenance that keeps the state correct and within its disk: it watches free space, compacts history, and
+ * compares the state with that of the other members. It proposes commands like any client. The node's clock drives it,
+ * and work that may wait for the disk runs on an executor that the caller provides.
  */
 @NullMarked
 package io.lockstep.node.upkeep;

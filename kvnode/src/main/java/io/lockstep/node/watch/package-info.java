@@ -1,7 +1,8 @@
 /**
  * Sends changes to watchers: at once to those that are up to date, and from the history on disk to the others. {@link
- * io.lockstep.node.watch.WatchHub} has two threads: {@code lockstep-watch} owns all of {@link io.lockstep.node.watch.WatchCore} and sends
- * the events, {@code lockstep-watch-reads} reads history. The apply thread only hands over its batches; {@code rpc} opens the streams.
+ * io.lockstep.node.watch.WatchHub} has two threads: {@code lockstep-watch} owns all of
+ * {@link io.lockstep.node.watch.WatchCore} and sends the events, {@code lockstep-watch-reads} reads history. The apply
+ * thread only hands over its batches; {@code rpc} opens the streams.
  */
 @NullMarked
 package io.lockstep.node.watch;

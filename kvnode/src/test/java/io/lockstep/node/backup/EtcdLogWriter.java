@@ -10,7 +10,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.zip.CRC32C;
 
-/** Writes logs in etcd's format that a single real etcd would not leave: with overwritten entries, several files, or gaps. */
+/**
+ * Writes logs in etcd's format that a single real etcd would not leave: with overwritten entries, several files, or
+ * gaps.
+ */
 public final class EtcdLogWriter {
     private final Path directory;
     private final CRC32C crc = new CRC32C();

@@ -14,8 +14,8 @@ public final class GrpcProviders {
     private GrpcProviders() {}
 
     /**
-     * Registers the two providers that our channels need, if they are missing. Call it before building a channel. It never
-     * replaces a provider, so the application's other channels keep theirs.
+     * Registers the two providers that our channels need, if they are missing. Call it before building a channel. It
+     * never replaces a provider, so the application's other channels keep theirs.
      */
     public static synchronized void addMissing() {
         NameResolverRegistry resolvers = NameResolverRegistry.getDefaultRegistry();

@@ -8,8 +8,8 @@ import java.util.List;
 /**
  * How the history of one store relates to that of another. Every decision about sites rests on this comparison.
  *
- * <p><b>Problem.</b> Equal revisions don't mean equal contents. A wiped cluster has its old id, and counts from 1 again.
- * After a promotion, two sites continue from the same revision.
+ * <p><b>Problem.</b> Equal revisions don't mean equal contents. A wiped cluster has its old id, and counts from 1
+ * again. After a promotion, two sites continue from the same revision.
  *
  * <p><b>Rule.</b> Each store lists the timelines that its revisions came from. Only one site ever writes a timeline, so
  * two stores that list the same one agree up to the revision at which either has left it.
