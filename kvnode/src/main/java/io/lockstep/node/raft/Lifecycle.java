@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
  * group is closed. After that the member neither votes nor answers, and no JRaft node starts. Later errors are only
  * consequences, and are not reported.
  */
-final class Lifecycle implements FatalHandler {
+final class Lifecycle implements FatalListener {
     private static final Logger LOG = LoggerFactory.getLogger(Lifecycle.class);
 
     private enum Phase {
@@ -26,7 +26,7 @@ final class Lifecycle implements FatalHandler {
     }
 
     private final String name;
-    private final FatalHandler owner;
+    private final FatalListener owner;
 
     /** Written by the thread that finds the first error or closes the group, read by callers' threads. */
     private final AtomicReference<Phase> phase = new AtomicReference<>(Phase.OPEN);
@@ -38,7 +38,7 @@ final class Lifecycle implements FatalHandler {
     private volatile @Nullable RaftNode node;
 
     /** @param name this member's name, for log messages */
-    Lifecycle(String name, FatalHandler owner) {
+    Lifecycle(String name, FatalListener owner) {
         this.name = name;
         this.owner = owner;
     }

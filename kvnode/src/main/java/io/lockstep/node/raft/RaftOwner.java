@@ -5,4 +5,4 @@ package io.lockstep.node.raft;
  *
  * @param state the state machine, which must stay open until the group is closed
  */
-public record RaftOwner(StateMachine state, RaftListener listener, FatalHandler fatal, RaftMetrics metrics) {}
+public record RaftOwner(StateMachine state, RaftListener listener, FatalListener fatal, RaftMetrics metrics) {}

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  * end.
  */
 @FunctionalInterface
-public interface FatalHandler {
+public interface FatalListener {
     /**
      * Reports the fatal error. Called on any thread; must not block.
      *
