@@ -2,8 +2,8 @@ package io.lockstep.cli;
 
 import io.lockstep.cli.command.Console;
 import io.lockstep.cli.usage.Misuse;
-import io.lockstep.node.BackupCommand;
-import io.lockstep.node.NodeCommand;
+import io.lockstep.node.process.NodeProcess;
+import io.lockstep.node.restore.BackupCommands;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,7 +41,7 @@ public final class Manual {
     /** A command of another module. */
     private static CommandLine other(Commands.Row command, Console console) {
         return switch (command.name()) {
-            case "node" -> new CommandLine(new NodeCommand());
+            case "node" -> new CommandLine(new NodeProcess());
             case "snapshot status" -> backup("status");
             case "snapshot restore" -> backup("restore");
             default ->
@@ -53,7 +53,7 @@ public final class Manual {
 
     private static CommandLine backup(String action) {
         return Objects.requireNonNull(
-                new CommandLine(new BackupCommand()).getSubcommands().get(action));
+                new CommandLine(new BackupCommands()).getSubcommands().get(action));
     }
 
     static Map<String, String> pages(CommandLine kv, Console console, String date) {

@@ -1,7 +1,7 @@
 package io.lockstep.cli;
 
-import io.lockstep.node.NodeCommand;
 import io.lockstep.node.embedded.EmbeddedCluster;
+import io.lockstep.node.process.NodeProcess;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
@@ -51,7 +51,7 @@ public final class NodeRehearsal {
         PrintStream errors = System.err;
         try (PrintStream nowhere = new PrintStream(OutputStream.nullOutputStream())) {
             System.setErr(nowhere);
-            NodeCommand.run("--name", "n1", "--data-dir", file.toString());
+            NodeProcess.run("--name", "n1", "--data-dir", file.toString());
         } finally {
             System.setErr(errors);
             Files.delete(file);

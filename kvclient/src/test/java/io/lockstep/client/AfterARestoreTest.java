@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.lockstep.node.KvNode;
-import io.lockstep.node.Restore;
 import io.lockstep.node.config.HostPort;
 import io.lockstep.node.config.NodeConfig;
+import io.lockstep.node.restore.Restoration;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
@@ -72,7 +72,7 @@ final class AfterARestoreTest {
         for (int i = 0; i < 50; i++) {
             keys.put("lost", "by the restore");
         }
-        var unused = new Restore(
+        var unused = new Restoration(
                         "n",
                         folder.resolve("after"),
                         Map.of("n", HostPort.parse("peer", peers.get("n"))),

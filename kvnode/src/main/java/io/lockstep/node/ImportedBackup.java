@@ -2,94 +2,56 @@ package io.lockstep.node;
 
 import io.lockstep.api.mvcc.Event;
 import io.lockstep.api.mvcc.KeyValue;
-import io.lockstep.node.apply.CopiedState;
-import io.lockstep.node.raft.DurableFiles;
-import io.lockstep.proto.backup.BackupManifest;
+import io.lockstep.node.restore.BackupBuilder;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 
 /**
- * Builds a backup from the keys of another store, such as etcd, for {@code kv snapshot import}. Not thread-safe.
+ * Builds a backup from the keys of another store. Not thread-safe.
+ *
+ * @deprecated Released by accident, and kept for the programs that use it. Run {@code kv snapshot import}.
  */
+@Deprecated
 public final class ImportedBackup implements AutoCloseable {
-    /**
-     * Where the keys come from.
-     *
-     * @param revision the revision at which all keys are read
-     */
+    /** The store and the revision at which all keys are read. */
     public record Origin(long clusterId, long memberId, long revision) {}
 
-    private final Path folder;
-    private final Origin origin;
-    private final CopiedState state;
-    private long keys;
+    private final BackupBuilder backup;
 
-    private ImportedBackup(Path folder, Origin origin, CopiedState state) {
-        this.folder = folder;
-        this.origin = origin;
-        this.state = state;
+    private ImportedBackup(BackupBuilder backup) {
+        this.backup = backup;
     }
 
-    /**
-     * Starts an empty backup.
-     *
-     * @param parent a directory with space for all keys; {@link #close} deletes what is written there
-     * @throws IOException with a one-line message for a person
-     */
     public static ImportedBackup begin(Path parent, Origin origin) throws IOException {
-        Path folder = Files.createTempDirectory(parent, "kv-import");
-        try {
-            NativeCode.load(folder);
-            return new ImportedBackup(folder, origin, new CopiedState(folder.resolve("state"), origin.revision()));
-        } catch (IOException | RuntimeException e) {
-            DurableFiles.delete(folder);
-            throw e;
-        }
+        return new ImportedBackup(BackupBuilder.begin(
+                parent, new BackupBuilder.Origin(origin.clusterId(), origin.memberId(), origin.revision())));
     }
 
-    /** Adds a page of keys. Keys may come in any order, but each only once. */
     public void put(List<KeyValue> page) {
-        page.forEach(state::put);
-        keys += page.size();
+        backup.put(page);
     }
 
-    /** Adds the events of the imported revision, in order, so that a watch can start at that revision. */
     public void changed(List<Event> events) {
-        events.forEach(state::changed);
+        backup.changed(events);
     }
 
-    /** The ids of the leases that the keys are attached to. The caller must {@link #grant} each of them. */
     public Set<Long> leases() {
-        return state.leases();
+        return backup.leases();
     }
 
-    /** @throws IllegalArgumentException with a one-line message, if the attached keys exceed a lease's limits */
     public void grant(long lease, long ttlSeconds) {
-        state.grant(lease, ttlSeconds);
+        backup.grant(lease, ttlSeconds);
     }
 
-    /** Writes the complete backup. Called last, and once. */
     public void writeTo(OutputStream out) throws IOException {
-        Path checkpoint = folder.resolve("backup");
-        BackupManifest.Builder manifest = BackupManifest.newBuilder()
-                .setStateFormat(state.finish(origin.clusterId(), checkpoint))
-                .setClusterId(origin.clusterId())
-                .setMemberId(origin.memberId())
-                .setRevision(origin.revision())
-                .setCompactRevision(origin.revision())
-                .setKeys(keys)
-                .setProductVersion(ProductVersion.TEXT)
-                .addAllFiles(Backups.filesOf(checkpoint));
-        Backups.write(checkpoint, manifest.build(), out);
+        backup.writeTo(out);
     }
 
     @Override
     public void close() throws IOException {
-        state.close();
-        DurableFiles.delete(folder);
+        backup.close();
     }
 }

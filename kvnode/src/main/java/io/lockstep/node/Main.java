@@ -1,5 +1,8 @@
 package io.lockstep.node;
 
+import io.lockstep.node.process.AddressCache;
+import io.lockstep.node.process.NodeProcess;
+
 /** The entry point of a node's process. Only this class may end the process. */
 public final class Main {
     private Main() {}
@@ -10,8 +13,8 @@ public final class Main {
             System.setProperty("com.google.protobuf.use_unsafe_pre22_gencode", "true");
         }
         AddressCache.shorten();
-        int code = NodeCommand.run(arguments);
-        if (code == NodeCommand.EXIT_FATAL) {
+        int code = NodeProcess.run(arguments);
+        if (code == NodeProcess.EXIT_FATAL) {
             // Shutdown hooks would close the node, which may hang on the part that is broken.
             Runtime.getRuntime().halt(code);
         }

@@ -1,6 +1,6 @@
 package io.lockstep.node;
 
-import io.lockstep.node.raft.PeerLinkGate;
+import io.lockstep.node.wiring.Node;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import org.jspecify.annotations.Nullable;
@@ -10,17 +10,15 @@ import org.jspecify.annotations.Nullable;
  * per peer message. Any thread may call; a call may block until the fault has taken effect.
  */
 public final class NodeFaults {
-    private final KvNode node;
-    private final Cut cut;
+    private final Node node;
 
     /** The latch that paused threads wait for; null unless the node is paused. Guarded by this. */
     private @Nullable CountDownLatch pause;
 
     private boolean over;
 
-    NodeFaults(KvNode node, Cut cut) {
+    NodeFaults(Node node) {
         this.node = node;
-        this.cut = cut;
     }
 
     /**
@@ -45,12 +43,11 @@ public final class NodeFaults {
     }
 
     /**
-     * Cuts this node off from exactly these members from now on, in both directions; messages of all others pass.
-     * Messages that don't pass are lost without an error. For a symmetric partition, cut the other members off from
-     * this one too.
+     * Cuts this node off from these members in both directions, and reconnects it to all others. Messages across the
+     * cut are lost without an error. For a symmetric partition, cut those members off from this node too.
      */
     public void cutOff(Set<Long> memberIds) {
-        cut.from(memberIds);
+        node.cut().from(memberIds);
     }
 
     /**
@@ -59,7 +56,8 @@ public final class NodeFaults {
      * connections are closed. Blocks until the data directory is free.
      */
     public void crash() {
-        cut.fromAll();
+        node.cut().fromAll();
+        end();
         node.crash();
     }
 
@@ -67,31 +65,5 @@ public final class NodeFaults {
     synchronized void end() {
         over = true;
         resume();
-    }
-
-    /** The members that are cut off. Tests write, the event loops of the peer port read. */
-    static final class Cut implements PeerLinkGate {
-        private static final long[] NOBODY = {};
-
-        private volatile long[] members = NOBODY;
-        private volatile boolean all;
-
-        @Override
-        public boolean isOpen(long memberId) {
-            for (long member : members) {
-                if (member == memberId) {
-                    return false;
-                }
-            }
-            return !all;
-        }
-
-        void from(Set<Long> memberIds) {
-            members = memberIds.stream().mapToLong(Long::longValue).toArray();
-        }
-
-        void fromAll() {
-            all = true;
-        }
     }
 }

@@ -1,26 +1,15 @@
 package io.lockstep.node;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.util.Properties;
+import io.lockstep.node.version.Version;
 
-/** The version of this software, from a file that the build writes. */
+/**
+ * The version of this software.
+ *
+ * @deprecated Released by accident, and kept for the programs that use it. The status of a member has its version.
+ */
+@Deprecated
 public final class ProductVersion {
-    public static final String TEXT = read();
+    public static final String TEXT = Version.TEXT;
 
     private ProductVersion() {}
-
-    private static String read() {
-        Properties build = new Properties();
-        try (InputStream in = ProductVersion.class.getResourceAsStream("build.properties")) {
-            if (in == null) {
-                throw new IllegalStateException("build.properties is missing: this is not a complete build");
-            }
-            build.load(in);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        return build.getProperty("version");
-    }
 }

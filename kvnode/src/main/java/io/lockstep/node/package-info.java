@@ -1,5 +1,5 @@
 /**
- * The embeddable server, started with {@code KvNode.start(config)}. This package builds and connects all its parts.
+ * The embeddable server, started with {@code KvNode.start(config)}. The package {@code wiring} builds it.
  */
 @NullMarked
 package io.lockstep.node;

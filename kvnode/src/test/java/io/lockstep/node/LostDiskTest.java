@@ -53,7 +53,7 @@ class LostDiskTest {
 
     private void awaitNoChange(String name) {
         await().atMost(NamedNodes.PATIENCE)
-                .until(() -> nodes.node(name).members().stream()
+                .until(() -> nodes.node(name).inner().members().stream()
                         .allMatch(member -> member.getStage() == MemberRecord.Stage.SETTLED));
     }
 
@@ -100,7 +100,7 @@ class LostDiskTest {
         nodes.start(settings("b"));
 
         await().atMost(NamedNodes.PATIENCE)
-                .untilAsserted(() -> assertThat(nodes.node("a").members())
+                .untilAsserted(() -> assertThat(nodes.node("a").inner().members())
                         .filteredOn(member ->
                                 member.getName().equals("c") && member.getStage() == MemberRecord.Stage.SETTLED)
                         .extracting(MemberRecord::getMemberId)
@@ -123,7 +123,7 @@ class LostDiskTest {
                 .until(() -> Files.exists(nodes.directory("b").resolve("JOIN"))
                         && Files.exists(nodes.directory("c").resolve("JOIN")));
         assertThat(List.of(b, c)).noneMatch(Future::isDone);
-        assertThat(nodes.node("a").members()).hasSize(3);
+        assertThat(nodes.node("a").inner().members()).hasSize(3);
         nodes.node("a").close();
         nodes.start(settings("a").recovery(new Recovery(true, true)));
         assertThatThrownBy(() -> b.get(90, TimeUnit.SECONDS)).hasMessageContaining("kv member add");

@@ -18,7 +18,10 @@ import io.lockstep.node.backup.BackupReader;
 import io.lockstep.node.config.EmbeddedConfig;
 import io.lockstep.node.config.HostPort;
 import io.lockstep.node.config.Recovery;
+import io.lockstep.node.directory.StoppedMember;
 import io.lockstep.node.raft.DurableFiles;
+import io.lockstep.node.restore.Restoration;
+import io.lockstep.node.restore.RestorationTest;
 import io.lockstep.proto.backup.BackupManifest;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -128,10 +131,10 @@ class LostMajorityTest {
     @Test
     void forcedStandby_staysAStandby() throws IOException {
         nodes.found(Recovery.NONE, "source");
-        Path file = RestoreTest.save(nodes.node("source").channel(), temp.resolve("backup.db"));
+        Path file = RestorationTest.save(nodes.node("source").channel(), temp.resolve("backup.db"));
         Map<String, HostPort> peers = Map.of("a", HostPort.parse("peers", nodes.url("a")));
         List<HostPort> source = List.of(HostPort.parse("follow", nodes.url("unreachable")));
-        new Restore("a", nodes.directory("a"), peers, "token", 0, false, false, source).from(file);
+        new Restoration("a", nodes.directory("a"), peers, "token", 0, false, false, source).from(file);
 
         nodes.start(nodes.settings("a", "a").recovery(FORCE));
 
@@ -216,7 +219,7 @@ class LostMajorityTest {
                 .status(StatusRequest.getDefaultInstance())
                 .getRaftIndex();
         BackupManifest served = BackupReader.check(
-                        RestoreTest.save(nodes.node(leader).channel(), temp.resolve("served.db")), false)
+                        RestorationTest.save(nodes.node(leader).channel(), temp.resolve("served.db")), false)
                 .manifest();
         nodes.crash(leader);
         Map<Path, Long> before = files(nodes.directory(leader));
@@ -228,7 +231,7 @@ class LostMajorityTest {
         assertThat(files(nodes.directory(leader))).isEqualTo(before);
         assertThat(BackupReader.check(file, false).manifest().getAppliedIndex()).isGreaterThanOrEqualTo(lastIndex);
         Map<String, HostPort> peers = Map.of("r", HostPort.parse("peers", nodes.url("r")));
-        new Restore("r", nodes.directory("r"), peers, "token", 0, false, false).from(file);
+        new Restoration("r", nodes.directory("r"), peers, "token", 0, false, false).from(file);
         nodes.start(nodes.settings("r", "r"));
         assertThat(nodes.keys("r")).contains("acknowledged");
         assertThat(AuthGrpc.newBlockingStub(nodes.node("r").channel())

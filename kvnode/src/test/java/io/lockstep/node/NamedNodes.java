@@ -108,12 +108,12 @@ public final class NamedNodes implements AutoCloseable {
         awaitMembers(cluster[0], cluster);
     }
 
-    KvNode node(String name) {
+    public KvNode node(String name) {
         return Objects.requireNonNull(nodes.get(name), name);
     }
 
     void crash(String... names) {
-        Stream.of(names).forEach(name -> node(name).crash());
+        Stream.of(names).forEach(name -> node(name).inner().crash());
     }
 
     void wipe(String name) throws IOException {
@@ -122,7 +122,7 @@ public final class NamedNodes implements AutoCloseable {
     }
 
     /** Repeats a call until the cluster serves it. */
-    static <T> T served(Callable<T> call) {
+    public static <T> T served(Callable<T> call) {
         return await().atMost(PATIENCE)
                 .pollDelay(Duration.ZERO)
                 .ignoreExceptions()
@@ -137,7 +137,7 @@ public final class NamedNodes implements AutoCloseable {
         return ClusterGrpc.newBlockingStub(node(name).channel()).withDeadlineAfter(10, TimeUnit.SECONDS);
     }
 
-    static PutRequest put(String key) {
+    public static PutRequest put(String key) {
         return PutRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).build();
     }
 

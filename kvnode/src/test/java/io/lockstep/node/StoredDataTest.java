@@ -22,6 +22,7 @@ import io.lockstep.api.StatusResponse;
 import io.lockstep.api.mvcc.KeyValue;
 import io.lockstep.node.config.HostPort;
 import io.lockstep.node.config.NodeConfig;
+import io.lockstep.node.restore.Restoration;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.ServerSocket;
@@ -112,7 +113,7 @@ class StoredDataTest {
             own = new HostPort("127.0.0.1", socket.getLocalPort(), false);
         }
         Path directory = temp.resolve("restored");
-        assertThat(new Restore("r1", directory, Map.of("r1", own), "restored", 0, false, false)
+        assertThat(new Restoration("r1", directory, Map.of("r1", own), "restored", 0, false, false)
                         .from(file)
                         .getRevision())
                 .isEqualTo(7);

@@ -9,6 +9,12 @@ import io.lockstep.node.config.HostPort;
 import io.lockstep.node.config.NodeConfig;
 import io.lockstep.node.config.NodeFlags;
 import io.lockstep.node.config.Recovery;
+import io.lockstep.node.directory.DataDirectory;
+import io.lockstep.node.directory.UnfinishedRestore;
+import io.lockstep.node.identity.NodeIdentity;
+import io.lockstep.node.restore.BackupCommands;
+import io.lockstep.node.restore.Restoration;
+import io.lockstep.node.restore.RestorationTest;
 import io.lockstep.node.tls.LogLines;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -52,13 +58,13 @@ class StoredIdentityTest {
     private Path backup() throws IOException {
         nodes.found(Recovery.NONE, "source");
         nodes.put("source", "k");
-        return RestoreTest.save(nodes.node("source").channel(), temp.resolve("backup.db"));
+        return RestorationTest.save(nodes.node("source").channel(), temp.resolve("backup.db"));
     }
 
     private void restore(Path file, String name, String... cluster) throws IOException {
         Map<String, HostPort> peers = new TreeMap<>();
         nodes.urls(cluster).forEach((member, url) -> peers.put(member, HostPort.parse("peers", url)));
-        new Restore(name, nodes.directory(name), peers, "token", 0, false, false).from(file);
+        new Restoration(name, nodes.directory(name), peers, "token", 0, false, false).from(file);
     }
 
     private static String permissions(Path path) throws IOException {
@@ -189,7 +195,7 @@ class StoredIdentityTest {
         Path settings = Files.write(
                 temp.resolve("lockstep.yaml"), List.of("name: a", "data-dir: " + prepared, "log-level: warn"));
 
-        assertThat(BackupCommand.run("restore", file.toString(), "--config-file", settings.toString()))
+        assertThat(BackupCommands.run("restore", file.toString(), "--config-file", settings.toString()))
                 .isZero();
         restore(file, "b", "b");
 

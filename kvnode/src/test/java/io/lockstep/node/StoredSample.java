@@ -38,7 +38,7 @@ import java.util.zip.ZipOutputStream;
 final class StoredSample {
     static final long LEASE = 77;
     private static final long A_HUNDRED_YEARS = 100L * 365 * 24 * 3600;
-    /** See {@link NodeLevels}. Deleting the key makes the cluster use the release's feature level, and takes no revision. */
+    /** See {@code NodeLevels}. Deleting the key makes the cluster use the release's feature level, and takes no revision. */
     private static final String NEWEST_LEVEL_PROPERTY = "lockstep.test.newest-level-key";
 
     private static final String NEWEST_LEVEL_KEY = "newest";

@@ -2,8 +2,8 @@ package io.lockstep.cli.snapshot;
 
 import io.lockstep.cli.command.Console;
 import io.lockstep.cli.command.Progress;
-import io.lockstep.node.BackupCommand;
 import io.lockstep.node.backup.ReadListener;
+import io.lockstep.node.restore.BackupCommands;
 
 /** Runs {@code kv snapshot status} or {@code restore} of the server's code, and shows how far it is. */
 public final class BackupProgress implements ReadListener {
@@ -17,7 +17,7 @@ public final class BackupProgress implements ReadListener {
     /** Returns the exit code. */
     public static int run(String[] words, Console console) {
         try (Progress progress = Progress.of(console, "opening the backup")) {
-            return BackupCommand.run(new BackupProgress(progress), words);
+            return BackupCommands.run(new BackupProgress(progress), words);
         }
     }
 

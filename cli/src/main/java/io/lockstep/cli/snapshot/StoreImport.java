@@ -17,7 +17,7 @@ import io.lockstep.client.ClientException;
 import io.lockstep.client.KvClient;
 import io.lockstep.client.Watch;
 import io.lockstep.client.WatchListener;
-import io.lockstep.node.ImportedBackup;
+import io.lockstep.node.restore.BackupBuilder;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -37,11 +37,11 @@ final class StoreImport {
     private static final long CHANGES_PATIENCE_SECONDS = 10;
 
     private final KvClient client;
-    private final ImportedBackup.Origin origin;
+    private final BackupBuilder.Origin origin;
     /** Whether the copied revision itself wrote one of the keys. */
     private boolean hasNewestKey;
 
-    private StoreImport(KvClient client, ImportedBackup.Origin origin) {
+    private StoreImport(KvClient client, BackupBuilder.Origin origin) {
         this.client = client;
         this.origin = origin;
     }
@@ -57,7 +57,7 @@ final class StoreImport {
             StoreImport copy = at(client);
             long revision = copy.origin.revision();
             try (Progress progress = Progress.of(console, "copying");
-                    ImportedBackup backup = ImportedBackup.begin(folder, copy.origin)) {
+                    BackupBuilder backup = BackupBuilder.begin(folder, copy.origin)) {
                 long keys = copy.into(backup, progress);
                 progress.step("saving the backup");
                 target.write(out -> backup.writeTo(progress.counting(out)));
@@ -84,11 +84,11 @@ final class StoreImport {
                                 .build()))
                 .getHeader();
         return new StoreImport(
-                client, new ImportedBackup.Origin(now.getClusterId(), now.getMemberId(), now.getRevision()));
+                client, new BackupBuilder.Origin(now.getClusterId(), now.getMemberId(), now.getRevision()));
     }
 
     /** @return how many keys there are */
-    private long into(ImportedBackup backup, Progress progress) {
+    private long into(BackupBuilder backup, Progress progress) {
         CompletableFuture<List<Event>> changes = new CompletableFuture<>();
         WatchCreateRequest everything = WatchCreateRequest.newBuilder()
                 .setKey(KeyPages.ZERO)
@@ -141,7 +141,7 @@ final class StoreImport {
                 .getCount();
     }
 
-    private long keys(ImportedBackup backup, Progress progress) {
+    private long keys(BackupBuilder backup, Progress progress) {
         KeyPages pages = new KeyPages(client, origin.revision());
         long keys = 0;
         for (List<KeyValue> page = pages.next(); !page.isEmpty(); page = pages.next()) {
@@ -153,7 +153,7 @@ final class StoreImport {
         return keys;
     }
 
-    private void leases(ImportedBackup backup) {
+    private void leases(BackupBuilder backup) {
         // One that has ended meanwhile has no TTL, gets the shortest, and ends here soon too.
         LeaseLookup.of(client, List.copyOf(backup.leases()))
                 .forEach((id, lease) -> backup.grant(id, lease.getGrantedTTL()));

@@ -2,10 +2,10 @@ package io.lockstep.harness.cluster;
 
 import io.lockstep.client.Endpoint;
 import io.lockstep.client.KvClient;
-import io.lockstep.node.Restore;
-import io.lockstep.node.StoppedMember;
 import io.lockstep.node.backup.BackupReader;
 import io.lockstep.node.config.HostPort;
+import io.lockstep.node.directory.StoppedMember;
+import io.lockstep.node.restore.Restoration;
 import io.lockstep.proto.backup.BackupManifest;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -77,7 +77,8 @@ public record Backup(int node, Path file, BackupManifest manifest) {
         String token = "restored-" + System.nanoTime();
         for (int each : cluster.nodes()) {
             cluster.empty(each);
-            new Restore(cluster.name(each), cluster.data(each), members, token, 0, false, false, followed).from(file);
+            new Restoration(cluster.name(each), cluster.data(each), members, token, 0, false, false, followed)
+                    .from(file);
         }
     }
 }

@@ -7,9 +7,9 @@ import com.google.protobuf.ByteString;
 import io.lockstep.api.KVGrpc;
 import io.lockstep.api.RangeRequest;
 import io.lockstep.node.KvNode;
-import io.lockstep.node.Restore;
 import io.lockstep.node.config.HostPort;
 import io.lockstep.node.config.NodeConfig;
+import io.lockstep.node.restore.Restoration;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -61,7 +61,7 @@ class SnapshotByEtcdctlTest {
         List<KvNode> nodes = new ArrayList<>();
         try {
             for (String name : peers.keySet()) {
-                new Restore(name, temp.resolve(name), peers, "restored", 0, false, false).from(file);
+                new Restoration(name, temp.resolve(name), peers, "restored", 0, false, false).from(file);
             }
             for (String name : peers.keySet()) {
                 nodes.add(KvNode.start(NodeConfig.embedded(temp.resolve(name))

@@ -12,14 +12,14 @@ import io.lockstep.api.PutRequest;
 import io.lockstep.api.RangeResponse;
 import io.lockstep.api.RequestOp;
 import io.lockstep.api.TxnRequest;
-import io.lockstep.node.BackupCommand;
 import io.lockstep.node.KvNode;
-import io.lockstep.node.StoppedMember;
 import io.lockstep.node.backup.BackupException;
 import io.lockstep.node.backup.EtcdLogWriter;
 import io.lockstep.node.backup.EtcdSamples;
 import io.lockstep.node.config.ConfigException;
 import io.lockstep.node.config.NodeConfig;
+import io.lockstep.node.directory.StoppedMember;
+import io.lockstep.node.restore.BackupCommands;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -74,7 +74,7 @@ class StoredByEtcdTest {
         System.setOut(both);
         System.setErr(both);
         try {
-            int code = BackupCommand.run(arguments);
+            int code = BackupCommands.run(arguments);
             return printed.toString(StandardCharsets.UTF_8) + "exit " + code;
         } finally {
             System.setOut(out);

@@ -1,0 +1,216 @@
+package io.lockstep.node.directory;
+
+import io.lockstep.node.config.ConfigException;
+import io.lockstep.proto.failure.Reason;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * The node's data directory, locked against other nodes while it is open.
+ *
+ * <p>A lock on a file keeps other processes out. But the kernel releases it as soon as this process closes the file
+ * through any descriptor, so a second node in this process must not even open the file. A system property prevents
+ * that. A static field would not, because each class loader has its own.
+ */
+public final class DataDirectory implements AutoCloseable {
+    /** The directory that a new ext4 file system contains. */
+    static final String LOST_AND_FOUND = "lost+found";
+
+    /** The directory of the replicated state. */
+    public static final String STATE = "state";
+    /** Exists while a state that {@code identity.ClusterOfOne} has built is replacing the old one. */
+    public static final String NEXT = "NEXT";
+
+    /** All that a directory may contain whose permissions this class changes. */
+    private static final Pattern OWN_NAME = Pattern.compile(
+            "(LOCK|FORMAT|JOIN|RESTORED|RESTORING|FORCED|NEXT|EMBEDDED|raft|state|backup|answers|native|fixtures|lost\\+found)(\\.tmp)?");
+
+    private static final int STICKY = 01000;
+    private static final int SET_GROUP = 02000;
+    private static final int OF_GROUP = 070;
+    private static final int OF_OTHERS = 07;
+
+    private static final String HELD = "lockstep.data-dir.held.";
+
+    private final Path path;
+    private final String held;
+    private final FileChannel lockFile;
+
+    private DataDirectory(Path path, String held, FileChannel lockFile) {
+        this.path = path;
+        this.held = held;
+        this.lockFile = lockFile;
+    }
+
+    public static DataDirectory open(Path path) {
+        try {
+            create(path);
+            String held = HELD + keyOf(path);
+            String self = "process " + ProcessHandle.current().pid();
+            if (System.getProperties().putIfAbsent(held, self) != null) {
+                throw inUse(path, self + ", by another node in it");
+            }
+            FileChannel lockFile = null;
+            try {
+                lockFile = lock(path);
+                return new DataDirectory(path, held, lockFile);
+            } finally {
+                if (lockFile == null) {
+                    System.clearProperty(held);
+                }
+            }
+        } catch (IOException e) {
+            throw new ConfigException("--data-dir: \"" + path + "\" can't be used: " + Reason.of(e));
+        }
+    }
+
+    /** Creates a data directory that other users can't read, or closes an existing one to them. */
+    public static void create(Path path) throws IOException {
+        if (!Files.isDirectory(path)) {
+            Files.createDirectories(
+                    path, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+            return;
+        }
+        int mode = modeOf(path);
+        if ((mode & OF_OTHERS) == 0 || closeToOthers(path, mode)) {
+            return;
+        }
+        // The directory is shared, or is another user's, as a container's volume often is.
+        for (String part : List.of(STATE, "raft")) {
+            Path below = path.resolve(part);
+            if (!Files.isDirectory(below)) {
+                create(below);
+            } else {
+                removePermissions(below, OF_OTHERS);
+            }
+        }
+    }
+
+    private static boolean closeToOthers(Path path, int mode) throws IOException {
+        try (Stream<Path> entries = Files.list(path)) {
+            if ((mode & STICKY) != 0
+                    || !entries.allMatch(entry ->
+                            OWN_NAME.matcher(entry.getFileName().toString()).matches())) {
+                return false;
+            }
+        }
+        // Kubernetes gives a pod its volume through the group.
+        return removePermissions(path, (mode & SET_GROUP) == 0 ? OF_GROUP | OF_OTHERS : OF_OTHERS);
+    }
+
+    private static int modeOf(Path path) throws IOException {
+        return (int) Files.getAttribute(path, "unix:mode") & 07777;
+    }
+
+    /** Returns false if this user may not change the permissions. */
+    private static boolean removePermissions(Path path, int bits) throws IOException {
+        try {
+            Files.setAttribute(path, "unix:mode", modeOf(path) & ~bits);
+            return true;
+        } catch (FileSystemException notTheOwner) {
+            return false;
+        }
+    }
+
+    /**
+     * Keeps nodes out of a directory without writing to it.
+     *
+     * @throws IOException if a node has it open
+     */
+    static Closeable lockToRead(Path path) throws IOException {
+        if (System.getProperty(HELD + keyOf(path)) != null) {
+            throw new IOException(path + " is in use by a node of this process: close it first");
+        }
+        if (!Files.exists(path.resolve("LOCK"))) {
+            return () -> {};
+        }
+        FileChannel file = FileChannel.open(path.resolve("LOCK"), StandardOpenOption.READ);
+        if (file.tryLock(0, Long.MAX_VALUE, true) == null) {
+            try (file) {
+                throw new IOException(path + " is in use by process " + read(file)
+                        + ": stop that node, or save from it with --endpoints");
+            }
+        }
+        return file;
+    }
+
+    /** Identifies the directory, whatever path or link leads to it. */
+    private static Object keyOf(Path directory) throws IOException {
+        Object key = Files.readAttributes(directory, BasicFileAttributes.class).fileKey();
+        return key == null ? directory.toRealPath() : key;
+    }
+
+    private static FileChannel lock(Path directory) throws IOException {
+        FileChannel file = FileChannel.open(
+                directory.resolve("LOCK"),
+                StandardOpenOption.CREATE,
+                StandardOpenOption.READ,
+                StandardOpenOption.WRITE);
+        boolean locked = false;
+        try {
+            locked = file.tryLock() != null;
+            if (!locked) {
+                String holder = read(file);
+                throw inUse(directory, holder.isEmpty() ? "another process" : "process " + holder);
+            }
+            file.truncate(0);
+            file.write(
+                    ByteBuffer.wrap(Long.toString(ProcessHandle.current().pid()).getBytes(StandardCharsets.US_ASCII)));
+            return file;
+        } finally {
+            if (!locked) {
+                file.close();
+            }
+        }
+    }
+
+    private static ConfigException inUse(Path directory, String holder) {
+        return new ConfigException("--data-dir: \"" + directory + "\" is in use by " + holder
+                + "; stop it, or give this node a folder of its own");
+    }
+
+    private static String read(FileChannel file) throws IOException {
+        ByteBuffer text = ByteBuffer.allocate(32);
+        file.read(text, 0);
+        return new String(text.array(), 0, text.position(), StandardCharsets.US_ASCII).strip();
+    }
+
+    /** Where the complete state is while a decided change of {@link #NEXT} is unfinished; empty if there is no such change. */
+    public static Optional<Path> decidedState(Path directory) {
+        Path next = directory.resolve(NEXT);
+        if (!Files.exists(next)) {
+            return Optional.empty();
+        }
+        Path waiting = next.resolve(STATE);
+        return Optional.of(Files.exists(waiting) ? waiting : directory.resolve(STATE));
+    }
+
+    public Path path() {
+        return path;
+    }
+
+    @Override
+    public void close() {
+        try {
+            lockFile.close();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        } finally {
+            System.clearProperty(held);
+        }
+    }
+}

@@ -1,0 +1,73 @@
+package io.lockstep.node.directory;
+
+import io.lockstep.node.apply.ReplicatedState;
+import io.lockstep.node.raft.StateMachine;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.concurrent.CountDownLatch;
+import org.jspecify.annotations.Nullable;
+
+/** Adapts the replicated state to the Raft group's state machine interface. */
+public final class GroupState implements StateMachine {
+    private final ReplicatedState state;
+
+    /** The latch that the apply thread waits for, or null. Written by tests that pause the node. */
+    private volatile @Nullable CountDownLatch held;
+
+    public GroupState(ReplicatedState state) {
+        this.state = state;
+    }
+
+    @Override
+    public void apply(long index, long term, ByteBuffer entry) {
+        awaitHeld();
+        state.apply(index, term, entry);
+    }
+
+    @Override
+    public void endOfBatch() {
+        awaitHeld();
+        state.endOfBatch();
+    }
+
+    public void hold(CountDownLatch until) {
+        held = until;
+    }
+
+    private void awaitHeld() {
+        CountDownLatch until = held;
+        if (until != null) {
+            try {
+                until.await();
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    @Override
+    public void checkpoint(Path target) throws IOException {
+        state.checkpoint(target);
+    }
+
+    @Override
+    public void install(Path checkpoint) throws IOException {
+        state.install(checkpoint);
+    }
+
+    @Override
+    public long appliedIndex() {
+        return state.appliedIndex();
+    }
+
+    @Override
+    public void flush() throws IOException {
+        state.flush();
+    }
+
+    @Override
+    public long flushMark() {
+        return state.flushMark();
+    }
+}

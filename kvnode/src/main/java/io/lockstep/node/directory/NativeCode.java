@@ -1,0 +1,72 @@
+package io.lockstep.node.directory;
+
+import io.lockstep.node.raft.DurableFiles;
+import io.lockstep.node.storage.Database;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+
+/**
+ * Loads the native code of RocksDB and netty. They unpack it into the temporary folder. In containers that is often
+ * read-only or mounted without the right to execute, and then a folder in the data directory takes its place.
+ */
+public final class NativeCode {
+    private static final String FOLDER = "native";
+    private static final String TEMPORARY = "java.io.tmpdir";
+    private static final String NETTYS = "io.netty.native.workdir";
+    private static final String JNAS = "jna.tmpdir";
+
+    private NativeCode() {}
+
+    /**
+     * Makes sure that the native libraries can be loaded. They load once per JVM, so the first node determines the
+     * folder.
+     *
+     * @param directory the node's data directory
+     * @throws IOException with a one-line message that says what to set
+     */
+    public static void load(Path directory) throws IOException {
+        load(directory, Path.of(System.getProperty(TEMPORARY)));
+    }
+
+    static void load(Path directory, Path temporary) throws IOException {
+        Path own = directory.resolve(FOLDER);
+        DurableFiles.delete(own); // left over from an earlier run
+        if (mayExecute(temporary)) {
+            return;
+        }
+        if (!mayExecute(own)) {
+            throw new IOException("native code can't be unpacked: both " + temporary + " and " + directory
+                    + " are read-only or mounted noexec; name a folder that is neither with"
+                    + " JAVA_TOOL_OPTIONS=-D" + TEMPORARY + "=DIR");
+        }
+        if (System.getProperty(NETTYS) == null) {
+            System.setProperty(NETTYS, own.toString());
+        }
+        Database.loadLibrary(own);
+    }
+
+    /** Makes JNA unpack its code where netty does. It would use the home folder, which may be the data directory. */
+    public static void prepareJna() {
+        System.getProperties().putIfAbsent(JNAS, System.getProperty(NETTYS, System.getProperty(TEMPORARY)));
+    }
+
+    private static boolean mayExecute(Path folder) {
+        try {
+            Files.createDirectories(folder);
+            Path probe = Files.createTempFile(
+                    folder,
+                    "lockstep",
+                    null,
+                    PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+            try {
+                return Files.isExecutable(probe);
+            } finally {
+                Files.delete(probe);
+            }
+        } catch (IOException e) {
+            return false;
+        }
+    }
+}

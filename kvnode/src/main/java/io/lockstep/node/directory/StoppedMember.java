@@ -1,0 +1,169 @@
+package io.lockstep.node.directory;
+
+import io.lockstep.node.apply.ApplyException;
+import io.lockstep.node.apply.ApplyListener;
+import io.lockstep.node.apply.ReplicatedState;
+import io.lockstep.node.apply.StateConfig;
+import io.lockstep.node.apply.StateLimits;
+import io.lockstep.node.apply.StateOpenException;
+import io.lockstep.node.apply.StoredState;
+import io.lockstep.node.backup.CheckpointBackup;
+import io.lockstep.node.backup.EtcdStore;
+import io.lockstep.node.mvcc.ReadView;
+import io.lockstep.node.raft.DurableFiles;
+import io.lockstep.node.raft.Identity;
+import io.lockstep.node.raft.RaftStartException;
+import io.lockstep.node.raft.StoppedLog;
+import io.lockstep.node.storage.StorageException;
+import io.lockstep.proto.backup.BackupManifest;
+import io.lockstep.proto.failure.Reason;
+import io.lockstep.proto.log.MemberRecord;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * All that a stopped member's data directory holds: a copy of its state, to which its whole log has been applied. The
+ * directory itself is only read, so this works on a disk that is full or read-only. Public for
+ * {@code kv snapshot save --data-dir}. Only the thread that opens it may use it.
+ */
+public final class StoppedMember implements AutoCloseable {
+    private final Path scratch;
+    private final long clusterId;
+    private final long memberId;
+    private final ReplicatedState state;
+    private boolean hasLog;
+
+    private StoppedMember(Path scratch, long clusterId, long memberId) {
+        this.scratch = scratch;
+        this.clusterId = clusterId;
+        this.memberId = memberId;
+        Path copy = scratch.resolve(DataDirectory.STATE);
+        this.state = ReplicatedState.open(
+                new StateConfig(copy, clusterId, 0, 0, List.of(), StateLimits.defaults()), ApplyListener.NOBODY);
+    }
+
+    /**
+     * Reads a data directory that no node has open. Blocks.
+     *
+     * @param parent a directory with space for a copy of the data; {@link #close} deletes what is written there
+     * @throws IOException with a one-line message for a person
+     */
+    public static StoppedMember read(Path directory, Path parent) throws IOException {
+        if (Files.isDirectory(directory) && EtcdStore.isAt(directory)) {
+            throw new IOException(directory + " holds data of etcd, which \"kv snapshot restore " + directory
+                    + "\" takes as it is (docs/operate/backups.md)");
+        }
+        Closeable lock = DataDirectory.lockToRead(directory);
+        try (lock) {
+            Path scratch = Files.createTempDirectory(parent, "kv-backup");
+            return replay(directory, scratch);
+        } catch (StateOpenException | StorageException | UncheckedIOException e) {
+            throw new IOException(Reason.of(e), e);
+        }
+    }
+
+    /** The same for a caller that holds the directory's lock. The scratch directory is deleted in the end. */
+    public static StoppedMember replay(Path directory, Path scratch) throws IOException {
+        StoppedMember member = null;
+        try {
+            NativeCode.load(scratch);
+            Optional<Path> decided = DataDirectory.decidedState(directory);
+            Path copy = scratch.resolve(DataDirectory.STATE);
+            StoredState.copy(decided.orElse(directory.resolve(DataDirectory.STATE)), copy);
+            StoredState stored = StoredState.in(copy)
+                    .orElseThrow(() -> new IOException(directory + " holds no member's data: check --data-dir"));
+            member = new StoppedMember(scratch, stored.clusterId(), ownerOf(directory));
+            member.hasLog = decided.isPresent() || member.apply(directory);
+            return member;
+        } catch (IOException | RuntimeException e) {
+            if (member != null) {
+                member.state.abandon();
+            }
+            DurableFiles.delete(scratch);
+            if (e instanceof ApplyException) {
+                throw new IOException("the log in " + directory + " can't be applied: " + e.getMessage(), e);
+            }
+            throw e;
+        }
+    }
+
+    /** The data is worth saving even if the file that names its member is lost or damaged. */
+    private static long ownerOf(Path directory) throws IOException {
+        try {
+            return Identity.owner(directory).map(Identity.Owner::memberId).orElse(0L);
+        } catch (RaftStartException damaged) {
+            return 0;
+        }
+    }
+
+    /** Returns false if there was a log, and it is missing. */
+    private boolean apply(Path directory) throws IOException {
+        StoppedLog log = new StoppedLog(directory, new GroupState(state));
+        long covered = log.installSnapshot(clusterId);
+        if (log.exists()) {
+            log.replay(covered, state.appliedTerm(), scratch);
+        }
+        return log.exists() || (covered == 0 && !log.wasWritten());
+    }
+
+    /** False if the member's log is missing, so that its newest writes may be missing too. */
+    public boolean hasLog() {
+        return hasLog;
+    }
+
+    public long revision() {
+        return state.revision();
+    }
+
+    /** The index of the last entry of the log. It also counts changes of leases and users, which have no revision. */
+    public long lastIndex() {
+        return state.appliedIndex();
+    }
+
+    public long clusterId() {
+        return clusterId;
+    }
+
+    /** 0 if it is unknown. */
+    public long memberId() {
+        return memberId;
+    }
+
+    public List<MemberRecord> members() {
+        try (ReadView view = state.acquireView()) {
+            return view.members();
+        }
+    }
+
+    /** Writes the files of the state's database into an empty directory. */
+    public void copyInto(Path database) throws IOException {
+        Files.delete(database); // RocksDB wants to create it
+        state.freeze(database);
+    }
+
+    /** Writes a complete backup. Called once. */
+    public void writeTo(OutputStream out) throws IOException {
+        Path checkpoint = scratch.resolve("backup");
+        try {
+            BackupManifest.Builder manifest = CheckpointBackup.manifest(state.freeze(checkpoint), checkpoint);
+            CheckpointBackup.write(
+                    checkpoint,
+                    manifest.setClusterId(clusterId).setMemberId(memberId).build(),
+                    out);
+        } catch (StorageException e) {
+            throw new IOException(Reason.of(e), e);
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        state.abandon();
+        DurableFiles.delete(scratch);
+    }
+}

@@ -1,0 +1,33 @@
+package io.lockstep.node.identity;
+
+import io.lockstep.node.raft.DurableFiles;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/**
+ * The file by which a founder knows that this release has bootstrapped its cluster. Such a cluster has no older release
+ * to go back to, so it uses timelines from the start. The file holds the member id and the revision at that time.
+ */
+public final class BootstrapMark {
+    private static final String FILE = "BOOTSTRAPPED";
+
+    private BootstrapMark() {}
+
+    /**
+     * Returns the revision with which this member has bootstrapped its cluster; 0 if it has joined, or if an older
+     * release did that. Must be called before the Raft group starts.
+     */
+    public static long revision(Path directory, NodeIdentity identity, long revision) throws IOException {
+        Path file = directory.resolve(FILE);
+        String member = Long.toHexString(identity.memberId()) + " ";
+        boolean hasLog = Files.exists(directory.resolve("raft").resolve("log"));
+        // Only founders have incarnation 0.
+        if (!hasLog && identity.address().incarnation() == 0) {
+            DurableFiles.write(file, (member + revision + "\n").getBytes(StandardCharsets.UTF_8));
+        }
+        String text = Files.exists(file) ? Files.readString(file).strip() : "";
+        return text.matches(member + "\\d{1,18}") ? Long.parseLong(text.substring(member.length())) : 0;
+    }
+}

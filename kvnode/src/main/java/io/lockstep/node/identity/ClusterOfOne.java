@@ -1,0 +1,222 @@
+package io.lockstep.node.identity;
+
+import io.lockstep.node.apply.RestoredState;
+import io.lockstep.node.apply.StoredState;
+import io.lockstep.node.config.ConfigException;
+import io.lockstep.node.config.HostPort;
+import io.lockstep.node.config.NodeConfig;
+import io.lockstep.node.directory.DataDirectory;
+import io.lockstep.node.directory.StoppedMember;
+import io.lockstep.node.ports.NodeTls;
+import io.lockstep.node.raft.DurableFiles;
+import io.lockstep.node.raft.Identity;
+import io.lockstep.node.raft.PeerAddress;
+import io.lockstep.node.raft.Probes;
+import io.lockstep.node.raft.RaftStartException;
+import io.lockstep.node.version.Version;
+import io.lockstep.proto.log.MemberRecord;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Makes a member the only founder of a new log, before it starts: for {@code --force-new-cluster}, and for a cluster of
+ * one whose peer address has changed. Raft's log names the members by their addresses, so both need a new log. The
+ * cluster id stays.
+ *
+ * <p><b>A crash half-way.</b> The new state is built next to the old one, from the old state and the whole log. One
+ * rename, to {@code NEXT}, decides. Before it, nothing has changed. After it, each start {@linkplain #resume resumes}
+ * the work until {@code NEXT} is gone.
+ *
+ * <p><b>Members that return.</b> A forced member gets a new id, so nothing that is addressed to the old member reaches
+ * it. All former members count as removed, so they stop when they contact any member of the cluster.
+ *
+ * <p><b>A flag that stays in the settings</b> would remove the new members at the next restart. So a forced start leaves
+ * the file {@code FORCED}, with which the flag has no effect. A start without the flag deletes the file.
+ */
+final class ClusterOfOne {
+    private static final Logger LOG = LoggerFactory.getLogger(ClusterOfOne.class);
+    private static final String NEXT = DataDirectory.NEXT;
+    private static final String WORK = "NEXT.tmp";
+    private static final String FORCED = "FORCED";
+
+    private final NodeConfig config;
+    private final Path directory;
+
+    ClusterOfOne(NodeConfig config) {
+        this.config = config;
+        this.directory = config.dataDirectory();
+    }
+
+    /** Completes a change that was decided, and discards one that was not. Every step may be repeated. */
+    void resume() throws IOException {
+        DurableFiles.delete(directory.resolve(WORK));
+        Optional<Path> decided = DataDirectory.decidedState(directory);
+        if (decided.isEmpty()) {
+            return;
+        }
+        Path state = directory.resolve(DataDirectory.STATE);
+        if (!decided.get().equals(state)) {
+            DurableFiles.delete(state);
+            rename(decided.get(), state);
+        }
+        StoredState made = StoredState.in(state).orElseThrow(() -> new IOException(state + " holds no state"));
+        Identity.Owner owner =
+                new Identity.Owner(made.clusterId(), made.members().get(0).getMemberId(), 0);
+        Identity.foundAlone(directory, owner, Version.TEXT);
+        RestoreMark.write(directory, "its own log");
+        if (Files.exists(directory.resolve(NEXT).resolve(FORCED))) {
+            DurableFiles.write(directory.resolve(FORCED), new byte[0]);
+        }
+        // If NEXT came back after a power cut, the new log would be deleted. A rename removes it durably, in one step.
+        rename(directory.resolve(NEXT), directory.resolve(WORK));
+        DurableFiles.delete(directory.resolve(WORK));
+    }
+
+    /** Returns the new identity; empty if the settings do not ask for one, or have had their effect. */
+    Optional<NodeIdentity> forceIfAsked() throws IOException, RaftStartException {
+        Path mark = directory.resolve(FORCED);
+        if (!config.recovery().forceNewCluster()) {
+            Files.deleteIfExists(mark);
+            return Optional.empty();
+        }
+        if (Files.exists(mark)) {
+            LOG.warn(
+                    "--force-new-cluster has had its effect and is ignored: remove it from the settings. To force a new"
+                            + " cluster once more, delete {} and restart",
+                    mark);
+            return Optional.empty();
+        }
+        try (StoppedMember old = StoppedMember.replay(directory, scratch())) {
+            requireNoMajority(old);
+            MemberRecord self = MemberRecord.newBuilder()
+                    .setMemberId(DurableFiles.newNonce())
+                    .addPeerUrls(forcedUrl(old))
+                    .build();
+            decide(old, self, RestoredState.Cause.FORCED);
+            LOG.warn(
+                    "--force-new-cluster: this member continues alone at revision {}, with all that {}. Remove the"
+                            + " setting, and add the other members again",
+                    old.revision(),
+                    old.hasLog() ? "its log holds" : "its state holds, since it has no log");
+        }
+        return Optional.of(finish());
+    }
+
+    /** A forced member tells the others that they were removed, which would stop a cluster that works. */
+    private void requireNoMajority(StoppedMember old) throws RaftStartException {
+        List<PeerAddress> others = old.members().stream()
+                .filter(member -> !NodeIdentity.isAt(member, config.advertisePeerUrl()))
+                .map(NodeIdentity::address)
+                .toList();
+        Optional<PeerAddress> serving = new Probes(others, new NodeTls(config).peer()).withMajority(old.clusterId());
+        if (serving.isPresent()) {
+            throw new RaftStartException("--force-new-cluster is refused, since the cluster has a majority (says "
+                    + serving.get().hostPort()
+                    + "): start without it. For a second cluster with this data, restore a backup");
+        }
+    }
+
+    private String forcedUrl(StoppedMember old) {
+        return advertised()
+                .or(() -> old.members().stream()
+                        .filter(member -> member.getMemberId() == old.memberId())
+                        .map(member -> member.getPeerUrls(0))
+                        .findAny())
+                .orElseThrow(() -> new ConfigException("--initial-advertise-peer-urls: \"" + config.advertisePeerUrl()
+                        + "\" must be a host name or an address that other members can reach"));
+    }
+
+    /** The advertised peer URL; empty if nobody can be reached there, as with 0.0.0.0. */
+    private Optional<String> advertised() {
+        try {
+            NodeIdentity.address(config.advertisePeerUrl(), 0);
+            return Optional.of(config.advertisePeerUrl().url());
+        } catch (IllegalArgumentException unreachable) {
+            return Optional.empty();
+        }
+    }
+
+    /** Returns the new identity; empty unless this member is alone, and its settings give another peer address. */
+    Optional<NodeIdentity> moveIfAsked(NodeIdentity stored) throws IOException, RaftStartException {
+        Optional<String> url = advertised();
+        if (url.isEmpty() || !hasMoved(stored.firstMembers(), stored) || isDefaultNextTo(stored.address())) {
+            return Optional.empty();
+        }
+        try (StoppedMember old = StoppedMember.replay(directory, scratch())) {
+            // The log may have added a member that the state on disk did not know yet.
+            if (!hasMoved(old.members(), stored)) {
+                return Optional.empty();
+            }
+            if (!old.hasLog()) {
+                return Optional.empty(); // the start is refused, and says why
+            }
+            MemberRecord self = old.members().get(0).toBuilder()
+                    .clearPeerUrls()
+                    .addPeerUrls(url.get())
+                    .clearIncarnation()
+                    .clearClaimedBy()
+                    .build();
+            decide(old, self, RestoredState.Cause.MOVED);
+            LOG.warn("this cluster of one moves from {} to {}", stored.address().hostPort(), url.get());
+        }
+        return Optional.of(finish());
+    }
+
+    private boolean hasMoved(List<MemberRecord> members, NodeIdentity stored) {
+        return members.size() == 1
+                && members.get(0).getMemberId() == stored.memberId()
+                && !NodeIdentity.isAt(members.get(0), config.advertisePeerUrl());
+    }
+
+    /**
+     * Whether the advertised address is only the default, while the stored one is still served. Users of etcd drop the
+     * "initial" settings after the first start. That must not move a member to loopback, where nobody can join it.
+     */
+    private boolean isDefaultNextTo(PeerAddress stored) {
+        HostPort listen = config.listenPeerUrl();
+        HostPort advertised = config.advertisePeerUrl();
+        if (listen.isAnyAddress()) {
+            return advertised.host().equals("localhost") && listen.port() == stored.port();
+        }
+        return advertised.equals(listen)
+                && config.ports().morePeerUrls().stream()
+                        .anyMatch(url -> url.authority().equals(stored.hostPort()));
+    }
+
+    private Path scratch() throws IOException {
+        DataDirectory.create(directory.resolve(WORK));
+        return directory.resolve(WORK);
+    }
+
+    private void decide(StoppedMember old, MemberRecord self, RestoredState.Cause cause) throws IOException {
+        Path next = Files.createDirectory(directory.resolve(WORK).resolve(NEXT));
+        DataDirectory.create(next.resolve(DataDirectory.STATE));
+        RestoredState.make(
+                next.resolve(DataDirectory.STATE),
+                old::copyInto,
+                RestoredState.Changes.alone(old.clusterId(), self, cause));
+        if (cause == RestoredState.Cause.FORCED) {
+            DurableFiles.write(next.resolve(FORCED), new byte[0]);
+        }
+        DurableFiles.sync(next);
+        rename(next, directory.resolve(NEXT));
+    }
+
+    private NodeIdentity finish() throws IOException {
+        resume();
+        StoredState made =
+                StoredState.in(directory.resolve(DataDirectory.STATE)).orElseThrow();
+        return NodeIdentity.of(made.clusterId(), made.members().get(0), made.members());
+    }
+
+    private void rename(Path from, Path to) throws IOException {
+        Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
+        DurableFiles.sync(directory);
+    }
+}

@@ -1,0 +1,61 @@
+package io.lockstep.node.identity;
+
+import io.lockstep.node.config.ConfigException;
+import io.lockstep.node.config.Founding;
+import io.lockstep.node.config.HostPort;
+import io.lockstep.node.config.NodeConfig;
+import io.lockstep.node.config.Settings;
+import io.lockstep.node.raft.DurableFiles;
+import io.lockstep.proto.log.MemberRecord;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The file that says that a member's first state was not empty, and where it came from: a backup, or the member's own
+ * earlier log. A log that begins with such a state can't rebuild it.
+ */
+public final class RestoreMark {
+    private static final String FILE = "RESTORED";
+
+    private RestoreMark() {}
+
+    static boolean isIn(Path directory) {
+        return Files.exists(directory.resolve(FILE));
+    }
+
+    public static void write(Path directory, String origin) throws IOException {
+        DurableFiles.write(directory.resolve(FILE), (origin + "\n").getBytes(StandardCharsets.UTF_8));
+    }
+
+    /**
+     * Finds this node among the founders, at the first start after a restore. The restored directories of all founders
+     * are alike, so its address decides, or else its name.
+     */
+    static MemberRecord member(NodeConfig config, List<MemberRecord> founders) {
+        return founders.stream()
+                .filter(founder -> founders.size() == 1 || NodeIdentity.isAt(founder, config.advertisePeerUrl()))
+                .findAny()
+                .or(() -> founders.stream()
+                        .filter(founder -> isNamed(founder, config))
+                        .findAny())
+                .orElseThrow(() -> new ConfigException("--initial-advertise-peer-urls: \"" + config.advertisePeerUrl()
+                        + "\" is none of the members in " + config.dataDirectory() + ": give this member's, one of "
+                        + founders.stream()
+                                .map(founder -> founder.getPeerUrls(0))
+                                .collect(Collectors.joining(", "))));
+    }
+
+    /** The state has no names yet, but a founder's id is a hash of its name, its address and the token. */
+    private static boolean isNamed(MemberRecord founder, NodeConfig config) {
+        Map<String, HostPort> named = Map.of(config.name(), HostPort.parse("peer-urls", founder.getPeerUrls(0)));
+        return Stream.of(config.clusterToken(), Settings.INITIAL_CLUSTER_TOKEN.standard())
+                .anyMatch(
+                        token -> Founding.of(named, token).member(config.name()).memberId() == founder.getMemberId());
+    }
+}

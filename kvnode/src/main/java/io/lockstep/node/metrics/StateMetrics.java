@@ -1,0 +1,61 @@
+package io.lockstep.node.metrics;
+
+import com.google.protobuf.ByteString;
+import io.lockstep.api.RangeRequest;
+import io.lockstep.node.apply.AppliedChanges;
+import io.lockstep.node.mvcc.KeyChange;
+import io.lockstep.node.mvcc.ReadView;
+import io.lockstep.node.rpc.LiveMetrics;
+import io.lockstep.node.rpc.Views;
+import io.prometheus.metrics.core.metrics.Counter;
+import io.prometheus.metrics.core.metrics.Histogram;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import io.prometheus.metrics.model.snapshots.Unit;
+
+/** Metrics of the replicated state, with etcd's names. The apply thread reports, any thread scrapes. */
+public final class StateMetrics {
+    /** Starts at the empty key, where the first piece of {@code mvcc.KeyCounts} starts, so that no row is read. */
+    private static final RangeRequest COUNT_ALL = RangeRequest.newBuilder()
+            .setRangeEnd(ByteString.copyFrom(new byte[1]))
+            .setCountOnly(true)
+            .build();
+
+    private final Histogram commits;
+    private final Counter puts;
+
+    public StateMetrics(PrometheusRegistry registry) {
+        commits = Histogram.builder()
+                .name("etcd_disk_backend_commit_duration_seconds")
+                .help("Writes of a batch to the state. They wait for the disk only if flushes fall behind.")
+                .classicOnly()
+                .classicExponentialUpperBounds(0.000_25, 2, 15)
+                .withoutExemplars()
+                .register(registry);
+        puts = Counter.builder()
+                .name("etcd_mvcc_put_total")
+                .help("Keys written on this member since it started.")
+                .withoutExemplars()
+                .register(registry);
+    }
+
+    /** The count comes from the sums that the state keeps in memory. It includes a copy that is under way, since leaving that out takes a scan. */
+    public static void registerKeys(LiveMetrics metrics, Views views) {
+        metrics.gaugeNamedTotal("etcd_debugging_mvcc_keys_total", "Keys at the newest revision.", () -> {
+            try (ReadView view = views.acquire()) {
+                return view.rangeWithCopy(COUNT_ALL).count();
+            }
+        });
+    }
+
+    public void written(long nanos) {
+        commits.observe(Unit.nanosToSeconds(nanos));
+    }
+
+    public void changed(AppliedChanges applied) {
+        long written = 0;
+        for (KeyChange change : applied.changes()) {
+            written += change.put() == null ? 0 : 1;
+        }
+        puts.inc(written);
+    }
+}

@@ -1,0 +1,59 @@
+package io.lockstep.node.restore;
+
+import io.lockstep.node.backup.BackupReader;
+import io.lockstep.node.backup.CheckpointBackup;
+import io.lockstep.node.backup.EtcdDatabase;
+import io.lockstep.node.backup.EtcdStore;
+import io.lockstep.node.backup.ReadListener;
+import io.lockstep.node.directory.DataDirectory;
+import io.lockstep.node.directory.NativeCode;
+import io.lockstep.node.raft.DurableFiles;
+import io.lockstep.proto.backup.BackupManifest;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** What {@code kv snapshot status} says about anything that can be restored. */
+record BackupSummary(int hash, long revision, long keys, long sizeBytes) {
+    static BackupSummary of(Path path, ReadListener listener) throws IOException {
+        if (!EtcdStore.isAt(path)) {
+            BackupReader.Backup backup = check(path, false, listener);
+            return of(backup.digest(), backup.manifest(), backup.sizeBytes());
+        }
+        try (EtcdStore store = EtcdStore.open(path, EtcdStore.Digest.CHECKED_IF_PRESENT, listener)) {
+            if (Files.isDirectory(path)) {
+                return withLog(store, listener);
+            }
+            EtcdDatabase.Summary file = store.database().summary(listener);
+            return new BackupSummary(
+                    file.hash(), file.revision(), file.rows(), store.database().sizeBytes());
+        }
+    }
+
+    /** Reads all of a backup of Lockstep, and warns if it may lack writes. */
+    static BackupReader.Backup check(Path file, boolean digestMayBeWrong, ReadListener listener) throws IOException {
+        BackupReader.Backup backup = BackupReader.check(file, digestMayBeWrong, listener);
+        if (backup.manifest().getUnconfirmed()) {
+            listener.warning("this backup " + CheckpointBackup.UNCONFIRMED);
+        }
+        return backup;
+    }
+
+    /** Only executing the log tells its revision, so the data is converted in the temporary folder. */
+    private static BackupSummary withLog(EtcdStore store, ReadListener listener) throws IOException {
+        Path scratch = Files.createTempDirectory("kv-status");
+        try {
+            NativeCode.load(scratch);
+            EtcdImport converted = EtcdImport.of(store, scratch.resolve(DataDirectory.STATE), listener);
+            return of(converted.digest(), converted.manifest(), store.database().sizeBytes());
+        } finally {
+            DurableFiles.delete(scratch);
+        }
+    }
+
+    private static BackupSummary of(byte[] digest, BackupManifest manifest, long sizeBytes) {
+        return new BackupSummary(
+                ByteBuffer.wrap(digest).getInt(), manifest.getRevision(), manifest.getKeys(), sizeBytes);
+    }
+}

@@ -1,0 +1,144 @@
+package io.lockstep.node.restore;
+
+import io.lockstep.node.apply.ReplicatedState;
+import io.lockstep.node.apply.RestoredState;
+import io.lockstep.node.apply.StateOpenException;
+import io.lockstep.node.backup.BackupException;
+import io.lockstep.node.backup.BackupReader;
+import io.lockstep.node.backup.EtcdStore;
+import io.lockstep.node.backup.ReadListener;
+import io.lockstep.node.config.ConfigException;
+import io.lockstep.node.config.Founding;
+import io.lockstep.node.config.HostPort;
+import io.lockstep.node.directory.DataDirectory;
+import io.lockstep.node.directory.NativeCode;
+import io.lockstep.node.directory.UnfinishedRestore;
+import io.lockstep.node.identity.FirstIdentity;
+import io.lockstep.node.identity.RestoreMark;
+import io.lockstep.node.raft.DurableFiles;
+import io.lockstep.proto.backup.BackupManifest;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/**
+ * Makes a backup the first state of a member of a new cluster. Each founder is restored separately, from the same file
+ * and with the same settings. Then the founders bootstrap the cluster as usual.
+ *
+ * @param name the member's name in the cluster
+ * @param directory its data directory; absent or empty
+ * @param bumpRevisions as in {@link RestoredState.Changes}
+ * @param source the client addresses of the cluster that the new one follows; empty if the new cluster leads
+ */
+public record Restoration(
+        String name,
+        Path directory,
+        Map<String, HostPort> cluster,
+        String clusterToken,
+        long bumpRevisions,
+        boolean markCompacted,
+        boolean skipDigest,
+        List<HostPort> source) {
+    public Restoration {
+        cluster = Map.copyOf(cluster);
+        source = List.copyOf(source);
+        if (!source.isEmpty() && bumpRevisions != 0) {
+            throw new ConfigException(
+                    "--follow and --bump-revision exclude each other: a cluster that follows another one"
+                            + " has its revisions");
+        }
+        if (bumpRevisions < 0) {
+            throw new ConfigException("--bump-revision: \"" + bumpRevisions + "\" is not a number from 0 up");
+        }
+        if (bumpRevisions > 0 != markCompacted) {
+            throw new ConfigException("--bump-revision and --mark-compacted belong together: clients must learn that"
+                    + " revisions were skipped");
+        }
+        if (!cluster.containsKey(name)) {
+            throw new ConfigException("--initial-cluster: \"" + String.join(",", cluster.keySet())
+                    + "\" does not name this member: --name is \"" + name + "\"");
+        }
+        Founding.check(name, Objects.requireNonNull(cluster.get(name)), cluster);
+    }
+
+    /** Describes the restore of a cluster that follows no other site. */
+    public Restoration(
+            String name,
+            Path directory,
+            Map<String, HostPort> cluster,
+            String clusterToken,
+            long bumpRevisions,
+            boolean markCompacted,
+            boolean skipDigest) {
+        this(name, directory, cluster, clusterToken, bumpRevisions, markCompacted, skipDigest, List.of());
+    }
+
+    /**
+     * Restores a backup, a snapshot file of etcd, or the data directory of a stopped etcd. Reads a file twice: first to
+     * verify it, then to unpack it. On failure, everything that was written into the data directory is deleted.
+     *
+     * @throws IOException with a one-line message for a person
+     */
+    public BackupManifest from(Path file) throws IOException {
+        return from(file, ReadListener.NONE);
+    }
+
+    BackupManifest from(Path file, ReadListener listener) throws IOException {
+        try (UnfinishedRestore unfinished = UnfinishedRestore.begin(directory)) {
+            BackupManifest manifest = restore(file, listener);
+            unfinished.finish();
+            return manifest;
+        } catch (StateOpenException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+
+    private BackupManifest restore(Path file, ReadListener listener) throws IOException {
+        if (EtcdStore.isAt(file)) {
+            EtcdStore.Digest digest = skipDigest ? EtcdStore.Digest.IGNORED : EtcdStore.Digest.REQUIRED;
+            try (EtcdStore store = EtcdStore.open(file, digest, listener)) {
+                NativeCode.load(directory);
+                return convert(store, listener);
+            }
+        }
+        BackupReader.Backup backup = BackupSummary.check(file, skipDigest, listener);
+        try {
+            ReplicatedState.requireFormat(backup.manifest().getStateFormat(), "the state in " + file);
+        } catch (StateOpenException e) {
+            throw new BackupException(String.valueOf(e.getMessage()));
+        }
+        NativeCode.load(directory);
+        found(backup.digest(), database -> BackupReader.unpack(file, database, skipDigest, listener));
+        return backup.manifest();
+    }
+
+    private BackupManifest convert(EtcdStore store, ReadListener listener) throws IOException {
+        Path scratch = directory.resolve("backup");
+        EtcdImport converted = EtcdImport.of(store, scratch, listener);
+        found(converted.digest(), converted::moveInto);
+        DurableFiles.delete(scratch);
+        return converted.manifest();
+    }
+
+    /** Makes the state that of a founder of the new cluster. */
+    private void found(byte[] digest, RestoredState.Unpacking unpacking) throws IOException {
+        List<String> sourceUrls = source.stream().map(HostPort::url).toList();
+        String origin = HexFormat.of().formatHex(digest) + "+" + bumpRevisions
+                + (source.isEmpty() ? "" : "+" + String.join(",", sourceUrls));
+        // With the origin in its id, the new cluster refuses sessions of the old one, and founders with other data.
+        Founding founders = Founding.of(cluster, clusterToken, origin);
+        RestoredState.make(
+                directory.resolve(DataDirectory.STATE),
+                unpacking,
+                new RestoredState.Changes(
+                        founders.clusterId(),
+                        FirstIdentity.recordsOf(founders),
+                        bumpRevisions,
+                        markCompacted,
+                        sourceUrls));
+        RestoreMark.write(directory, origin);
+    }
+}

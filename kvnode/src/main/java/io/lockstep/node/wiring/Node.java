@@ -1,0 +1,233 @@
+package io.lockstep.node.wiring;
+
+import io.grpc.Channel;
+import io.lockstep.node.apply.StateOpenException;
+import io.lockstep.node.config.HostPort;
+import io.lockstep.node.config.NodeConfig;
+import io.lockstep.node.loops.DaemonThreads;
+import io.lockstep.node.ports.PortWarnings;
+import io.lockstep.node.raft.DiskLost;
+import io.lockstep.node.raft.FatalListener;
+import io.lockstep.node.raft.RaftStartException;
+import io.lockstep.node.storage.StorageException;
+import io.lockstep.proto.failure.Reason;
+import io.lockstep.proto.log.MemberRecord;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
+import java.nio.file.FileSystemException;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One node of a cluster in this process.
+ *
+ * <p>It starts in four parts, each built on those before it: {@link NodeStorage}, {@link NodeReplication},
+ * {@link NodeBackground} and {@link ClientSide}. They close in the reverse order.
+ */
+public final class Node implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Node.class);
+
+    private final OpenParts parts = new OpenParts();
+    private final PeerCut cut = new PeerCut();
+    private final NodeConfig config;
+    private final FatalListener fatal;
+    private final Consumer<String> logLevel;
+    /** Written under the lock by the starting thread, and by {@link #rejoin}; read by callers' threads. */
+    private volatile Running running;
+    /** The thread of {@link #rejoin}, which holds the lock while it waits. The closing thread interrupts it. */
+    private final Thread rejoining = DaemonThreads.newThread(this::rejoin, "lockstep-rejoin");
+    /** Released by a thread of the Raft group when it finds that this node has lost its disk. */
+    private final Semaphore lost = new Semaphore(0);
+
+    private boolean closed;
+
+    private record Running(
+            NodeStorage storage, NodeReplication replication, NodeBackground background, ClientSide clients) {}
+
+    private Node(NodeConfig config, FatalListener fatal, Consumer<String> logLevel)
+            throws IOException, RaftStartException {
+        this.config = config;
+        this.fatal = fatal;
+        this.logLevel = logLevel;
+        try {
+            running = open();
+        } catch (Throwable e) {
+            close();
+            throw e;
+        }
+        if (config.recovery().replaceLostMembers()) {
+            rejoining.start();
+        }
+    }
+
+    private Running open() throws IOException, RaftStartException {
+        NodeSetup setup = new NodeSetup(config, this::onFatal, logLevel, cut, new PrometheusRegistry(), parts);
+        NodeStorage storage = new NodeStorage(setup);
+        NodeReplication replication = new NodeReplication(setup, storage);
+        NodeBackground background = new NodeBackground(setup, storage, replication);
+        ClientSide clients = new ClientSide(setup, storage, replication, background);
+        PortWarnings.of(config).forEach(LOG::warn);
+        LOG.info(
+                "member {} ({}) of cluster {} serves clients on {}",
+                config.name(),
+                Long.toHexString(storage.identity.memberId()),
+                Long.toHexString(storage.identity.clusterId()),
+                Stream.concat(
+                                clients.port.addresses().stream(),
+                                config.listenClientUrls().stream().filter(HostPort::isUnixSocket))
+                        .toList());
+        return new Running(storage, replication, background, clients);
+    }
+
+    private void onFatal(String what, @Nullable Throwable cause) {
+        if (cause instanceof DiskLost) {
+            lost.release();
+        } else {
+            fatal.onFatal(what, cause);
+        }
+    }
+
+    /** Restarts the parts if this node began as a founder and then found that its cluster is already running. */
+    private void rejoin() {
+        try {
+            while (true) {
+                lost.acquire();
+                synchronized (this) {
+                    if (closed) {
+                        return;
+                    }
+                    parts.closeAll();
+                    running = open();
+                }
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (IOException | RaftStartException | RuntimeException e) {
+            if (!Thread.currentThread().isInterrupted()) {
+                fatal.onFatal(Reason.of(e), e);
+            }
+        }
+    }
+
+    /** A node could not start. The message is one line that says what is wrong and what to do. */
+    public static final class NotStarted extends Exception {
+        private static final long serialVersionUID = 1L;
+
+        private NotStarted(String message, Throwable cause) {
+            super(message, cause);
+        }
+    }
+
+    /**
+     * Starts a node and returns once its ports are open.
+     *
+     * @param fatal is notified once if the node later can't continue
+     * @param logLevel changes the level of the process's log
+     */
+    public static Node start(NodeConfig config, FatalListener fatal, Consumer<String> logLevel) throws NotStarted {
+        try {
+            return new Node(config, fatal, logLevel);
+        } catch (FileSystemException | UncheckedIOException e) {
+            throw new NotStarted(Reason.of(e), e);
+        } catch (IOException | RaftStartException | StateOpenException | StorageException e) {
+            throw new NotStarted(String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    public List<InetSocketAddress> clientAddresses() {
+        return running.clients().port.addresses();
+    }
+
+    public Channel channel() {
+        return running.clients().port.channel();
+    }
+
+    public PeerCut cut() {
+        return cut;
+    }
+
+    public long memberId() {
+        return running.storage().identity.memberId();
+    }
+
+    public boolean isLeader() {
+        return running.replication().leads();
+    }
+
+    public long leaderId() {
+        return running.replication().group.leadership().leaderId();
+    }
+
+    public long term() {
+        return running.replication().group.term();
+    }
+
+    /** Completes once this member has applied all that its cluster has committed so far. Fails without a majority. */
+    public CompletableFuture<?> awaitCluster(long deadlineNanos) {
+        return running.replication().gate.awaitCluster(deadlineNanos);
+    }
+
+    /** The member list that this node has applied, including members that are joining or leaving. */
+    public List<MemberRecord> members() {
+        return running.background().members.list();
+    }
+
+    /** Pauses the node for a test: all threads that receive, send, answer or apply wait for the latch. */
+    public synchronized void hold(CountDownLatch until) {
+        if (!closed) {
+            running.replication().groupState.hold(until);
+            running.replication().group.hold(until);
+            running.replication().clientLoops.hold(until);
+            running.storage().answers.hold(until);
+            running.background().clock.hold(until);
+        }
+    }
+
+    /** Stops the node like a crash: it hands nothing over, answers no call, and does not flush the state. */
+    public void crash() {
+        rejoining.interrupt();
+        synchronized (this) {
+            if (!closed) {
+                running.clients().port.abandon();
+                running.replication().group.abandon();
+                parts.closeAfter(running.storage().state);
+                try {
+                    running.storage().state.abandon();
+                } finally {
+                    closeParts();
+                }
+            }
+        }
+    }
+
+    /** Closes the node without handing over leadership. */
+    public void leave() {
+        rejoining.interrupt();
+        synchronized (this) {
+            if (!closed) {
+                running.replication().group.abandon();
+                closeParts();
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        rejoining.interrupt();
+        closeParts();
+    }
+
+    private synchronized void closeParts() {
+        closed = true;
+        parts.closeAll();
+    }
+}

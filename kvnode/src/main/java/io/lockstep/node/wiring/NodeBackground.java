@@ -1,0 +1,55 @@
+package io.lockstep.node.wiring;
+
+import io.lockstep.node.config.NodeConfig;
+import io.lockstep.node.members.LeaderMoves;
+import io.lockstep.node.members.MemberKeeper;
+import io.lockstep.node.metrics.MemberLag;
+import io.lockstep.node.rpc.LiveMetrics;
+import io.lockstep.node.site.follow.SourceFollower;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The third part of a node to start: its background tasks, and the clock that drives them and all deadlines.
+ */
+final class NodeBackground {
+    final NodeUpkeep upkeep;
+    final NodeMaintenance maintenance;
+    final NodeMembers members;
+    final NodeSites sites;
+    final NodeClock clock;
+
+    NodeBackground(NodeSetup setup, NodeStorage storage, NodeReplication replication) throws IOException {
+        NodeConfig config = setup.config();
+        OpenParts parts = setup.parts();
+        upkeep = parts.opened(new NodeUpkeep(config.upkeep(), storage, replication));
+        StateComparison comparison = parts.opened(
+                new StateComparison(storage, replication, config.upkeep().corruptCheckInterval()));
+        LeaderMoves moves = new LeaderMoves(replication.group);
+        OpenBackups backups = new OpenBackups(storage.directory, storage.identity, storage.state::freeze);
+        maintenance = new NodeMaintenance(upkeep, moves, backups, replication.gate, setup.logLevel());
+        members = new NodeMembers(storage, replication, config.limits().maxLearners());
+        parts.opened(new MemberKeeper(members)).start();
+        replication.group.answerJoins(new NodeJoins(config, storage, replication)::answer);
+        SourceFollower follower =
+                parts.opened(new SourceFollower(replication.site, new NodeSource(storage.state, replication)));
+        sites = new NodeSites(replication, follower);
+        MemberLag lag = new MemberLag(
+                replication::leads,
+                replication.gate::appliedIndex,
+                replication.writes::others,
+                replication.link::askApplied);
+
+        clock = parts.opened(new NodeClock()); // opened last, so that it closes before the parts that it drives
+        List<NodeClock.Ticked> ticked = new ArrayList<>(replication.ticked());
+        ticked.addAll(List.of(
+                lag::onTick, upkeep::onTick, comparison::onTick, moves::onTick, members::onTick, sites::onTick));
+        clock.start(ticked);
+        lag.register(setup.metrics());
+        LiveMetrics metrics = new LiveMetrics(setup.metrics());
+        members.register(metrics);
+        upkeep.register(metrics);
+        sites.register(metrics, storage.state);
+    }
+}

@@ -1,0 +1,51 @@
+package io.lockstep.node.wiring;
+
+import io.lockstep.node.loops.DaemonThreads;
+import io.lockstep.node.loops.EventLoops;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The clock thread, which ticks every 20 ms for all parts of the node that have deadlines. */
+final class NodeClock implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeClock.class);
+    private static final long TICK_MILLIS = 20;
+
+    private final ScheduledExecutorService thread =
+            Executors.newSingleThreadScheduledExecutor(task -> DaemonThreads.newThread(task, "lockstep-clock"));
+
+    interface Ticked {
+        /** @param nowNanos the current value of {@link System#nanoTime} */
+        void onTick(long nowNanos);
+    }
+
+    void start(List<Ticked> all) {
+        thread.scheduleWithFixedDelay(() -> all.forEach(NodeClock::tick), 0, TICK_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    private static void tick(Ticked one) {
+        try {
+            one.onTick(System.nanoTime());
+        } catch (RuntimeException e) {
+            LOG.error("a tick failed", e);
+        }
+    }
+
+    ScheduledExecutorService thread() {
+        return thread;
+    }
+
+    /** Blocks the clock thread until the latch opens. */
+    void hold(CountDownLatch until) {
+        EventLoops.hold(thread, until);
+    }
+
+    @Override
+    public void close() {
+        thread.shutdownNow();
+    }
+}

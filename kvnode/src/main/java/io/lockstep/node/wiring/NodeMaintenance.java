@@ -1,0 +1,39 @@
+package io.lockstep.node.wiring;
+
+import io.lockstep.node.members.LeaderMoves;
+import io.lockstep.node.read.ReadGate;
+import io.lockstep.node.rpc.Backup;
+import io.lockstep.node.rpc.MemberCare;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/** The maintenance requests of operators, passed on to the parts that serve them. */
+record NodeMaintenance(
+        NodeUpkeep upkeep, LeaderMoves moves, OpenBackups backups, ReadGate gate, Consumer<String> logLevel)
+        implements MemberCare {
+    /** How long a backup waits until this member is known to be up to date. Without a majority it is made anyway. */
+    private static final long CATCH_UP_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+    @Override
+    public CompletableFuture<Void> compactFiles() {
+        return upkeep.compactFiles();
+    }
+
+    @Override
+    public CompletableFuture<Backup> openBackup() {
+        return gate.awaitCluster(System.nanoTime() + CATCH_UP_NANOS)
+                .handle((index, failure) -> failure == null)
+                .thenCompose(backups::open);
+    }
+
+    @Override
+    public CompletableFuture<Void> moveLeader(long memberId, long deadlineNanos) {
+        return moves.move(memberId, deadlineNanos);
+    }
+
+    @Override
+    public void setLogLevel(String level) {
+        logLevel.accept(level);
+    }
+}

@@ -1,0 +1,167 @@
+package io.lockstep.node.wiring;
+
+import io.lockstep.node.config.NodeConfig;
+import io.lockstep.node.directory.GroupState;
+import io.lockstep.node.expiry.Expiry;
+import io.lockstep.node.expiry.Renewals;
+import io.lockstep.node.identity.BootstrapMark;
+import io.lockstep.node.identity.NodeIdentity;
+import io.lockstep.node.loops.EventLoops;
+import io.lockstep.node.metrics.GroupMetrics;
+import io.lockstep.node.mvcc.ReadView;
+import io.lockstep.node.propose.AppliedElsewhere;
+import io.lockstep.node.propose.Proposer;
+import io.lockstep.node.propose.ProposerLimits;
+import io.lockstep.node.propose.Replication;
+import io.lockstep.node.raft.GroupMembers;
+import io.lockstep.node.raft.RaftGroup;
+import io.lockstep.node.raft.RaftOwner;
+import io.lockstep.node.raft.RaftStartException;
+import io.lockstep.node.read.BoundProbe;
+import io.lockstep.node.read.CommittedIndex;
+import io.lockstep.node.read.Position;
+import io.lockstep.node.read.ReadGate;
+import io.lockstep.node.read.ReadLimits;
+import io.lockstep.node.read.RoundQuestion;
+import io.lockstep.node.read.StalenessBound;
+import io.lockstep.node.site.role.LeadCheck;
+import io.lockstep.node.site.role.ThisSite;
+import io.lockstep.node.site.source.FollowedSite;
+import io.lockstep.proto.site.SiteRecord;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The second part of a node to start: the write path, the read gate, lease expiry, and the Raft group below them.
+ */
+final class NodeReplication {
+    final EventLoops clientLoops;
+    final FollowedSite site;
+    final ThisSite thisSite;
+    final LeadCheck lead;
+
+    final GroupLink link;
+    final Proposer proposer;
+    final AppliedElsewhere elsewhere;
+    final NodeWrites writes;
+
+    final Optional<StepStops> stops = StepStops.configured();
+    final ReadGate gate;
+    final NodeReads reads;
+
+    final Expiry expiry;
+    final NodeLeases leases;
+
+    final LeadershipEvents leadership;
+    final GroupState groupState;
+    final RaftGroup group;
+
+    NodeReplication(NodeSetup setup, NodeStorage storage) throws IOException, RaftStartException {
+        NodeConfig config = setup.config();
+        OpenParts parts = setup.parts();
+        long memberId = storage.identity.memberId();
+        AnswerThreads answers = storage.answers;
+
+        clientLoops = parts.opened(EventLoops.forClients());
+        answers.serve(clientLoops::here);
+        site = parts.opened(new FollowedSite(config.site(), clientLoops));
+
+        link = new GroupLink(memberId);
+        proposer = parts.opened(newProposer(config, storage));
+
+        StalenessBound bound = stops.map(on -> on.bound(config.maxClockDrift()))
+                .orElseGet(() -> new StalenessBound(config.maxClockDrift()));
+        ReadLimits limits = ReadLimits.of(config.electionTimeout());
+        CommittedIndex committed = new CommittedIndex(link, limits);
+        RoundQuestion question = stops.map(on -> on.around(committed)).orElse(committed);
+        SourceRevision source = new SourceRevision(site, storage.state::revision, limits.sourcePatience());
+        gate = parts.opened(new ReadGate(new ReadGate.Questions(question, source), answers::here, limits, bound));
+        ThisSite.Setup siteSetup = new ThisSite.Setup(
+                storage.identity.clusterId(),
+                config.site().lease(),
+                BootstrapMark.revision(storage.directory, storage.identity, storage.state.revision()),
+                storage::level);
+        thisSite = new ThisSite(siteSetup, storage::view, proposer::propose, clientLoops::any);
+        lead = parts.opened(new LeadCheck(thisSite, site, gate::awaitCluster));
+        reads = new NodeReads(gate, bound, new BoundProbe(gate, bound), lead);
+
+        elsewhere = parts.opened(new AppliedElsewhere(link::askApplied, config.electionTimeout()));
+        writes = new NodeWrites(memberId, proposer, elsewhere, storage.state, lead);
+
+        expiry = new Expiry(storage.leaseClock, this::leadershipOfAllSites, gate::awaitCluster, proposer::propose);
+        leases = new NodeLeases(
+                storage.leaseClock,
+                new Renewals(writes::renew, System::nanoTime),
+                NodeLeases.minTtlSeconds(config.electionTimeout()));
+
+        storage.events.connect(new AppliedEvents.Calls(proposer, gate, this::onView));
+        gate.onPublished(new Position(storage.state.appliedIndex(), storage.state.revision()));
+        leadership = new LeadershipEvents(proposer, gate);
+        groupState = new GroupState(storage.state);
+        group = parts.opened(startGroup(setup, storage));
+        answers.serve(group.messenger()::loopHere);
+        link.connect(group, proposer, committed, gate);
+        proposer.start(group.sender());
+    }
+
+    private Proposer newProposer(NodeConfig config, NodeStorage storage) {
+        return new Proposer(
+                storage.identity.memberId(),
+                storage.bootId,
+                ProposerLimits.defaults(config.electionTimeout()),
+                link,
+                new NodeLevels(storage::level),
+                storage.answers::here);
+    }
+
+    private RaftGroup startGroup(NodeSetup setup, NodeStorage storage) throws RaftStartException {
+        return RaftGroup.start(
+                PartConfigs.raft(
+                        setup.config(), storage.identity, membersOnDisk(storage), storage.directory, setup.cut()),
+                clientLoops,
+                new RaftOwner(groupState, leadership, setup.fatal(), new GroupMetrics(setup.metrics())));
+    }
+
+    private GroupMembers membersOnDisk(NodeStorage storage) {
+        try (ReadView view = storage.view()) {
+            onView(view);
+            return NodeIdentity.group(
+                    view.members().isEmpty() ? storage.identity.firstMembers() : view.members(), view.goneMembers());
+        }
+    }
+
+    /** Passes on a view's members and site record. Called during startup, and then by the apply thread. */
+    private void onView(ReadView view) {
+        link.onView(view);
+        site.onRecord(view.site());
+        gate.onSite(view.site());
+    }
+
+    /** The callbacks that the clock thread must run on every tick. */
+    List<NodeClock.Ticked> ticked() {
+        return List.of(
+                proposer::onTick,
+                nowNanos -> gate.onTick(nowNanos, link.hasLeader()),
+                reads.probe()::onTick,
+                elsewhere::onTick,
+                lead::onTick,
+                expiry::onTick,
+                leases.renewals()::onTick);
+    }
+
+    /** The leader that may expire leases and compact history. A standby has none: it follows its source in both. */
+    private Replication.Leadership leadershipOfAllSites() {
+        return site.record().getRole() == SiteRecord.Role.LEADS ? link.leadership() : Replication.Leadership.NONE;
+    }
+
+    /** Whether this node leads its cluster, and its cluster is the leading site. */
+    boolean leadsAllSites() {
+        return leadershipOfAllSites().self();
+    }
+
+    /** Whether this node leads its cluster now. */
+    boolean leads() {
+        return group.leadership().self();
+    }
+}

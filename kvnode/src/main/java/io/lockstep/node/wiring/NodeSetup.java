@@ -1,0 +1,22 @@
+package io.lockstep.node.wiring;
+
+import io.lockstep.node.config.NodeConfig;
+import io.lockstep.node.raft.FatalListener;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import java.util.function.Consumer;
+
+/**
+ * The settings and shared objects from which each part of a node is built.
+ *
+ * @param fatal notified once if the node can't continue
+ * @param logLevel changes the level of the process's log
+ * @param cut the members that a test has cut off
+ * @param parts collects everything that is opened, so that the node can close it
+ */
+record NodeSetup(
+        NodeConfig config,
+        FatalListener fatal,
+        Consumer<String> logLevel,
+        PeerCut cut,
+        PrometheusRegistry metrics,
+        OpenParts parts) {}

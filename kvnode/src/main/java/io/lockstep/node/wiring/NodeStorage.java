@@ -1,0 +1,75 @@
+package io.lockstep.node.wiring;
+
+import io.lockstep.node.apply.ClusterLevel;
+import io.lockstep.node.apply.FeatureLevel;
+import io.lockstep.node.apply.ReplicatedState;
+import io.lockstep.node.config.NodeConfig;
+import io.lockstep.node.directory.DataDirectory;
+import io.lockstep.node.directory.NativeCode;
+import io.lockstep.node.directory.UnfinishedRestore;
+import io.lockstep.node.expiry.LeaseClock;
+import io.lockstep.node.identity.NodeIdentity;
+import io.lockstep.node.metrics.StateMetrics;
+import io.lockstep.node.mvcc.ReadView;
+import io.lockstep.node.ports.FreePorts;
+import io.lockstep.node.ports.NodeTls;
+import io.lockstep.node.ports.PeerTlsChange;
+import io.lockstep.node.raft.RaftStartException;
+import io.lockstep.node.rpc.LiveMetrics;
+import io.lockstep.node.rpc.auth.JwtTokens;
+import io.lockstep.node.rpc.auth.LogIns;
+import io.lockstep.node.watch.WatchHub;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+
+/**
+ * The first part of a node to start: its data directory, its identity, the replicated state, and the components that
+ * depend only on that state.
+ */
+final class NodeStorage {
+    final Path directory;
+    final NodeIdentity identity;
+    /** A random id that distinguishes this run's commands from those proposed before a restart. */
+    final long bootId = new SecureRandom().nextLong();
+
+    final AnswerThreads answers;
+    final LogIns logIns;
+    final LeaseClock leaseClock = new LeaseClock(System::nanoTime);
+    final WatchHub watches;
+    final AppliedEvents events;
+    final ReplicatedState state;
+
+    NodeStorage(NodeSetup setup) throws IOException, RaftStartException {
+        NodeConfig config = setup.config();
+        OpenParts parts = setup.parts();
+        UnfinishedRestore.refuse(config.dataDirectory());
+        directory = parts.opened(DataDirectory.open(config.dataDirectory())).path();
+        FreePorts.require(config);
+        NativeCode.load(directory);
+        PeerTlsChange.check(config);
+        new NodeTls(config).prepare();
+        identity = NodeIdentity.of(config);
+        answers = parts.opened(new AnswerThreads());
+        logIns = PartConfigs.logIns(config, new JwtTokens.Issuers(identity.clusterId(), this::hasFirstRelease));
+        parts.opened(logIns.passwords());
+        watches = new WatchHub(PartConfigs.watches(config), this::view);
+        events = new AppliedEvents(leaseClock, logIns.tokens(), watches, new StateMetrics(setup.metrics()));
+        state = parts.opened(ReplicatedState.open(PartConfigs.state(identity, bootId, directory), events));
+        parts.opened(watches);
+        StateMetrics.registerKeys(new LiveMetrics(setup.metrics()), this::view);
+    }
+
+    private boolean hasFirstRelease() {
+        return level().hasStartedWithout(FeatureLevel.FIRST + 1);
+    }
+
+    ClusterLevel level() {
+        return state.level();
+    }
+
+    /** The newest view; the caller closes it. */
+    ReadView view() {
+        return state.acquireView();
+    }
+}

@@ -1,0 +1,178 @@
+package io.lockstep.node.wiring;
+
+import io.lockstep.api.AlarmMember;
+import io.lockstep.api.AlarmRequest;
+import io.lockstep.api.AlarmType;
+import io.lockstep.api.CompactionRequest;
+import io.lockstep.api.DeleteRangeRequest;
+import io.lockstep.node.apply.ReplicatedState;
+import io.lockstep.node.config.Upkeep;
+import io.lockstep.node.error.KvException;
+import io.lockstep.node.loops.DaemonThreads;
+import io.lockstep.node.mvcc.KeyRange;
+import io.lockstep.node.propose.Proposer;
+import io.lockstep.node.rpc.LiveMetrics;
+import io.lockstep.node.rpc.Space;
+import io.lockstep.node.upkeep.AutoCompaction;
+import io.lockstep.node.upkeep.SpaceGuard;
+import io.lockstep.proto.log.Command;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.FileStore;
+import java.nio.file.Files;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Connects the node's own upkeep with the state, the log and the disk. */
+final class NodeUpkeep implements Space, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeUpkeep.class);
+    /** The capacity of the task queue. It is ample, because at most one task of each kind is queued. */
+    private static final int MAX_WAITING = 16;
+
+    private final long memberId;
+    private final ReplicatedState state;
+    private final Proposer proposer;
+    private final FileStore disk;
+    private final ThreadPoolExecutor thread;
+    private final SpaceGuard space;
+    private final long minFreeBytes;
+    private final Optional<AutoCompaction> compaction;
+    /** Guarded by this: the compaction of files that is in progress, or the last one. */
+    private CompletableFuture<Void> compacting = CompletableFuture.completedFuture(null);
+
+    NodeUpkeep(Upkeep settings, NodeStorage storage, NodeReplication replication) throws IOException {
+        this.memberId = storage.identity.memberId();
+        this.state = storage.state;
+        this.proposer = replication.proposer;
+        this.disk = Files.getFileStore(storage.directory);
+        this.thread = new ThreadPoolExecutor(
+                1,
+                1,
+                0,
+                TimeUnit.SECONDS,
+                new LinkedBlockingQueue<>(MAX_WAITING),
+                task -> newThread(task, "lockstep-upkeep"),
+                new ThreadPoolExecutor.DiscardPolicy());
+        this.minFreeBytes = settings.minFreeBytes(disk.getTotalSpace());
+        this.space = new SpaceGuard(
+                new SpaceGuard.Limits(settings.quotaBytes(), minFreeBytes),
+                new SpaceGuard.Gauges(() -> state.sizes().totalBytes(), this::freeBytes),
+                this::isNoSpaceRaised,
+                this::raiseNoSpace,
+                thread);
+        space.look();
+        this.compaction = AutoCompaction.of(
+                settings.compaction(),
+                new AutoCompaction.Sight(replication::leadsAllSites, state::revision),
+                this::compact);
+    }
+
+    void register(LiveMetrics metrics) {
+        metrics.gauge("lockstep_disk_free_bytes", "What is free on the disk of the data directory.", space::freeBytes);
+        metrics.gauge(
+                "lockstep_disk_min_free_bytes",
+                "Writes are refused, on all members, while less is free on the disk; 0: no bound.",
+                () -> minFreeBytes);
+    }
+
+    /** The free disk space below which the node refuses writes. */
+    long minFreeBytes() {
+        return minFreeBytes;
+    }
+
+    private CompletableFuture<?> compact(long revision, long deadlineNanos) {
+        CompactionRequest request =
+                CompactionRequest.newBuilder().setRevision(revision).build();
+        return proposer.propose(Command.newBuilder().setByCluster(true).setCompaction(request), deadlineNanos)
+                .thenApply(result -> {
+                    if (result.rejection() != null) {
+                        throw new KvException.Rejected(result.rejection());
+                    }
+                    return result;
+                });
+    }
+
+    static Thread newThread(Runnable task, String name) {
+        Thread thread = DaemonThreads.newThread(task, name);
+        thread.setUncaughtExceptionHandler((failed, error) -> LOG.error("the node's upkeep failed", error));
+        return thread;
+    }
+
+    private long freeBytes() {
+        try {
+            return disk.getUsableSpace();
+        } catch (IOException e) {
+            throw new UncheckedIOException("the space on " + disk + " can't be looked up", e);
+        }
+    }
+
+    private boolean isNoSpaceRaised() {
+        return state.alarms().contains(alarm(AlarmType.NOSPACE));
+    }
+
+    private AlarmMember alarm(AlarmType kind) {
+        return AlarmMember.newBuilder().setMemberID(memberId).setAlarm(kind).build();
+    }
+
+    private CompletableFuture<?> raiseNoSpace(long deadlineNanos) {
+        AlarmRequest request = AlarmRequest.newBuilder()
+                .setAction(AlarmRequest.AlarmAction.ACTIVATE)
+                .setMemberID(memberId)
+                .setAlarm(AlarmType.NOSPACE)
+                .build();
+        return proposer.propose(Command.newBuilder().setByCluster(true).setAlarm(request), deadlineNanos);
+    }
+
+    /** Compacts the state's files. A call made while a compaction is running waits for that compaction. */
+    synchronized CompletableFuture<Void> compactFiles() {
+        if (compacting.isDone()) {
+            compacting = CompletableFuture.runAsync(
+                            state::compactFiles,
+                            task -> newThread(task, "lockstep-defragment").start())
+                    // Measure the disk again, so that the next write sees the freed space.
+                    .thenRun(space::look);
+        }
+        return compacting.copy();
+    }
+
+    void onTick(long nowNanos) {
+        space.onTick(nowNanos);
+        compaction.ifPresent(rule -> rule.onTick(nowNanos));
+    }
+
+    @Override
+    public boolean hasRoomFor(long costBytes) {
+        return space.hasRoomFor(costBytes);
+    }
+
+    @Override
+    public long diskBytes(DeleteRangeRequest range) {
+        return state.diskBytes(KeyRange.of(range.getKey(), range.getRangeEnd()));
+    }
+
+    @Override
+    public boolean isDiskFreeFor(long bytes) {
+        return space.isDiskFreeFor(bytes);
+    }
+
+    @Override
+    public CompletableFuture<Void> raiseAlarm(long deadlineNanos) {
+        return space.raiseAlarm(deadlineNanos);
+    }
+
+    @Override
+    public long quotaBytes() {
+        return space.quotaBytes();
+    }
+
+    @Override
+    public void close() {
+        thread.shutdownNow();
+        state.cancelCompactFiles();
+    }
+}

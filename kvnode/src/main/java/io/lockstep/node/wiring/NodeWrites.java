@@ -1,0 +1,74 @@
+package io.lockstep.node.wiring;
+
+import io.lockstep.node.apply.CommandKind;
+import io.lockstep.node.apply.CommandResult;
+import io.lockstep.node.apply.MemberRules;
+import io.lockstep.node.apply.ReplicatedState;
+import io.lockstep.node.mvcc.ReadView;
+import io.lockstep.node.propose.AppliedElsewhere;
+import io.lockstep.node.propose.Proposer;
+import io.lockstep.node.rpc.Writes;
+import io.lockstep.node.site.role.LeadCheck;
+import io.lockstep.proto.log.Command;
+import io.lockstep.proto.log.MemberRecord;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/** The write path as the client port uses it. */
+record NodeWrites(long memberId, Proposer proposer, AppliedElsewhere elsewhere, ReplicatedState state, LeadCheck lead)
+        implements Writes {
+    @Override
+    public boolean allKnow(int featureLevel) {
+        return proposer.allKnow(featureLevel);
+    }
+
+    @Override
+    public CompletableFuture<CommandResult> propose(Command.Builder command, long deadlineNanos) {
+        return guarded(command, deadlineNanos, () -> proposer.propose(command, deadlineNanos));
+    }
+
+    @Override
+    public CompletableFuture<Void> accept(Command.Builder command, long deadlineNanos) {
+        return guarded(command, deadlineNanos, () -> proposer.proposeAccepted(command, deadlineNanos));
+    }
+
+    /** Renews leases. A client that holds a lock relies on the answer as on that of a write. */
+    CompletableFuture<CommandResult> renew(Command.Builder command, long deadlineNanos) {
+        return lead.write(deadlineNanos, () -> proposer.propose(command, deadlineNanos));
+    }
+
+    /** The fence holds back only changes of keys, so that an operator can still change sites, members and users. */
+    private <T> CompletableFuture<T> guarded(
+            Command.Builder command, long deadlineNanos, Supplier<CompletableFuture<T>> work) {
+        return CommandKind.of(command).changesKeys()
+                ? lead.write(deadlineNanos, work)
+                : lead.afterFirstCheck(deadlineNanos, work);
+    }
+
+    @Override
+    public CompletableFuture<List<Long>> appliedEverywhere(long answerBytes, long deadlineNanos) {
+        try (ReadView view = state.acquireView()) {
+            return elsewhere.await(view.begunIndex(), others(view), answerBytes, deadlineNanos);
+        }
+    }
+
+    /** The ids of the other members, except those that are leaving, according to this node's member list. */
+    List<Long> others() {
+        try (ReadView view = state.acquireView()) {
+            return others(view);
+        }
+    }
+
+    private List<Long> others(ReadView view) {
+        return MemberRules.staying(view.members())
+                .map(MemberRecord::getMemberId)
+                .filter(id -> id != memberId)
+                .toList();
+    }
+
+    @Override
+    public CompletableFuture<Void> compactedOnDisk(long revision) {
+        return state.compacted(revision);
+    }
+}

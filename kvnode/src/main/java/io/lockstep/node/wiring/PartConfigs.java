@@ -1,0 +1,131 @@
+package io.lockstep.node.wiring;
+
+import io.lockstep.node.apply.StateConfig;
+import io.lockstep.node.apply.StateLimits;
+import io.lockstep.node.config.AuthSettings;
+import io.lockstep.node.config.ConfigException;
+import io.lockstep.node.config.NodeConfig;
+import io.lockstep.node.config.NodeLimits;
+import io.lockstep.node.config.Ports;
+import io.lockstep.node.config.TokenSettings;
+import io.lockstep.node.directory.DataDirectory;
+import io.lockstep.node.identity.NodeIdentity;
+import io.lockstep.node.ports.Listeners;
+import io.lockstep.node.ports.NodeTls;
+import io.lockstep.node.ports.PeerTlsChange;
+import io.lockstep.node.raft.GroupMembers;
+import io.lockstep.node.raft.PeerLinkGate;
+import io.lockstep.node.raft.PeerMember;
+import io.lockstep.node.raft.RaftConfig;
+import io.lockstep.node.raft.RaftLimits;
+import io.lockstep.node.rpc.RpcLimits;
+import io.lockstep.node.rpc.auth.JwtKeys;
+import io.lockstep.node.rpc.auth.JwtTokens;
+import io.lockstep.node.rpc.auth.LogIns;
+import io.lockstep.node.rpc.auth.Passwords;
+import io.lockstep.node.rpc.auth.SimpleTokens;
+import io.lockstep.node.rpc.auth.Tokens;
+import io.lockstep.node.rpc.http.HttpAccess;
+import io.lockstep.node.rpc.http.HttpLimits;
+import io.lockstep.node.rpc.port.ClientPortConfig;
+import io.lockstep.node.version.Version;
+import io.lockstep.node.watch.WatchLimits;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Translates the settings of the node into the configuration of each part. */
+final class PartConfigs {
+    /** By how much a log entry may be larger than the largest request in it. */
+    private static final int ENTRY_OVERHEAD_BYTES = 1 << 20;
+
+    private PartConfigs() {}
+
+    static StateConfig state(NodeIdentity identity, long bootId, Path directory) {
+        return new StateConfig(
+                directory.resolve(DataDirectory.STATE),
+                identity.clusterId(),
+                identity.memberId(),
+                bootId,
+                identity.firstMembers(),
+                StateLimits.defaults());
+    }
+
+    /** @param members the member list from the state on disk */
+    static RaftConfig raft(
+            NodeConfig config, NodeIdentity identity, GroupMembers members, Path directory, PeerLinkGate gate) {
+        PeerMember self = new PeerMember(identity.memberId(), identity.address());
+        // A member that has just joined may not be in its own state's member list yet.
+        List<PeerMember> known = members.find(self.memberId()).isPresent()
+                ? members.members()
+                : Stream.concat(members.members().stream(), Stream.of(self)).toList();
+        return new RaftConfig(
+                self,
+                config.name(),
+                Version.TEXT,
+                new RaftConfig.Cluster(
+                        identity.clusterId(),
+                        known,
+                        config.recovery().replaceLostMembers(),
+                        new GroupMembers(known, members.gone())),
+                directory,
+                new RaftConfig.Port(
+                        new Listeners(config).peerPort(),
+                        new NodeTls(config).peer().map(tls -> tls.withOptional(PeerTlsChange.isUnderWay(config))),
+                        gate),
+                new RaftConfig.Timing(config.heartbeatInterval(), config.electionTimeout()),
+                raftLimits(config.limits()));
+    }
+
+    private static RaftLimits raftLimits(NodeLimits given) {
+        RaftLimits defaults = RaftLimits.DEFAULTS;
+        return defaults.withMaxEntryBytes(
+                        Math.max(defaults.maxEntryBytes(), given.maxRequestBytes() + ENTRY_OVERHEAD_BYTES))
+                .withSnapshotsEvery(given.snapshotBytes(), given.snapshotEntries())
+                .withTruncationLag(given.logMarginEntries());
+    }
+
+    static LogIns logIns(NodeConfig config, JwtTokens.Issuers issuers) {
+        AuthSettings auth = config.auth();
+        return new LogIns(tokens(auth, issuers), new Passwords(auth.bcryptCost()), auth.clientCertAuth());
+    }
+
+    private static Tokens tokens(AuthSettings auth, JwtTokens.Issuers issuers) {
+        TokenSettings tokens = auth.tokens();
+        if (tokens.signMethod().isEmpty()) {
+            return new SimpleTokens(auth.tokenIdle(), System::nanoTime);
+        }
+        try {
+            JwtKeys keys = JwtKeys.load(
+                    tokens.signMethod().get(),
+                    tokens.publicKey().orElse(null),
+                    tokens.privateKey().orElse(null));
+            return new JwtTokens(keys, tokens.ttl(), System::currentTimeMillis, issuers);
+        } catch (IllegalArgumentException e) {
+            throw new ConfigException("--auth-token: " + e.getMessage());
+        }
+    }
+
+    static WatchLimits watches(NodeConfig config) {
+        return WatchLimits.of(
+                clientLimits(config).maxMessageBytes(), config.limits().watchProgressInterval());
+    }
+
+    private static RpcLimits clientLimits(NodeConfig config) {
+        NodeLimits given = config.limits();
+        return RpcLimits.defaults()
+                .with(given.maxRequestBytes(), given.maxTxnOps(), given.maxConcurrentStreams())
+                .withElectionTimeout(config.electionTimeout());
+    }
+
+    static ClientPortConfig clientPort(NodeConfig config) {
+        RpcLimits limits = clientLimits(config);
+        Ports.Http http = config.ports().http();
+        return new ClientPortConfig(
+                new Listeners(config).clientPort(),
+                new NodeTls(config).client(),
+                limits,
+                HttpLimits.of(limits),
+                new HttpAccess(http.origins(), http.hosts(), http.gateway(), http.strictJson()));
+    }
+}

@@ -1,0 +1,45 @@
+package io.lockstep.node.wiring;
+
+import io.lockstep.node.apply.SiteRecords;
+import io.lockstep.node.error.KvError;
+import io.lockstep.node.error.KvException;
+import io.lockstep.node.read.Position;
+import io.lockstep.node.read.RoundQuestion;
+import io.lockstep.node.site.source.FollowedSite;
+import io.lockstep.node.site.source.Newest;
+import io.lockstep.proto.site.SiteRecord;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
+
+/**
+ * Asks the site that this one follows for its newest revision, on behalf of a round of reads.
+ *
+ * @param revision supplies this site's newest revision
+ */
+record SourceRevision(FollowedSite site, LongSupplier revision, Duration patience) implements RoundQuestion {
+    @Override
+    public CompletableFuture<Position> ask() {
+        SiteRecord record = site.record();
+        long own = revision.getAsLong();
+        return site.client()
+                .map(client -> client.newest(patience).thenApply(newest -> {
+                    if (!isFollowed(newest, record) || newest.revision() < own) {
+                        // Another store may answer at this address: its revisions mean nothing here.
+                        throw unreachable();
+                    }
+                    return new Position(0, newest.revision());
+                }))
+                .orElseGet(() -> CompletableFuture.failedFuture(unreachable()));
+    }
+
+    private static boolean isFollowed(Newest newest, SiteRecord record) {
+        long cluster = record.getSource().getClusterId();
+        long timeline = SiteRecords.followedTimeline(record);
+        return (cluster == 0 || cluster == newest.clusterId()) && (timeline == 0 || timeline == newest.timeline());
+    }
+
+    private static KvException unreachable() {
+        return new KvException.Failed(KvError.SOURCE_UNREACHABLE);
+    }
+}

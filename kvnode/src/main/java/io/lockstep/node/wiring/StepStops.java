@@ -1,0 +1,216 @@
+package io.lockstep.node.wiring;
+
+import io.lockstep.node.mvcc.ReadView;
+import io.lockstep.node.read.Position;
+import io.lockstep.node.read.RoundQuestion;
+import io.lockstep.node.read.StalenessBound;
+import io.lockstep.node.rpc.Staleness;
+import io.lockstep.node.rpc.Views;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * For fault tests only: sends this process a SIGSTOP between two steps of a read, or of the round that refreshes the
+ * staleness bound. The test must resume the process, and checks that every reported bound holds wherever the pause was.
+ *
+ * <p>All threads resume at once, and the one that was between the two steps would usually proceed first. So that thread
+ * sometimes sleeps a little longer while the others run.
+ *
+ * <p>Stops are enabled if the system property {@code lockstep.test.stop-at} names a file. While that file exists, the
+ * process stops in turn at each step in its comma-separated list. Without the property, reads do not pass through this
+ * class. Any thread may call.
+ */
+final class StepStops {
+    static final String PROPERTY = "lockstep.test.stop-at";
+
+    private static final Logger LOG = LoggerFactory.getLogger(StepStops.class);
+    private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+    /** A step loses its turn if no thread reaches it within this time. */
+    private static final long TURN_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /** The stopping thread's minimum extra sleep: enough for clients to get their late answers and ask again. */
+    private static final long MIN_BEHIND_MILLIS = 100;
+
+    private static final long MAX_BEHIND_MILLIS = 300;
+    private static final long MIN_RUN_MILLIS = 300;
+    private static final long MAX_RUN_MILLIS = 1_000;
+
+    /** Where the process can be stopped. */
+    enum Step {
+        /** The round's start time has been noted, but the leader has not been asked yet. */
+        MARKED,
+        /** The leader was asked for the index, and has not answered yet. */
+        ASKED,
+        /** The leader's answer has arrived, but has not been passed to the round yet. */
+        ANSWERED,
+        /** The index is applied here, and the bound is not published yet. */
+        APPLIED,
+        /** The bound is published, and the reads of the round are not answered yet. */
+        PUBLISHED,
+        /** A reader has the newest proof, and no view yet. */
+        PROOF,
+        /** A reader has its view, and has not looked at the clock yet. */
+        VIEW
+    }
+
+    private final Path file;
+
+    /** This object's lock guards the fields below: readers and Raft threads use them. */
+    private List<Step> steps = List.of();
+
+    private int turn;
+    private long turnSinceNanos = System.nanoTime();
+    private long nextLookNanos = System.nanoTime();
+    private long nextStopNanos = System.nanoTime();
+
+    private StepStops(Path file) {
+        this.file = file;
+    }
+
+    static Optional<StepStops> configured() {
+        return Optional.ofNullable(System.getProperty(PROPERTY)).map(file -> new StepStops(Path.of(file)));
+    }
+
+    RoundQuestion around(RoundQuestion question) {
+        return () -> {
+            pass(Step.MARKED);
+            CompletableFuture<Position> answer = question.ask().whenComplete((index, failure) -> pass(Step.ANSWERED));
+            pass(Step.ASKED);
+            return answer;
+        };
+    }
+
+    StalenessBound bound(double maxClockDrift) {
+        return new StalenessBound(maxClockDrift) {
+            @Override
+            public void prove(Mark begun) {
+                boolean stopped = pass(Step.APPLIED);
+                super.prove(begun);
+                if (stopped) {
+                    // This is usually the apply thread. Delay it so that readers use the new bound before it continues.
+                    stayBehind();
+                } else {
+                    pass(Step.PUBLISHED);
+                }
+            }
+        };
+    }
+
+    Staleness around(Staleness staleness) {
+        return new Staleness() {
+            @Override
+            public Proof newest() {
+                Proof newest = staleness.newest();
+                pass(Step.PROOF);
+                return newest;
+            }
+
+            @Override
+            public void asked() {
+                staleness.asked();
+            }
+        };
+    }
+
+    Views around(Views views) {
+        return () -> {
+            ReadView newest = views.acquire();
+            pass(Step.VIEW);
+            return newest;
+        };
+    }
+
+    /** Returns whether the process was stopped here. */
+    private boolean pass(Step step) {
+        if (!isItsTurn(step, System.nanoTime())) {
+            return false;
+        }
+        // Bypass the logger: the test counts these lines, whatever the log level is.
+        System.err.println("test stop at " + step.name().toLowerCase(Locale.ROOT));
+        stop();
+        // An extra sleep just before a bound is published would hide bugs: the state could catch up in the meantime,
+        // and then even a wrong bound would hold.
+        if (step != Step.APPLIED
+                && step != Step.ANSWERED
+                && ThreadLocalRandom.current().nextBoolean()) {
+            stayBehind();
+        }
+        synchronized (this) {
+            nextStopNanos = System.nanoTime() + randomNanos(MIN_RUN_MILLIS, MAX_RUN_MILLIS);
+            turnSinceNanos = nextStopNanos;
+        }
+        return true;
+    }
+
+    private synchronized boolean isItsTurn(Step step, long nowNanos) {
+        if (nowNanos - nextLookNanos >= 0) {
+            nextLookNanos = nowNanos + LOOK_NANOS;
+            steps = wanted();
+        }
+        if (steps.isEmpty() || nowNanos - nextStopNanos < 0) {
+            return false;
+        }
+        if (nowNanos - turnSinceNanos > TURN_NANOS) {
+            nextTurn(nowNanos);
+        }
+        if (steps.get(turn % steps.size()) != step) {
+            return false;
+        }
+        nextTurn(nowNanos);
+        // Keep other threads from stopping the process until this one has resumed and scheduled the next stop.
+        nextStopNanos = nowNanos + TimeUnit.DAYS.toNanos(1);
+        return true;
+    }
+
+    private void nextTurn(long nowNanos) {
+        turn++;
+        turnSinceNanos = nowNanos;
+    }
+
+    private List<Step> wanted() {
+        try {
+            return Arrays.stream(Files.readString(file).strip().split(","))
+                    .map(name -> Step.valueOf(name.strip().toUpperCase(Locale.ROOT)))
+                    .toList();
+        } catch (IOException notThere) {
+            return List.of();
+        } catch (IllegalArgumentException e) {
+            LOG.warn("{} names an unknown step: {}", file, e.getMessage());
+            return List.of();
+        }
+    }
+
+    /** Returns once the test has sent SIGCONT. */
+    private static void stop() {
+        String self = String.valueOf(ProcessHandle.current().pid());
+        try {
+            new ProcessBuilder("kill", "-STOP", self).start().waitFor();
+        } catch (IOException e) {
+            LOG.warn("this process can't be stopped: {}", e.getMessage());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private static void stayBehind() {
+        try {
+            TimeUnit.NANOSECONDS.sleep(randomNanos(MIN_BEHIND_MILLIS, MAX_BEHIND_MILLIS));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private static long randomNanos(long minMillis, long maxMillis) {
+        return TimeUnit.MILLISECONDS.toNanos(ThreadLocalRandom.current().nextLong(minMillis, maxMillis));
+    }
+}

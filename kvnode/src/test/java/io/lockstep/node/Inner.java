@@ -1,0 +1,12 @@
+package io.lockstep.node;
+
+import io.lockstep.node.wiring.Node;
+
+/** Lets tests of other packages reach the node behind the public handle. */
+public final class Inner {
+    private Inner() {}
+
+    public static Node of(KvNode node) {
+        return node.inner();
+    }
+}
