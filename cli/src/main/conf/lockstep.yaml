@@ -1,143 +1,158 @@
 # Settings of a node: kv node --config-file FILE
 #
 # Each line shows a default. To change one, remove the "#" before it. Flags and LOCKSTEP_...
-# variables go before this file.
+# variables override this file.
 
-# This member's name; at the first start it must stand in initial-cluster.
+# This member's name. At the first start, initial-cluster must list it.
 #name: default
 
-# Where the node keeps everything. Default: NAME.lockstep.
+# The directory in which the node stores all its data. Default: NAME.lockstep.
 #data-dir:
 
-# Where clients are served: http://, https://, or a socket as unix:///PATH or unixs:///PATH.
+# The URLs on which the node listens for clients: http://, https://, or a Unix socket as
+# unix:///PATH or unixs:///PATH.
 #listen-client-urls: http://127.0.0.1:2379
 
-# How clients reach this node; the cluster passes it on to them. Default: listen-client-urls.
+# The URLs by which clients reach this node. They are published in the member list. Default:
+# listen-client-urls.
 #advertise-client-urls:
 
-# Where the pages and the JSON gateway are served; listen-client-urls then serves only gRPC.
+# Separate URLs for the HTTP endpoints and the JSON gateway. If set, listen-client-urls serves only
+# gRPC.
 #listen-client-http-urls:
 
-# Where else /metrics and the health checks are served, and nothing more.
+# Additional URLs that serve only /metrics and the health checks.
 #listen-metrics-urls:
 
-# Where the other members are served.
+# The URLs on which the node listens for the other members.
 #listen-peer-urls: http://127.0.0.1:2380
 
-# How the other members reach this node; one URL. After the first start, only a cluster of one can
-# change it. Default: listen-peer-urls.
+# The one URL by which the other members reach this node. After the first start, it can be changed
+# only in a single-member cluster. Default: listen-peer-urls.
 #initial-advertise-peer-urls:
 
-# The members that bootstrap the cluster, the same on each; for a node that joins, itself and
-# members that it can ask. Counts only while the data directory is empty. Default: this member alone.
+# The members that bootstrap the cluster; give the same list to each. A node that joins lists
+# itself and some running members. Used only while the data directory is empty. Default: this member
+# alone.
 #initial-cluster:
 
 # What a node with an empty data directory does. new: bootstrap a cluster. existing: join a running
 # one.
 #initial-cluster-state: new
 
-# Tells apart clusters that are bootstrapped with the same addresses.
+# A name that distinguishes clusters that are bootstrapped with the same addresses.
 #initial-cluster-token: lockstep-cluster
 
-# In place of initial-cluster: the domain whose SRV records name the members.
+# The domain whose DNS SRV records list the first members, instead of initial-cluster.
 #discovery-srv:
 
-# For several clusters in one domain: the suffix of the records' service, as in etcd-server-SUFFIX.
+# Selects one of several clusters in the domain of discovery-srv: the records are named
+# etcd-server-SUFFIX.
 #discovery-srv-name:
 
-# When the majority is lost for good: removes all other members, and keeps all that this member's
-# log holds. Acts once, until the node has started without it.
+# Recovers from the permanent loss of the majority: removes all other members, and keeps everything
+# in this member's log. It takes effect again only after a start without it.
 #force-new-cluster: false
 
-# A member that starts with an empty data directory is replaced by a new one under the same name
-# and address. Give it to all members.
+# If a member starts with an empty data directory, replaces it automatically by a new member with
+# the same name and address. Set it on all members.
 #replace-lost-members: false
 
-# How often the leader sends a sign of life. 10 to 10000 milliseconds.
+# How often the leader sends a heartbeat. 10 to 10000 milliseconds.
 #heartbeat-interval: 100
 
-# Silence after which a new leader is elected. 5 times heartbeat-interval to 50000 milliseconds.
+# How long a follower waits without hearing from the leader before it starts an election. 5 times
+# heartbeat-interval to 50000 milliseconds.
 #election-timeout: 1000
 
-# How much the rate of this machine's clock may be off; staleness bounds allow for it. 0 to 50
-# percent.
+# How much too fast or too slow this machine's clock may run. Bounds on the staleness of reads
+# include this margin. 0 to 50 percent.
 #max-clock-drift: 1
 
-# A write may not be larger. 1024 to 67108864 bytes.
+# The maximum size of a write request. 1024 to 67108864 bytes.
 #max-request-bytes: 1572864
 
-# Compares and operations of a transaction, each. 1 to 100000.
+# The maximum number of comparisons in a transaction, and of operations in each of its branches. 1
+# to 100000.
 #max-txn-ops: 128
 
-# Calls that one connection may have open; its client keeps the others back. 1 to 4294967295.
+# The maximum number of open calls on one connection. Further calls wait in the client. 1 to
+# 4294967295.
 #max-concurrent-streams: 8192
 
-# Log entries after which a snapshot is taken. 10 to 100000000 entries.
+# The number of log entries after which a snapshot is taken. 10 to 100000000 entries.
 #snapshot-count: 500000
 
-# Size of the log at which a snapshot is taken, whatever snapshot-count says. 1024 to 1099511627776
-# bytes.
+# The size of the log at which a snapshot is taken, even if snapshot-count is not reached. 1024 to
+# 1099511627776 bytes.
 #snapshot-log-bytes: 268435456
 
-# Log entries kept behind a snapshot for members that are a little behind. 0 to 100000000 entries.
+# The number of log entries kept from before a snapshot, so that a slightly lagging member does not
+# need the snapshot. 0 to 100000000 entries.
 #log-margin: 10000
 
-# How long a watch that asked for progress waits without any answer; up to a tenth is added. 100ms
-# to 24h.
+# How often an idle watch gets a progress notification, if it asked for them. Up to a tenth is
+# added at random. 100ms to 24h.
 #experimental-watch-progress-notify-interval: 10m
 
-# Learners that the cluster may have, when one more is added through this node. 1 to 100.
+# The maximum number of learners in the cluster, checked when a member is added through this node.
+# 1 to 100.
 #experimental-max-learners: 1
 
-# What the state may take (tables and memtables) before writes are refused with "database space
-# exceeded". 0: the default; below 0: no bound. Up to 1125899906842624 bytes.
+# The maximum size of the state, in RocksDB's files and memtables. Above it, writes are refused
+# with "database space exceeded". 0 means the default of 8 GiB, and a negative number means
+# unlimited. Up to 1125899906842624 bytes.
 #quota-backend-bytes: 8589934592
 
-# Writes are refused, on all members, while less is free on the disk of the data directory. 0: no
-# bound. 0 to 1125899906842624 bytes. Default: 256 MiB, or a twentieth of a smaller disk.
+# The free space that the disk of the data directory must keep. Below it, all members refuse
+# writes. 0 turns the check off. 0 to 1125899906842624 bytes. Default: 256 MiB, or a twentieth of a
+# smaller disk.
 #min-free-bytes:
 
-# Whether the retention is a time (periodic) or a number of revisions.
+# Whether auto-compaction-retention is a time (periodic) or a number of revisions (revision).
 #auto-compaction-mode: periodic
 
-# How much history is kept: hours, or a time such as 30m; or revisions. 0: all of it. The leader
-# compacts every hour, or once per retention if that is shorter; by revisions every 5 minutes.
+# How much history is kept; 0 keeps all of it. In periodic mode, a number of hours or a time such
+# as 30m: the leader compacts that often, and at least every hour. In revision mode, a number of
+# revisions: it compacts every 5 minutes.
 #auto-compaction-retention: 0
 
-# How often the leader compares the members' states. 0: only a member that starts does.
+# How often the leader compares the members' states to detect corruption. With 0, they are compared
+# only when a member starts.
 #corrupt-check-time: 1h
 
-# The gates of etcd. InitialCorruptCheck and LeaseCheckpoint are always on. With CompactHashCheck,
-# a corrupt-check-time of 0 counts as the default. The others change nothing.
+# etcd's feature gates. InitialCorruptCheck and LeaseCheckpoint are always on. CompactHashCheck
+# replaces a corrupt-check-time of 0 by the default. The other gates have no effect.
 #feature-gates:
 
-# What clients get for their password: simple, or
+# The kind of token that a client gets when it logs in: simple, or
 # jwt,sign-method=RS256,pub-key=PEM,priv-key=PEM,ttl=5m.
 #auth-token: simple
 
-# A simple token that was not used for so long ends. At least 1 second.
+# How long a simple token stays valid after its last use. At least 1 second.
 #auth-token-ttl: 300
 
-# Work of hashing a password: each step doubles it. 4 to 31.
+# The bcrypt cost of hashing a password. Each step doubles the time. 4 to 31.
 #bcrypt-cost: 10
 
-# A caller without a token is the user that the client certificate names (CN); not over HTTP. Needs
-# trusted-ca-file.
+# Authenticates a gRPC client that has no token as the user in its certificate's common name (CN).
+# Does not apply to HTTP. Needs trusted-ca-file.
 #client-cert-auth: false
 
-# Certificate of the client port.
+# The TLS certificate of the client port.
 #cert-file:
 
-# Private key of the client port.
+# The private key of cert-file.
 #key-file:
 
-# Clients must show a certificate signed by a CA in this file, which may hold several.
+# Clients must present a certificate signed by one of the CAs in this file.
 #trusted-ca-file:
 
-# Without cert-file, the client port generates a self-signed certificate in the data directory.
+# Generates a self-signed certificate for the client port in the data directory, unless cert-file
+# is given.
 #auto-tls: false
 
-# Revoked certificates of clients, as PEM or DER.
+# A list of revoked client certificates (CRL), as PEM or DER.
 #client-crl-file:
 
 # A client's certificate must have one of these common names.
@@ -146,30 +161,32 @@
 # A client's certificate must be valid for one of these hosts.
 #client-cert-allowed-hostname:
 
-# Certificate of the peer port, both ways. Without it anyone who reaches the peer port is believed.
+# The TLS certificate for connections to and from other members. Without it, anyone who can reach
+# the peer port is trusted as a member.
 #peer-cert-file:
 
-# Private key of the peer port.
+# The private key of peer-cert-file.
 #peer-key-file:
 
-# Members must show a certificate signed by a CA in this file.
+# Members must present a certificate signed by one of the CAs in this file.
 #peer-trusted-ca-file:
 
-# Insists on peer-trusted-ca-file, with which members are always asked for a certificate.
+# Refuses to start without peer-trusted-ca-file. With that file, members must always present a
+# certificate.
 #peer-client-cert-auth: false
 
-# Shown in place of peer-cert-file when this member connects to another. Give it to all members or
-# none.
+# The certificate that this member presents when it connects to another, instead of peer-cert-file.
+# Set it on all members or on none.
 #peer-client-cert-file:
 
-# Private key of peer-client-cert-file.
+# The private key of peer-client-cert-file.
 #peer-client-key-file:
 
-# Without peer-cert-file, the peer port generates a self-signed certificate. This encrypts, and
-# checks nobody.
+# Generates a self-signed certificate for the peer port, unless peer-cert-file is given.
+# Connections are then encrypted, but members are not authenticated.
 #peer-auto-tls: false
 
-# Revoked certificates of members, as PEM or DER.
+# A list of revoked member certificates (CRL), as PEM or DER.
 #peer-crl-file:
 
 # A member's certificate must have one of these common names.
@@ -178,52 +195,58 @@
 # A member's certificate must be valid for one of these hosts.
 #peer-cert-allowed-hostname:
 
-# How long a generated certificate is valid. 0: the default. 0 to 1000 years.
+# How long a certificate generated by auto-tls or peer-auto-tls is valid. 0 means the default. 0 to
+# 1000 years.
 #self-signed-cert-validity: 1
 
-# The oldest TLS that both ports accept; they never accept one before 1.2.
+# The oldest TLS version that the client and peer ports accept. Versions before 1.2 are never
+# accepted.
 #tls-min-version: TLS1.2
 
-# The newest TLS that both ports accept.
+# The newest TLS version that the client and peer ports accept.
 #tls-max-version: TLS1.3
 
-# Limits the suites of TLS 1.2 on both ports, by names like TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256.
+# The TLS 1.2 cipher suites that the client and peer ports accept, such as
+# TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256.
 #cipher-suites:
 
-# Only web pages of these origins may read answers over HTTP. Without it, all may.
+# The origins whose web pages may read HTTP responses (CORS). If not set, all origins may.
 #cors:
 
-# HTTP without TLS is answered only under these host names. Without it, under all.
+# The names that the Host header of an HTTP request without TLS may have. If not set, any name is
+# accepted.
 #host-whitelist:
 
 # Whether the API is also served as JSON.
 #enable-grpc-gateway: true
 
-# Answers in JSON have only etcd's fields, unless the request used one of Lockstep's options.
-# Default: true if started as etcd, otherwise false.
+# Leaves Lockstep's own fields out of JSON responses, unless the request used one of Lockstep's
+# options. Default: true if started as etcd, otherwise false.
 #strict-json:
 
-# Who signed the certificates of the site that this one follows. Without it those that Java trusts.
+# The CAs that signed the certificates of the site that this one follows. If not set, the CAs that
+# Java trusts are used.
 #site-cacert:
 
-# Certificate that this node shows to the site that it follows.
+# The certificate that this node presents to the site that it follows.
 #site-cert:
 
-# Private key of site-cert.
+# The private key of site-cert.
 #site-key:
 
-# User of the site that this one follows; needs permission to read all keys there.
+# The user as which this node logs in at the site that it follows. The user must be allowed to read
+# all keys there.
 #site-user:
 
-# Holds the password of site-user and nothing else.
+# A file that contains only the password of site-user.
 #site-password-file:
 
-# This site serves only while each standby has confirmed it within this time. So it stops before a
-# standby is promoted. 3s to 10m.
+# If set, a leading site serves only while every standby has confirmed it within this time. It
+# therefore stops before a standby is promoted. 3s to 10m.
 #site-lease:
 
-# What is logged: this and worse.
+# The lowest severity that is logged.
 #log-level: info
 
-# How the log is written: console, lines of text; or json, one object a line.
+# The format of the log: console for lines of text, or json for one object per line.
 #log-format: console

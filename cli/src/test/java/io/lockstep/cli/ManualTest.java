@@ -24,7 +24,8 @@ final class ManualTest {
                 .contains(".B kv get [OPTIONS] KEY [END]\n")
                 .contains("\n.TP\n\\fB\\-w\\fR, \\fB\\-\\-write\\-out\\fR=FORMAT\n")
                 .contains("Print keys and values as \\ex68\\ex69.");
-        assertThat(page("kv-node")).contains("\\fB\\-\\-data\\-dir\\fR=DIR\nWhere the node keeps everything.");
+        assertThat(page("kv-node"))
+                .contains("\\fB\\-\\-data\\-dir\\fR=DIR\nThe directory in which the node stores all its data.");
         assertThat(page("kv-snapshot")).contains(".SH SNAPSHOT RESTORE\n", "\\fB\\-\\-bump\\-revision\\fR=N");
         assertThat(page("kv-lease").split("Who calls\\.", -1))
                 .as("common options once")

@@ -3,11 +3,12 @@ package io.lockstep.node.config;
 import java.time.Duration;
 
 /**
- * How clients prove who they are, once auth is on.
+ * How clients authenticate once auth is enabled.
  *
- * @param tokenIdle a simple token that is not used for so long ends
- * @param bcryptCost each step doubles the work of hashing a password
- * @param clientCertAuth whether the common name of a client's certificate is its user
+ * @param tokens the kind of token that a client gets when it logs in
+ * @param tokenIdle how long a simple token stays valid after its last use
+ * @param bcryptCost the cost of hashing a password, from 4 to 31; each step doubles the time
+ * @param clientCertAuth whether a client without a token is the user in its certificate's common name
  */
 public record AuthSettings(TokenSettings tokens, Duration tokenIdle, int bcryptCost, boolean clientCertAuth) {
     public static final AuthSettings DEFAULT = new AuthSettings(

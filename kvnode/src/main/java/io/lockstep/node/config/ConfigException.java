@@ -3,7 +3,7 @@ package io.lockstep.node.config;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** A setting is wrong. The message is one line for a person: which, its value, why, and what is allowed. */
+/** Thrown if a setting is invalid. The message is one line that names the setting, its value and what is allowed. */
 public final class ConfigException extends IllegalArgumentException {
     private static final long serialVersionUID = 1L;
 
@@ -23,7 +23,9 @@ public final class ConfigException extends IllegalArgumentException {
         return new ConfigException("--" + setting + ": \"" + shown + "\" " + what, setting);
     }
 
-    /** The one that is wrong, without dashes; empty: several do not fit together. */
+    /**
+     * Returns the name of the invalid setting without dashes, or empty if the error is not about one setting's value.
+     */
     public Optional<String> setting() {
         return Optional.ofNullable(setting);
     }

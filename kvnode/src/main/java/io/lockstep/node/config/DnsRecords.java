@@ -12,9 +12,9 @@ import javax.naming.directory.DirContext;
 import javax.naming.directory.InitialDirContext;
 
 /**
- * Reads SRV records with the JDK's DNS client. Blocks, for at most 7 s a name server.
+ * Reads SRV records with the JDK's DNS client. Blocks for up to 7 s per name server.
  *
- * @param server such as {@code dns://127.0.0.1:53}
+ * @param server the URL of the name server, such as {@code dns://127.0.0.1:53}
  */
 record DnsRecords(String server) implements SrvDiscovery.Records {
     /** Asks the name servers of this machine. */
@@ -23,7 +23,7 @@ record DnsRecords(String server) implements SrvDiscovery.Records {
     @Override
     @SuppressWarnings({"JdkObsolete", "BanJNDI"}) // JNDI takes a Hashtable, and its DNS provider returns only text.
     public List<String> of(String name) {
-        // JNDI would take a name with a colon for a URL, and ask whatever that names.
+        // JNDI would treat a name with a colon as a URL, and contact the server in that URL.
         if (!name.matches("[A-Za-z0-9_.-]+")) {
             throw ConfigException.of(Settings.DISCOVERY_SRV.name(), name, "is not a DNS name");
         }
@@ -47,7 +47,10 @@ record DnsRecords(String server) implements SrvDiscovery.Records {
         }
     }
 
-    /** A record is "priority weight port host.". The host "." says that there is no such service. */
+    /**
+     * Returns {@code host:port} of each record, whose form is "priority weight port host.". The host "." means that the
+     * service does not exist.
+     */
     private static List<String> targets(Attribute records) throws NamingException {
         List<String> targets = new ArrayList<>();
         for (int i = 0; i < records.size(); i++) {

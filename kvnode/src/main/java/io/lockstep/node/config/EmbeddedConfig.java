@@ -15,8 +15,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Settings of a node inside another program, with defaults for that: a cluster of its own, alone, for clients on a free
- * port of 127.0.0.1. Built once; not thread-safe.
+ * Builds the configuration of a node that runs inside another program. By default, the node is a single-member cluster
+ * that serves clients on a free port of 127.0.0.1. Not thread-safe.
  */
 public final class EmbeddedConfig {
     private static final String LOOPBACK = "127.0.0.1";
@@ -44,13 +44,14 @@ public final class EmbeddedConfig {
     }
 
     /**
-     * Makes this node one of several. Without this it is alone, and stays alone: its identity is made up and kept in the
-     * data directory.
+     * Makes this node a member of a cluster of several. Otherwise it is a single-member cluster that no other node can
+     * join, with a random identity that is stored in the data directory.
      *
-     * @param name this node's
-     * @param peerUrls where each node of the cluster, this one too, listens for the others, like {@code
-     *     http://10.0.0.1:2380}; the same on each
-     * @param token tells apart clusters that are founded with the same addresses; the same on each
+     * @param name this member's name, a key of {@code peerUrls}
+     * @param peerUrls the peer URL of every member by name, this one included, such as {@code http://10.0.0.1:2380};
+     *     must be the same on all members
+     * @param token distinguishes clusters that are bootstrapped with the same addresses; must be the same on all
+     *     members
      */
     public EmbeddedConfig memberOf(String name, Map<String, String> peerUrls, String token) {
         Map<String, HostPort> members = new LinkedHashMap<>();
@@ -62,15 +63,18 @@ public final class EmbeddedConfig {
     }
 
     /**
-     * The cluster of {@link #memberOf} runs already, and this node was added to it (MemberAdd) under its peer URL: it gets
-     * its identity and the data from the others.
+     * Makes this node join the running cluster given to {@link #memberOf}, from which it gets its identity and data.
+     * Its peer URL must have been added there with MemberAdd.
      */
     public EmbeddedConfig joining() {
         this.newCluster = false;
         return this;
     }
 
-    /** Where clients are served, like {@code http://127.0.0.1:2379}, with port 0 for a free one; none: only through {@code KvNode.channel()}. */
+    /**
+     * Sets the URLs on which the node listens for clients, such as {@code http://127.0.0.1:2379}. Port 0 picks a free
+     * port. With no URL, the node is reachable only through {@code KvNode.channel()}.
+     */
     public EmbeddedConfig clientUrls(String... urls) {
         this.clientUrls = List.of(urls).stream()
                 .map(url -> HostPort.parseListening("listen-client-urls", url))
@@ -78,60 +82,69 @@ public final class EmbeddedConfig {
         return this;
     }
 
-    /** How often a leader shows itself, and after which silence another is elected: at least five times that. */
+    /**
+     * Sets how often the leader sends a heartbeat, and how long a follower waits for one before it starts an election.
+     * The timeout must be at least five times the interval.
+     */
     public EmbeddedConfig timing(Duration heartbeatInterval, Duration electionTimeout) {
         this.heartbeatInterval = heartbeatInterval;
         this.electionTimeout = electionTimeout;
         return this;
     }
 
+    /** Sets the limits on requests, the log and learners. */
     public EmbeddedConfig limits(NodeLimits limits) {
         this.limits = limits;
         return this;
     }
 
+    /** Sets the quota, automatic compaction and the check for corruption. */
     public EmbeddedConfig upkeep(Upkeep upkeep) {
         this.upkeep = upkeep;
         return this;
     }
 
-    /** How clients prove who they are, once auth is on. */
+    /** Sets how clients authenticate once auth is enabled. */
     public EmbeddedConfig auth(AuthSettings auth) {
         this.auth = auth;
         return this;
     }
 
-    /** Certificate of the client port; a client URL must then begin with https. */
+    /** Sets the certificate of the client port. At least one client URL must then begin with https. */
     public EmbeddedConfig clientTls(TlsFiles files) {
         this.clientTls = Optional.of(files);
         return this;
     }
 
-    /** Certificate of the peer port, both ways; peer URLs must then begin with https. */
+    /** Sets the certificate for connections to and from other members. Peer URLs must then begin with https. */
     public EmbeddedConfig peerTls(TlsFiles files) {
         this.peerTls = Optional.of(files);
         return this;
     }
 
-    /** Further listeners, and what the ports demand. */
+    /** Sets additional listeners, and restrictions on TLS and HTTP. */
     public EmbeddedConfig ports(Ports ports) {
         this.ports = ports;
         return this;
     }
 
-    /** How this node proves to the site that it follows who it is. */
+    /** Sets the credentials with which this node calls other sites. */
     public EmbeddedConfig site(SiteAccess access) {
         this.site = access;
         return this;
     }
 
-    /** What this node may do after disks were lost. */
+    /** Sets how this node recovers from lost disks. */
     public EmbeddedConfig recovery(Recovery recovery) {
         this.recovery = recovery;
         return this;
     }
 
-    /** @throws ConfigException if a setting is wrong, or the data directory can't be written */
+    /**
+     * Validates the settings. For a single-member cluster, this also creates the data directory.
+     *
+     * @throws ConfigException if a setting is invalid, or the data directory can't be written
+     */
     public NodeConfig build() {
         boolean alone = cluster.isEmpty();
         HostPort own = alone ? madeUpAddress() : cluster.get(name);
@@ -162,8 +175,9 @@ public final class EmbeddedConfig {
     }
 
     /**
-     * A member's identity is its address, which must be another for each node of a process and the same at each start. One
-     * that has no peers needs none that can be reached.
+     * Returns a random peer address for a single-member cluster, and stores it in the data directory. The address
+     * identifies the member, so it must be unique within the process and the same at each start. It need not be
+     * reachable.
      */
     private HostPort madeUpAddress() {
         EtcdData.refuse(dataDirectory, "", Map.of());

@@ -8,11 +8,18 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** A data directory that etcd made. Whoever puts Lockstep in etcd's place may keep its settings, and so name it. */
+/**
+ * Recognises a data directory that etcd wrote. An operator who replaces etcd by Lockstep and keeps the settings will
+ * pass such a directory.
+ */
 final class EtcdData {
     private EtcdData() {}
 
-    /** @throws ConfigException if the directory is etcd's, or the directory "member" in it: nothing was written to it */
+    /**
+     * Only reads the directory.
+     *
+     * @throws ConfigException if it is etcd's data directory, or the subdirectory "member" of one
+     */
     static void refuse(Path directory, String name, Map<String, HostPort> members) {
         for (Path member : new Path[] {directory.resolve("member"), directory}) {
             boolean hasLog = !member.equals(directory) && Files.exists(member.resolve("wal"));
@@ -26,7 +33,9 @@ final class EtcdData {
         }
     }
 
-    /** Names a directory within etcd's, since that one is on the right volume and has the right owner. */
+    /**
+     * Advises a restore into a subdirectory of etcd's directory, which is on the right volume and has the right owner.
+     */
     private static String advice(Path directory, Path member, String options) {
         Path own = directory.resolve("lockstep");
         File restored = own.resolve("RESTORED").toFile();
@@ -43,7 +52,7 @@ final class EtcdData {
                 : "it is restored in " + own + ", so make that the --data-dir";
     }
 
-    /** Without these options, each member would become a cluster of its own. */
+    /** Returns the flags that a restore needs so that the members form one cluster, and not one cluster each. */
     private static String options(String name, Map<String, HostPort> members) {
         return members.size() <= 1
                 ? ""

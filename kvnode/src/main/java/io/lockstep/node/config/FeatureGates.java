@@ -13,10 +13,10 @@ import java.util.Set;
 record FeatureGates(Map<String, Boolean> gates) {
     private static final String COMPACT_HASH_CHECK = "CompactHashCheck";
 
-    /** What these turn on, Lockstep does. It can't be turned off. */
+    /** The gates for features that Lockstep has and that the gate can't turn off. */
     private static final Set<String> ALWAYS_ON = Set.of("InitialCorruptCheck", COMPACT_HASH_CHECK, "LeaseCheckpoint");
 
-    /** The other gates of etcd 3.6 and 3.7. Nothing here corresponds to them. */
+    /** The other gates of etcd 3.6 and 3.7, which have no equivalent in Lockstep. */
     private static final Set<String> WITHOUT_MEANING = Set.of(
             "AllAlpha",
             "AllBeta",
@@ -44,14 +44,14 @@ record FeatureGates(Map<String, Boolean> gates) {
         return gates.getOrDefault(COMPACT_HASH_CHECK, gates.getOrDefault("AllAlpha", false));
     }
 
-    /** Gates that etcd does not have either. */
+    /** Returns the given gates that neither Lockstep nor etcd knows. */
     List<String> unknown() {
         return gates.keySet().stream()
                 .filter(gate -> !ALWAYS_ON.contains(gate) && !WITHOUT_MEANING.contains(gate))
                 .toList();
     }
 
-    /** Gates of etcd whose value changes nothing. */
+    /** Returns the given gates of etcd whose value has no effect. */
     List<String> ignored() {
         return gates.entrySet().stream()
                 .filter(gate -> WITHOUT_MEANING.contains(gate.getKey())

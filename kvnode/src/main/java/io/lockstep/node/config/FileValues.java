@@ -7,22 +7,22 @@ import java.util.Set;
 final class FileValues {
     private static final Set<String> NULL = Set.of("null", "Null", "NULL", "~");
 
-    /** A member's identity depends on these, so they stay as they were typed. */
+    /** A member's identity depends on these settings, so even the value "null" is taken literally. */
     private static final Set<String> LITERAL =
             Set.of(Settings.NAME.name(), Settings.DATA_DIR.name(), Settings.INITIAL_CLUSTER_TOKEN.name());
 
-    /** Go's programs write these as a number of nanoseconds. */
+    /** Programs in Go write these settings as a number of nanoseconds. */
     private static final Set<String> TIMES =
             Set.of(Settings.CORRUPT_CHECK_TIME.name(), Settings.WATCH_PROGRESS_INTERVAL.name());
 
     private FileValues() {}
 
-    /** Returns the value as a flag would have it; empty: the line gives none. */
+    /** Converts a value of the file to the form of a flag. Returns an empty string if the line sets nothing. */
     static String asFlag(String setting, String value) {
         if (NULL.contains(value) && !LITERAL.contains(setting)) {
             return "";
         }
-        // A number below a millisecond is rather a time whose unit was forgotten, and is refused as such.
+        // A number below a million is more likely a time without its unit, so it is left for the parser to refuse.
         if (TIMES.contains(setting) && value.matches("\\d{7,19}|\\d(\\.\\d{1,18})?e\\+?(0?[6-9]|1[0-7])")) {
             return ValueKind.whole(setting, value) + "ns";
         }

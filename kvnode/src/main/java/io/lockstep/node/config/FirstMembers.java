@@ -5,6 +5,6 @@ import java.util.Map;
 /**
  * The members with which a node starts for the first time.
  *
- * @param own this node's peer address, spelled as among the members
+ * @param own this node's peer address, spelled as in {@code members}
  */
 record FirstMembers(Map<String, HostPort> members, HostPort own) {}

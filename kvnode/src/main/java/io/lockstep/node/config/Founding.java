@@ -11,15 +11,17 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The founders of a cluster. Each computes the ids of the cluster and of all founders from the same settings, so they
- * agree without a message.
+ * The members that bootstrap a cluster. Each of them computes the cluster id and all member ids from the same settings,
+ * so they agree without exchanging a message.
+ *
+ * <p>This class is no API for new programs, and is public only to stay compatible.
  *
  * @param clusterId never 0
- * @param members in the order of their ids (unsigned)
+ * @param members sorted by id, unsigned
  */
 public record Founding(long clusterId, List<Founder> members) {
     /**
-     * A founder.
+     * A member that bootstraps the cluster.
      *
      * @param memberId never 0
      */
@@ -32,7 +34,7 @@ public record Founding(long clusterId, List<Founder> members) {
     /**
      * Computes the ids.
      *
-     * @param origin the backup from which the founders were restored; empty if they start without data
+     * @param origin identifies the backup from which the members were restored; empty if they start without data
      */
     public static Founding of(Map<String, HostPort> initialCluster, String token, String origin) {
         List<Founder> members = new TreeMap<>(initialCluster)
@@ -53,9 +55,9 @@ public record Founding(long clusterId, List<Founder> members) {
     }
 
     /**
-     * Checks the settings with which a node starts for the first time, as a founder or to join.
+     * Checks the settings of a node's first start, whether it bootstraps a cluster or joins one.
      *
-     * @throws ConfigException if they do not fit together
+     * @throws ConfigException if they contradict each other
      */
     public static void check(String name, HostPort advertisePeerUrl, Map<String, HostPort> initialCluster) {
         HostPort own = initialCluster.get(nameIn(initialCluster, name, advertisePeerUrl));
@@ -83,15 +85,15 @@ public record Founding(long clusterId, List<Founder> members) {
     }
 
     /**
-     * The name under which a node stands among the first members. That is its own, or its address if they were found in
-     * DNS, which has no names.
+     * Returns the name under which a node is listed among the first members. That is its own name, or its address if
+     * the members were found in DNS, whose records have no member names.
      */
     public static String nameIn(Map<String, HostPort> initialCluster, String name, HostPort advertisePeerUrl) {
         String address = advertisePeerUrl.authority();
         return !initialCluster.containsKey(name) && initialCluster.containsKey(address) ? address : name;
     }
 
-    /** Whether the directory has a state, so that the settings for a first start no longer count. */
+    /** Whether the directory already holds a state, so that the settings for a first start are ignored. */
     static boolean isOver(Path dataDirectory) {
         return Files.exists(dataDirectory.resolve("state/CURRENT"));
     }

@@ -7,11 +7,11 @@ import java.util.Map;
 import java.util.function.Predicate;
 
 /**
- * A command line as Go, and so etcd, reads it: a flag has one dash or two, and the last of several counts. Only
- * feature gates add up.
+ * A command line, parsed as Go and therefore etcd does: a flag has one dash or two, and the last of repeated flags
+ * wins. Only feature gates accumulate.
  *
- * @param values by the name that {@code EtcdSettings.flag} returns
- * @param others the arguments that are no settings, in their order
+ * @param values the settings, by the name that {@link EtcdSettings#flag} returns
+ * @param others the arguments that are not settings, in their order
  */
 record GoFlags(Map<String, Value> values, List<String> others) {
     /** @param written the flag's name as it was typed, with two dashes */
@@ -31,7 +31,7 @@ record GoFlags(Map<String, Value> values, List<String> others) {
                 continue;
             }
             boolean isSwitch = Settings.ETCD.isSwitch(flag);
-            // A value may be a negative number. What looks like a further flag means that the value was forgotten.
+            // A value may be a negative number, but two dashes start the next flag: then the value was forgotten.
             boolean valueFollows =
                     next < arguments.size() && !arguments.get(next).startsWith(isSwitch ? "-" : "--");
             if (parts.length == 1 && !valueFollows && !isSwitch) {

@@ -7,10 +7,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The address in a URL of a setting.
+ * The address in a URL that a setting gives.
  *
- * @param host of a unix socket: its path
- * @param port of a unix socket: -1
+ * @param host a host name or IP address, or the path of a Unix socket
+ * @param port -1 for a Unix socket
  * @param tls whether the scheme is https or unixs
  */
 public record HostPort(String host, int port, boolean tls) {
@@ -20,20 +20,25 @@ public record HostPort(String host, int port, boolean tls) {
     private static final Pattern UNIX_URL = Pattern.compile("unix(?<tls>s?)://(?<path>[^\\x00]+)");
     private static final int UNIX_SOCKET = -1;
 
-    /** Underscores are no part of a DNS name by the book, and of many that Docker Compose makes. */
+    /** Allows underscores: the standard forbids them in host names, but Docker Compose generates them. */
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_][A-Za-z0-9_.-]*");
 
-    /** Parses {@code http://host:port}; the setting's name goes into the error. */
+    /**
+     * Parses {@code http://host:port} or {@code https://host:port}.
+     *
+     * @param setting the name of the setting, for the error message
+     * @throws ConfigException if the URL is invalid
+     */
     public static HostPort parse(String setting, String url) {
         return parse(setting, url, 1);
     }
 
-    /** The same where a node listens: port 0 takes a free one, and clients may be served on a unix socket. */
+    /** Parses a URL to listen on. Unlike {@link #parse}, it accepts a Unix socket, and port 0 for any free port. */
     public static HostPort parseListening(String setting, String url) {
         return unixSocket(url).orElseGet(() -> parse(setting, url, 0));
     }
 
-    /** A list of URLs for clients, who may also be served on unix sockets. */
+    /** Parses a comma-separated list of client URLs, which may include Unix sockets. */
     static List<HostPort> parseForClients(String setting, String urls) {
         List<String> parts = ValueKind.parts(urls);
         return (parts.isEmpty() ? List.of(urls) : parts)
@@ -84,7 +89,10 @@ public record HostPort(String host, int port, boolean tls) {
         return port >= lowest && port <= 65_535;
     }
 
-    /** Empty: it is none. An IPv6 address gets its one short form, so that members who write it differently agree on it. */
+    /**
+     * Returns the host, or an empty string if it is invalid. An IPv6 address is normalised to its shortest form, so
+     * that members agree on it however they spell it.
+     */
     private static String host(String written) {
         if (!written.startsWith("[")) {
             return NAME.matcher(written).matches() ? written : "";
@@ -99,7 +107,7 @@ public record HostPort(String host, int port, boolean tls) {
         return zone < 0 ? shortest : shortest + "%" + address.substring(zone).replaceFirst("^%(25)?", "");
     }
 
-    /** Whether it stands for all addresses of a machine: to listen on, but nobody can be reached there. */
+    /** Whether this is the wildcard address, on which a node can listen but can't be reached. */
     public boolean isAnyAddress() {
         return host.equals("0.0.0.0") || host.equals("::");
     }

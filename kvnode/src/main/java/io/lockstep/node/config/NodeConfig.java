@@ -7,23 +7,25 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * All that a node is told at start. {@code initialCluster}, {@code newCluster} and {@code clusterToken} count only while
- * the data directory is empty.
+ * The complete configuration of a node. Build it with {@link #embedded}: the constructors are no API for new programs,
+ * and only stay compatible. {@code initialCluster}, {@code newCluster} and {@code clusterToken} are used only while the
+ * data directory is empty.
  *
  * @param name this member's name in {@code initialCluster}
- * @param dataDirectory everything that the node keeps; locked against a second process
- * @param advertiseClientUrls how clients reach this node, told to the cluster
- * @param advertisePeerUrl how the other members reach this node: its identity in the raft group
- * @param initialCluster members that found the cluster, by name; the same on every founder
- * @param newCluster whether the cluster is founded now ({@code --initial-cluster-state new})
- * @param clusterToken tells apart clusters that are founded with the same addresses
- * @param maxClockDrift how much the rate of this machine's monotonic clock may be off, as a fraction: staleness bounds
- *     allow for it
- * @param auth how clients prove who they are, once auth is on
- * @param peerTls certificates of the peer port, both ways; empty: the peer port is open to anyone who reaches it
- * @param site how this node proves to another site who it is
- * @param recovery what this node may do after disks were lost
- * @param ports further listeners, and what the ports demand
+ * @param dataDirectory where the node stores all its data; it is locked against a second process
+ * @param advertiseClientUrls the URLs by which clients reach this node, published in the member list
+ * @param advertisePeerUrl the URL by which the other members reach this node; also its identity in the Raft group
+ * @param initialCluster the members that bootstrap the cluster, by name; the same on each of them
+ * @param newCluster true to bootstrap a cluster, false to join a running one
+ * @param clusterToken distinguishes clusters that are bootstrapped with the same addresses
+ * @param maxClockDrift how much too fast or too slow this machine's monotonic clock may run, as a fraction; staleness
+ *     bounds include this margin
+ * @param auth how clients authenticate once auth is enabled
+ * @param peerTls the certificates for connections to and from other members; if empty, anyone who can reach the peer
+ *     port is trusted
+ * @param site the credentials with which this node calls other sites
+ * @param recovery how this node recovers from lost disks
+ * @param ports additional listeners, and restrictions on TLS and HTTP
  */
 public record NodeConfig(
         String name,
@@ -54,7 +56,8 @@ public record NodeConfig(
             throw ConfigException.of("name", name, "must not be empty");
         }
         EtcdData.refuse(dataDirectory, name, initialCluster);
-        // A node that has data takes its identity from there. It checks again if the data turns out to be empty.
+        // A node with data takes its identity from that data. If its state turns out to be empty, it runs this check
+        // later.
         if (!Founding.isOver(dataDirectory)) {
             Founding.check(name, advertisePeerUrl, initialCluster);
         }
@@ -73,13 +76,18 @@ public record NodeConfig(
         ports.checkPeers(listenPeerUrl, advertisePeerUrl, peerTls);
         if (auth.clientCertAuth() && clientTls.flatMap(TlsFiles::trustedCa).isEmpty()) {
             throw new ConfigException(
-                    "--client-cert-auth needs --cert-file, --key-file and --trusted-ca-file: who signed the clients'"
+                    "--client-cert-auth needs --cert-file, --key-file and --trusted-ca-file, the CAs that signed the clients'"
                             + " certificates");
         }
         ports.checkClients(listenClientUrls, clientTls);
     }
 
-    /** A node that leaves recovery to the operator, and has no further listeners and no limits on TLS. */
+    /**
+     * The constructor of release 0.2.0.
+     *
+     * @deprecated use {@link #embedded}
+     */
+    @Deprecated
     public NodeConfig(
             String name,
             Path dataDirectory,
@@ -122,7 +130,12 @@ public record NodeConfig(
                 Ports.DEFAULT);
     }
 
-    /** A node that needs no certificate and no password for another site. */
+    /**
+     * The constructor of release 0.1.0.
+     *
+     * @deprecated use {@link #embedded}
+     */
+    @Deprecated
     public NodeConfig(
             String name,
             Path dataDirectory,
@@ -162,7 +175,10 @@ public record NodeConfig(
                 SiteAccess.NONE);
     }
 
-    /** For a node inside another program: alone, with clients on a free port of 127.0.0.1, unless set otherwise. */
+    /**
+     * Returns a builder for a node that runs inside another program. By default, the node is a single-member cluster
+     * that serves clients on a free port of 127.0.0.1.
+     */
     public static EmbeddedConfig embedded(Path dataDirectory) {
         return new EmbeddedConfig(dataDirectory);
     }

@@ -11,8 +11,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /**
- * The node's configuration, made of the values of {@link Settings}: of flags, and of what {@link SettingSources} finds in
+ * Builds the configuration of {@code kv node} from its flags, and from the values that {@link SettingSources} finds in
  * the environment and the settings file.
+ *
+ * <p>This class is no API for new programs, and is public only to stay compatible.
  */
 @Command
 public final class NodeFlags {
@@ -41,7 +43,7 @@ public final class NodeFlags {
         if (flags.value(Settings.PEER_CLIENT_CERT_AUTH)
                 && flags.given(Settings.PEER_TRUSTED_CA_FILE).isEmpty()) {
             throw new ConfigException("--peer-client-cert-auth needs --peer-cert-file, --peer-key-file and"
-                    + " --peer-trusted-ca-file: who signed the members' certificates");
+                    + " --peer-trusted-ca-file, the CAs that signed the members' certificates");
         }
         String name = flags.value(Settings.NAME);
         PortFlags ports = new PortFlags(flags);
@@ -112,7 +114,7 @@ public final class NodeFlags {
             if (!Founding.isOver(directory)) {
                 throw e;
             }
-            // A member that has data does not need DNS. Without members, it can't bootstrap by mistake either.
+            // A member that has data does not need DNS. The empty list also keeps it from bootstrapping by mistake.
             return new FirstMembers(Map.of(), advertised);
         }
     }
@@ -169,22 +171,25 @@ public final class NodeFlags {
         return Optional.of(new TlsFiles(cert.get(), secret.get(), ca));
     }
 
-    /** Empty: not given, and the JVM's properties may say otherwise than the default. */
+    /** Returns the log level, or empty if it was not given. The JVM's properties may then override the default. */
     public Optional<String> logLevel() {
         return flags.given(Settings.LOG_LEVEL);
     }
 
-    /** Empty: as with {@link #logLevel}. */
+    /** Returns the log format, or empty if it was not given. */
     public Optional<String> logFormat() {
         return flags.given(Settings.LOG_FORMAT);
     }
 
-    /** {@code NAME=URL,NAME=URL}, as {@code --initial-cluster} has it. */
+    /** Parses {@code NAME=URL,NAME=URL}, the format of {@code --initial-cluster}. */
     public static Map<String, HostPort> members(String text) {
         return Settings.INITIAL_CLUSTER.parse(text);
     }
 
-    /** A restore has the default of "kv node", and its data must not be passed over. */
+    /**
+     * Returns etcd's default data directory. A restore writes to the default of "kv node" instead, so this fails rather
+     * than start an empty member next to restored data.
+     */
     private static Path directoryOfEtcd(String name) {
         Path directory = Path.of(name + ".etcd");
         Path own = Settings.standardDataDirectory(name);

@@ -3,16 +3,16 @@ package io.lockstep.node.config;
 import java.time.Duration;
 
 /**
- * Bounds that a user may set.
+ * The configurable limits of a node. Start from {@link #DEFAULT}.
  *
- * @param maxRequestBytes a marshalled write request may not be larger
- * @param maxTxnOps compares, success and failure operations of a transaction, each
- * @param maxConcurrentStreams calls that one connection may have open
- * @param snapshotEntries log entries after which a snapshot is taken
- * @param snapshotBytes log bytes after which a snapshot is taken
- * @param logMarginEntries entries kept in the log behind a snapshot, for members that are a little behind
- * @param watchProgressInterval how long a watch that asked for progress goes without any answer
- * @param maxLearners members without a vote in the cluster, when one more is added through this node
+ * @param maxRequestBytes the maximum serialised size of a write request
+ * @param maxTxnOps the maximum number of comparisons in a transaction, and of operations in each of its branches
+ * @param maxConcurrentStreams the maximum number of open calls on one connection
+ * @param snapshotEntries the number of log entries after which a snapshot is taken
+ * @param snapshotBytes the size of the log at which a snapshot is taken
+ * @param logMarginEntries the number of log entries kept from before a snapshot, for slightly lagging members
+ * @param watchProgressInterval how often an idle watch gets a progress notification, if it asked for them
+ * @param maxLearners the maximum number of learners in the cluster, checked when a member is added through this node
  */
 public record NodeLimits(
         int maxRequestBytes,

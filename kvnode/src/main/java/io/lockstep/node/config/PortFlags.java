@@ -6,7 +6,7 @@ import java.util.Optional;
 
 /** Reads the settings of listeners and TLS, for {@link NodeFlags}. */
 record PortFlags(SettingFlags flags) {
-    /** The URL that stands for the peer port: the first with TLS, or else the first. */
+    /** Returns the main URL of the peer port: the first one with TLS, or else the first one. */
     static HostPort main(List<HostPort> peerUrls) {
         return peerUrls.stream().filter(HostPort::tls).findFirst().orElse(peerUrls.get(0));
     }

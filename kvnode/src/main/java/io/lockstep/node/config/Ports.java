@@ -5,11 +5,13 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Where else a node listens, and what its ports demand, beyond the URLs and certificates in {@link NodeConfig}.
+ * Additional listeners of a node, and restrictions on TLS and HTTP. The main URLs and the certificates are in {@link
+ * NodeConfig}.
  *
- * @param morePeerUrls further addresses of the peer port
- * @param clientHttpUrls where pages and the JSON gateway are served; if there are any, the client URLs serve only gRPC
- * @param metricsUrls where only metrics and health checks are served
+ * @param morePeerUrls additional addresses of the peer port
+ * @param clientHttpUrls separate URLs for the HTTP endpoints and the JSON gateway; if there are any, the client URLs
+ *     serve only gRPC
+ * @param metricsUrls additional URLs that serve only metrics and health checks
  */
 public record Ports(
         List<HostPort> morePeerUrls,
@@ -21,12 +23,13 @@ public record Ports(
             new Ports(List.of(), List.of(), List.of(), TlsOptions.DEFAULT, new Http(List.of(), List.of(), true, false));
 
     /**
-     * Who may use HTTP. A list that is empty or has "*" allows all.
+     * The restrictions on HTTP. A list that is empty or contains "*" allows everything.
      *
-     * @param origins the web pages that a browser may give answers to, like {@code https://admin.example}
-     * @param hosts the names under which the node answers without TLS
-     * @param gateway whether the API is served as JSON
-     * @param strictJson whether answers in JSON have only etcd's fields, unless the request used one of Lockstep's options
+     * @param origins the origins whose web pages may read responses (CORS), such as {@code https://admin.example}
+     * @param hosts the names that the Host header of a request without TLS may have
+     * @param gateway whether the API is also served as JSON
+     * @param strictJson whether JSON responses omit Lockstep's own fields, unless the request used one of Lockstep's
+     *     options
      */
     public record Http(List<String> origins, List<String> hosts, boolean gateway, boolean strictJson) {
         public Http {
@@ -41,7 +44,10 @@ public record Ports(
         metricsUrls = List.copyOf(metricsUrls);
     }
 
-    /** Certificates that no URL uses are refused: whoever gives them believes that the port is protected. */
+    /**
+     * Checks that the client URLs and certificates match. A certificate that no URL uses is refused, because the
+     * operator would believe that the port is protected.
+     */
     void checkClients(List<HostPort> clientUrls, Optional<TlsFiles> files) {
         if (files.isEmpty() && !tls.client().auto()) {
             requirePlain(Settings.LISTEN_CLIENT_URLS, clientUrls);

@@ -4,13 +4,15 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One setting of a node: all that the flag, its checks, {@code --help} and the table in the docs say about it.
+ * One setting of a node. Its flag, its checks, its {@code --help} and its row in the docs are derived from this record.
  *
- * @param name of the flag, without dashes
- * @param kind how its value is written and which values are allowed
- * @param standardText the default, as somebody would type it; null: see {@code standardWords}
- * @param standardWords what the default depends on, in words; null: {@code standardText} says it
- * @param help sentences
+ * <p>This class is no API for new programs, and is public only to stay compatible.
+ *
+ * @param name the name of the flag, without dashes
+ * @param kind how the value is written, and which values are allowed
+ * @param standardText the default as a user would type it; null if there is no fixed default
+ * @param standardWords describes in words a default that depends on other things; otherwise null
+ * @param help one or more sentences for {@code --help}
  */
 public record Setting<T>(
         String name,
@@ -19,21 +21,21 @@ public record Setting<T>(
         @Nullable String standardWords,
         String help) {
 
-    /** @throws ConfigException if the text is no such value, or not an allowed one */
+    /** @throws ConfigException if the text is malformed, or the value is out of range */
     public T parse(String text) {
         T value = kind.read(name, text);
         check(value);
         return value;
     }
 
-    /** @throws ConfigException if the value is not an allowed one */
+    /** @throws ConfigException if the value is out of range */
     public void check(T value) {
         if (!kind.isAllowed(value)) {
             throw ConfigException.of(name, kind.write(value), "is out of range: " + kind.allowed());
         }
     }
 
-    /** The default; only of a setting that has one of its own. */
+    /** Returns the default value. The setting must have a fixed default. */
     public T standard() {
         if (standardText == null) {
             throw new IllegalStateException("--" + name + " has no default of its own");
@@ -41,12 +43,12 @@ public record Setting<T>(
         return parse(standardText);
     }
 
-    /** The default as {@code --help} and the docs say it. */
+    /** Returns the default as {@code --help} and the docs show it. */
     public Optional<String> standardForPeople() {
         return Optional.ofNullable(standardWords != null ? standardWords : standardText);
     }
 
-    /** What it is and which values are allowed. */
+    /** Returns the help, followed by the allowed range. */
     public String description() {
         return kind.allowed().isEmpty() ? help : help + " " + kind.allowed() + ".";
     }

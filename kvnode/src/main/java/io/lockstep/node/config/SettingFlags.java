@@ -10,7 +10,11 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.TypeConversionException;
 
-/** Settings of the table as the options of a command: a mixin for picocli. */
+/**
+ * A picocli mixin that adds the given settings to a command as options.
+ *
+ * <p>This class is no API for new programs, and is public only to stay compatible.
+ */
 @Command
 public final class SettingFlags {
     private final List<Setting<?>> settings;
@@ -36,7 +40,7 @@ public final class SettingFlags {
         OptionSpec.Builder option = OptionSpec.builder("--" + setting.name())
                 .type(String.class)
                 .paramLabel(setting.kind().label())
-                // picocli takes percent signs for its own formats.
+                // picocli treats a percent sign as a format specifier.
                 .description((setting.description() + standard).replace("%", "%%"));
         if (setting.kind().isSwitch()) {
             option.arity("0..1").fallbackValue("true");
@@ -44,22 +48,22 @@ public final class SettingFlags {
         return option.build();
     }
 
-    /** What was given; empty: nothing was. Only after the arguments were parsed. */
+    /** Returns the value that was given, or empty. Call it only after the arguments were parsed. */
     public <T> Optional<T> given(Setting<T> setting) {
         OptionSpec option = options.get(setting);
         if (option == null) {
-            throw new IllegalArgumentException("--" + setting.name() + " is no option of this command");
+            throw new IllegalArgumentException("--" + setting.name() + " is not an option of this command");
         }
         String text = option.getValue();
         return Optional.ofNullable(text).map(setting::parse);
     }
 
-    /** What was given, or the setting's own default. */
+    /** Returns the value that was given, or else the setting's default. */
     public <T> T value(Setting<T> setting) {
         return given(setting).orElseGet(setting::standard);
     }
 
-    /** For options that are on or off and no settings: the same words count as for settings. */
+    /** Parses a boolean option that is not a setting. It accepts the same words as a boolean setting. */
     public static boolean truth(String word) {
         try {
             return ValueKind.truth("", word);

@@ -24,20 +24,25 @@ import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
 /**
- * Where a setting comes from that is not on the command line: the environment, then the settings file, then etcd's
- * variables, then its default. In all these places and on the command line, etcd's settings meet the fate that
- * {@code EtcdSettings} gives them.
+ * Finds the value of a setting that is not on the command line: in the {@code LOCKSTEP_} variables, then in the
+ * settings file, then in the {@code ETCD_} variables. Settings of etcd that Lockstep lacks are ignored or refused as
+ * {@link EtcdSettings} says, wherever they are given.
+ *
+ * <p>This class is no API for new programs, and is public only to stay compatible.
  */
 public final class SettingSources implements IDefaultValueProvider {
     private static final String OWN = "LOCKSTEP_";
     private static final String ETCD = "ETCD_";
     private static final String FILE = Settings.CONFIG_FILE.name();
 
-    /** What clients and tests read. */
+    /** The {@code LOCKSTEP_} variables that clients and tests read. They cause no warning. */
     private static final Pattern OF_OTHERS =
             Pattern.compile("ENDPOINTS|USER|PASSWORD|CACERT|CERT|KEY|VECTORS|USER_NAMESPACE|TEST_.*");
 
-    /** What Kubernetes and Docker set in every container for a service named lockstep, lockstep-client, etcd... */
+    /**
+     * The variables that Kubernetes and Docker set in every container for a service with a name such as lockstep or
+     * etcd. They cause no warning.
+     */
     private static final Pattern OF_PLATFORM =
             Pattern.compile("(.*_)?(SERVICE_HOST|SERVICE_PORT(_.*)?|PORT(_\\d+_(TCP|UDP|SCTP)(_(PROTO|PORT|ADDR))?)?)");
 
@@ -55,7 +60,7 @@ public final class SettingSources implements IDefaultValueProvider {
         this.known = known;
     }
 
-    /** Nothing but flags and defaults. */
+    /** Returns an instance without variables and file, so that only flags and defaults apply. */
     public static SettingSources none() {
         return new SettingSources(Set.of());
     }
@@ -67,7 +72,7 @@ public final class SettingSources implements IDefaultValueProvider {
     public static SettingSources of(List<String> arguments, Map<String, String> environment, Set<String> known) {
         SettingSources sources = new SettingSources(known);
         Map<String, String> variables = new TreeMap<>(environment);
-        variables.values().removeIf(String::isEmpty); // as etcd has it
+        variables.values().removeIf(String::isEmpty); // As in etcd, an empty variable is not set.
         GoFlags flags = GoFlags.of(arguments, sources::isSetting);
         flags.values().forEach((setting, flag) -> sources.given.put(setting, new Given(flag.text(), flag.written())));
         sources.takeOwn(variables);
@@ -100,7 +105,7 @@ public final class SettingSources implements IDefaultValueProvider {
         }
     }
 
-    /** Leaves the flags to picocli. Nobody needs to know of a value that a flag replaces. */
+    /** Passes the flags on to picocli, and forgets the values that they override. */
     private void handOver(GoFlags flags) {
         flags.values().forEach((setting, flag) -> {
             given.remove(setting);
@@ -152,7 +157,7 @@ public final class SettingSources implements IDefaultValueProvider {
         });
     }
 
-    /** The first place that gives a setting counts. */
+    /** Records the value, unless a source with higher precedence has given one. */
     private void take(String setting, String value, String variable) {
         if (given.putIfAbsent(setting, new Given(value, variable)) == null && known.contains(setting)) {
             usedVariables.add(variable);
@@ -192,12 +197,12 @@ public final class SettingSources implements IDefaultValueProvider {
         String setting = Settings.ETCD.flag(line.name());
         String value = FileValues.asFlag(setting, line.value());
         if (value.isEmpty()) {
-            return; // as in etcd's file, where every setting stands
+            return; // etcd's sample file lists every setting, many without a value.
         }
         if (isSetting(setting) && !setting.equals(FILE)) {
             Given before = lines.put(setting, new Given(value, line.name(), place));
             if (before != null && known.contains(setting)) {
-                warnings.add(setting + " stands in " + before.place() + " and in " + place + ": the last one counts");
+                warnings.add(setting + " is set in " + before.place() + " and in " + place + ": the last one counts");
             }
         } else {
             throw ConfigException.of(
@@ -217,7 +222,7 @@ public final class SettingSources implements IDefaultValueProvider {
                 .orElse("; kv node --help lists the settings");
     }
 
-    /** The setting that differs from what was typed in one place, by two letters at most, whatever the dashes. */
+    /** Returns the setting whose name differs from the typed one by at most two adjacent letters, ignoring dashes. */
     private Optional<String> nearest(String typed) {
         return known.stream()
                 .filter(name -> difference(name, typed) <= Math.min(2, name.length() / 2))
@@ -248,27 +253,27 @@ public final class SettingSources implements IDefaultValueProvider {
         return found == null ? null : found.value();
     }
 
-    /** Names of the variables that gave a setting, unless a flag did; never their values, which may be secret. */
+    /** Returns the names of the variables that took effect. Their values may be secret, so they are left out. */
     public List<String> usedVariables() {
         return List.copyOf(usedVariables);
     }
 
-    /** What is worth a look: lines for the log. */
+    /** Returns the warnings to log at startup. */
     public List<String> warnings() {
         return Stream.concat(warnings.stream(), passedOver.warnings().stream()).toList();
     }
 
-    /** The command line in the form that picocli reads: each setting once, and without those that are passed over. */
+    /** Returns the command line for picocli: each setting once, and without the ignored settings of etcd. */
     public List<String> arguments() {
         return List.copyOf(arguments);
     }
 
     /**
-     * Refuses the first start of a member with a setting that somebody relies on and that has no effect here. A member
-     * that has data only gets {@link #warnings}. Also refuses a directory whose name has a carriage return, where the
+     * Refuses the first start of a member that was given an important setting of etcd that Lockstep lacks. A member
+     * that has data only gets {@link #warnings}. Also refuses a directory name with a carriage return, with which the
      * member would start empty next to its data.
      *
-     * @throws ConfigException with each such setting, and what to do
+     * @throws ConfigException naming each such setting, and what to do
      */
     public void checkFirstStart(Path dataDirectory) {
         if (Founding.isOver(dataDirectory)) {
@@ -285,7 +290,10 @@ public final class SettingSources implements IDefaultValueProvider {
         }
     }
 
-    /** Where a wrong value stands: {@code " (LOCKSTEP_NAME)"}; empty if not here. */
+    /**
+     * Returns the variable or line that gave the invalid value, such as {@code " (LOCKSTEP_NAME)"}, or else an empty
+     * string.
+     */
     public String place(ConfigException wrong) {
         return wrong.setting()
                 .map(given::get)

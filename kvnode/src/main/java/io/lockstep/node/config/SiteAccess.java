@@ -7,15 +7,15 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * How this node proves to another site who it is. Secrets stay in their files, which are read again with each connection and each login.
+ * The credentials with which this node calls other sites. The files are read again for each connection and each log-in.
  *
- * @param authorities PEM: who signed the certificates of the other site; empty: one that the JDK trusts
- * @param certificate PEM: shown to the other site; empty: none
- * @param key PEM: the key of the certificate
- * @param user of the other site; empty: none
- * @param passwordFile holds the user's password, and nothing else
- * @param lease this site serves only while each of its standbys has confirmed it within this time; zero: it needs no
- *     confirmation
+ * @param authorities a PEM file with the CAs that signed the other site's certificates; if empty, the JDK's CAs are
+ *     used
+ * @param certificate a PEM file with the certificate to present to the other site; empty for none
+ * @param key a PEM file with the certificate's private key
+ * @param user the user to log in as at the other site; empty for none
+ * @param passwordFile a file that contains only the user's password
+ * @param lease a leading site serves only while every standby has confirmed it within this time; zero turns that off
  */
 public record SiteAccess(
         Optional<Path> authorities,
@@ -42,7 +42,7 @@ public record SiteAccess(
                 .forEach(SiteAccess::requireReadable);
     }
 
-    /** A site that needs no confirmation of its standbys. */
+    /** Creates credentials for a site that serves without confirmations from its standbys. */
     public SiteAccess(
             Optional<Path> authorities,
             Optional<Path> certificate,

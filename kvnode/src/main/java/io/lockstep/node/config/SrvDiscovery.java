@@ -11,11 +11,11 @@ import java.util.TreeMap;
 /**
  * Finds the first members in the SRV records of a domain, as etcd does.
  *
- * <p>The records have no names of members, and all founders must compute the same ids. So each founder is named after
- * its address until it has started and published its own name (see {@link Founding#nameIn}).
+ * <p>The records contain no member names, yet all first members must compute the same ids. So each is named after its
+ * address until it has started and published its own name (see {@link Founding#nameIn}).
  */
 final class SrvDiscovery {
-    /** Asks DNS. */
+    /** Looks up SRV records in DNS. */
     interface Records {
         /**
          * Returns {@code host:port} of each SRV record of the name, if there are any.
@@ -28,7 +28,7 @@ final class SrvDiscovery {
     private SrvDiscovery() {}
 
     /**
-     * @param suffix tells apart the clusters of one domain; may be empty
+     * @param suffix distinguishes the clusters of one domain; may be empty
      * @throws ConfigException if there are no records, or none for this node
      */
     static FirstMembers find(String domain, String suffix, HostPort advertised, Records records) {
@@ -72,7 +72,7 @@ final class SrvDiscovery {
         try {
             Collections.addAll(addresses, InetAddress.getAllByName(url.host()));
         } catch (UnknownHostException e) {
-            // Another member's name may come into being only when that member starts.
+            // Another member's host name may resolve only once that member has started.
         }
         return addresses;
     }

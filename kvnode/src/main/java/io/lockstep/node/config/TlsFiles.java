@@ -5,9 +5,10 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * Where the PEM files of one port's TLS lie.
+ * The PEM files for TLS on one port. They must be readable when the record is created.
  *
- * @param trustedCa certificates that the other side's must be signed by; empty: the other side is not asked for one
+ * @param trustedCa the CAs, one of which must have signed the other side's certificate; if empty, the other side is not
+ *     asked for a certificate
  */
 public record TlsFiles(Path certificate, Path key, Optional<Path> trustedCa) {
     public TlsFiles {

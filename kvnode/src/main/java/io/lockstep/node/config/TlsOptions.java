@@ -6,13 +6,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What TLS is limited to on both ports, and whom each of them admits.
+ * The TLS versions and cipher suites of the client and peer ports, and the certificates that each port accepts.
  *
  * @param tls12 whether TLS 1.2 is accepted
  * @param tls13 whether TLS 1.3 is accepted
- * @param cipherSuites those of TLS 1.2, by Go's names; empty: all that HTTP/2 permits
- * @param selfSignedValidity of a certificate that a port generates
- * @param peerOutgoing what this member shows when it connects to another; empty: the certificate of its peer port
+ * @param cipherSuites the TLS 1.2 suites, by their names in Go; if empty, all that HTTP/2 permits
+ * @param selfSignedValidity how long a generated certificate is valid
+ * @param peerOutgoing the certificate that this member presents when it connects to another; if empty, that of its peer
+ *     port
  */
 public record TlsOptions(
         boolean tls12,
@@ -28,12 +29,12 @@ public record TlsOptions(
             new TlsOptions(true, true, List.of(), YEAR, OfPort.DEFAULT, OfPort.DEFAULT, Optional.empty());
 
     /**
-     * The options of one port.
+     * The TLS options of one port.
      *
-     * @param auto whether it generates a certificate if it is given none
+     * @param auto whether the port generates a self-signed certificate if it is given none
      * @param revocations a list of revoked certificates, as PEM or DER
-     * @param commonNames the other side's certificate must have one of these; empty: any
-     * @param hostNames it must be valid for one of these names or addresses; empty: any
+     * @param commonNames the other side's certificate must have one of these common names; empty allows any
+     * @param hostNames the other side's certificate must be valid for one of these names or addresses; empty allows any
      */
     public record OfPort(boolean auto, Optional<Path> revocations, List<String> commonNames, List<String> hostNames) {
         public static final OfPort DEFAULT = new OfPort(false, Optional.empty(), List.of(), List.of());
@@ -43,7 +44,9 @@ public record TlsOptions(
             hostNames = List.copyOf(hostNames);
         }
 
-        /** Without an authority nobody is asked for a certificate, so these limits would protect nothing. */
+        /**
+         * Refuses restrictions on certificates without a trusted CA: the port would not ask for a certificate at all.
+         */
         void requireAuthority(Optional<TlsFiles> files, String port, Setting<Path> authority) {
             boolean limits = revocations.isPresent() || !commonNames.isEmpty() || !hostNames.isEmpty();
             if (limits && files.flatMap(TlsFiles::trustedCa).isEmpty()) {

@@ -7,13 +7,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What clients get for their password.
+ * The kind of token that a client gets when it logs in: simple or JWT.
  *
- * @param signMethod of JWT; empty: simple tokens
+ * @param signMethod the algorithm that signs a JWT, such as RS256; empty for simple tokens
+ * @param ttl how long a JWT is valid
  */
 public record TokenSettings(
         Optional<String> signMethod, Optional<Path> publicKey, Optional<Path> privateKey, Duration ttl) {
-    /** etcd's, too. */
+    /** The default lifetime of a JWT, as in etcd. */
     private static final Duration DEFAULT_TTL = Duration.ofMinutes(5);
 
     public static final TokenSettings SIMPLE =
@@ -23,9 +24,9 @@ public record TokenSettings(
     private static final Pattern TTL = Pattern.compile("(?:(\\d{1,6})h)?(?:(\\d{1,6})m)?(?:(\\d{1,9})s)?");
 
     /**
-     * As etcd writes it: {@code simple}, or {@code jwt,sign-method=RS256,pub-key=FILE,priv-key=FILE,ttl=5m}.
+     * Parses etcd's format: {@code simple}, or {@code jwt,sign-method=RS256,pub-key=FILE,priv-key=FILE,ttl=5m}.
      *
-     * @throws ConfigException if it is neither
+     * @throws ConfigException if the text has neither form
      */
     public static TokenSettings parse(String text) {
         String[] parts = text.strip().split(",", -1);

@@ -4,12 +4,14 @@ import java.time.Duration;
 import java.util.OptionalLong;
 
 /**
- * What a node does by itself to keep its state small and sound.
+ * The settings for a node's automatic maintenance: limits on space, compaction and the check for corruption. Start from
+ * {@link #DEFAULT}.
  *
- * @param quotaBytes what the state may take on disk and in memory before writes are refused; 0: no bound
- * @param minFreeBytes what must stay free on the disk of the data directory; empty: the smaller of 256 MiB and a
- *     twentieth of the disk; 0: no bound
- * @param corruptCheckInterval how often the leader compares the members' states; zero: never
+ * @param quotaBytes the maximum size of the state on disk and in memory, above which writes are refused. Here 0 means
+ *     unlimited, whereas {@code --quota-backend-bytes 0} means the default of 8 GiB
+ * @param minFreeBytes the free space that the disk of the data directory must keep; 0 turns the check off. If empty,
+ *     the smaller of 256 MiB and a twentieth of the disk
+ * @param corruptCheckInterval how often the leader compares the members' states; zero for never
  */
 public record Upkeep(
         long quotaBytes, OptionalLong minFreeBytes, CompactionRule compaction, Duration corruptCheckInterval) {
@@ -27,11 +29,12 @@ public record Upkeep(
         Settings.MIN_FREE_BYTES.check(minFreeBytes.orElse(0));
     }
 
-    /** @param diskBytes the size of the disk */
+    /** Returns the free space that a disk of the given size must keep. */
     public long minFreeBytes(long diskBytes) {
         return minFreeBytes.orElse(Math.min(DEFAULT_FREE_BYTES, diskBytes / DEFAULT_FREE_PART));
     }
 
+    /** Returns a copy with another quota. 0 means unlimited, unlike in {@code --quota-backend-bytes}. */
     public Upkeep withQuotaBytes(long bytes) {
         return new Upkeep(bytes, minFreeBytes, compaction, corruptCheckInterval);
     }

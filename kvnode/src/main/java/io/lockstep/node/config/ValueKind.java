@@ -19,8 +19,8 @@ import java.util.stream.Stream;
 /**
  * How the value of a setting is written, and which values are allowed.
  *
- * @param label stands for the value in {@code --help}
- * @param allowed the allowed values in words, as in "10 to 10000 milliseconds"; empty: the label says it
+ * @param label the placeholder for the value in {@code --help}
+ * @param allowed the allowed values in words, as in "10 to 10000 milliseconds"; empty if the label is enough
  */
 record ValueKind<T>(
         String label,
@@ -28,7 +28,7 @@ record ValueKind<T>(
         BiFunction<String, String, T> reader,
         Predicate<T> range,
         Function<T, String> writer) {
-    /** What Go's {@code strconv.ParseBool} accepts, and so etcd. */
+    /** The words for true that Go's {@code strconv.ParseBool}, and therefore etcd, accepts. */
     private static final Set<String> TRUE = Set.of("1", "t", "T", "true", "TRUE", "True");
 
     private static final Set<String> FALSE = Set.of("0", "f", "F", "false", "FALSE", "False");
@@ -38,10 +38,10 @@ record ValueKind<T>(
     private static final Pattern DURATION_PART =
             Pattern.compile("(\\d{1,19}(?:\\.\\d{0,9})?|\\.\\d{1,9})(h|ms|m|s|[uµμ]s|ns)");
 
-    /** Templates of YAML, such as Helm's, write large numbers like 8.589934592e+09. */
+    /** YAML templates, such as Helm's, write large numbers like 8.589934592e+09. */
     private static final Pattern WITH_EXPONENT = Pattern.compile("-?\\d{1,19}(\\.\\d{1,19})?[eE]\\+?\\d{1,2}");
 
-    /** Any value that {@code reader} gives, which checks all by itself. */
+    /** Returns a kind without a range, for a {@code reader} that does all the checking. */
     static <T> ValueKind<T> of(String label, BiFunction<String, String, T> reader) {
         return new ValueKind<>(label, "", reader, value -> true, String::valueOf);
     }
@@ -60,7 +60,7 @@ record ValueKind<T>(
         });
     }
 
-    /** One address. */
+    /** Returns the kind for exactly one URL. */
     static ValueKind<HostPort> url() {
         return of("URL", (setting, text) -> {
             List<HostPort> urls = HostPort.parseList(setting, text);
@@ -75,18 +75,19 @@ record ValueKind<T>(
         return of("URL[,URL]", HostPort::parseForClients);
     }
 
-    /** Several words with commas between them. */
+    /** Returns the kind for a comma-separated list of words. */
     static ValueKind<List<String>> list(String label) {
         return of(label + "[," + label + "]", (setting, text) -> {
-            // Variables that are not set leave such a list, and an empty one admits everybody.
+            // Unset variables in a template leave only commas, and an empty list would allow everybody.
             if (!text.isBlank() && parts(text).isEmpty()) {
-                throw ConfigException.of(setting, text, "has only commas: name something, or leave the setting out");
+                throw ConfigException.of(
+                        setting, text, "has only commas: give at least one value, or leave the setting out");
             }
             return parts(text).stream().map(String::strip).toList();
         });
     }
 
-    /** {@code NAME=URL,NAME=URL} */
+    /** Returns the kind for a list of members: {@code NAME=URL,NAME=URL}. */
     static ValueKind<Map<String, HostPort>> members() {
         return of("NAME=URL[,NAME=URL]", ValueKind::members);
     }
@@ -109,12 +110,12 @@ record ValueKind<T>(
         return members;
     }
 
-    /** The parts of a list. Templates leave a comma at its end. */
+    /** Splits a list at its commas. Blank parts are dropped, because templates leave a trailing comma. */
     static List<String> parts(String list) {
         return Stream.of(list.split(",", -1)).filter(part -> !part.isBlank()).toList();
     }
 
-    /** Not outside of {@code from} and {@code to}, which may be left out of {@code allowed} where nobody gets near them. */
+    /** Returns the kind for a whole number within inclusive bounds. {@code allowed} words the range for the help. */
     static ValueKind<Long> number(String unit, long from, long to, String allowed) {
         return new ValueKind<>(
                 unit.toUpperCase(Locale.ROOT),
@@ -173,7 +174,7 @@ record ValueKind<T>(
         return of("TIME", ValueKind::duration);
     }
 
-    /** As Go writes them: 1h30m, 10s, 250ms. */
+    /** Parses a duration in Go's format, such as 1h30m, 10s or 250ms. */
     static Duration duration(String setting, String given) {
         String text = given.strip();
         double millis = 0;
@@ -193,7 +194,7 @@ record ValueKind<T>(
             part.region(end, text.length());
         }
         boolean parsed = text.equals("0") || (end > 0 && end == text.length());
-        // Go counts nanoseconds in 64 bits, as our timers do.
+        // A duration must fit into 64 bits of nanoseconds, both in Go and in our timers.
         if (!parsed || millis * 1e6 > Long.MAX_VALUE) {
             throw ConfigException.of(setting, given, "is not a time such as 30m or 1h30m");
         }
@@ -222,7 +223,7 @@ record ValueKind<T>(
         return TRUE.contains(word);
     }
 
-    /** Whether its flag needs no value. */
+    /** Whether a flag of this kind needs no value. */
     boolean isSwitch() {
         return label.equals(SWITCH);
     }

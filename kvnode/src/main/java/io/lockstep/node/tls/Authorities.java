@@ -7,12 +7,12 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;
 
-/** The files that say whom a port trusts. */
+/** Compares files of trusted CAs. */
 public final class Authorities {
     private Authorities() {}
 
     /**
-     * The name of an authority that is in both files.
+     * Returns the name of a CA that is in both files, if there is one.
      *
      * @throws IOException with a one-line message that names the file and what is wrong with it
      */

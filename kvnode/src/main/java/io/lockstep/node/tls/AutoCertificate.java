@@ -16,11 +16,11 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The certificate that a port makes for itself, in a directory of its own and under etcd's file names. */
+/** The self-signed certificate that a port generates. It has its own directory, and etcd's file names. */
 public record AutoCertificate(Path directory) {
     private static final Logger LOG = LoggerFactory.getLogger(AutoCertificate.class);
 
-    /** A new certificate must be valid on a machine whose clock is late. */
+    /** A new certificate is backdated by this much, so that it is valid on a machine whose clock is behind. */
     private static final Duration CLOCKS_DIFFER = Duration.ofHours(1);
 
     public Path certificate() {
@@ -31,7 +31,10 @@ public record AutoCertificate(Path directory) {
         return directory.resolve("key.pem");
     }
 
-    /** Keeps a certificate while it is valid, since clients may have a copy of it. Replaces one that a crash left unfinished. */
+    /**
+     * Generates the certificate if it is missing, expired, or incomplete after a crash. A valid one is kept, since
+     * clients may have a copy of it.
+     */
     public void ensure(List<String> hosts, Duration validity, Instant now) throws IOException {
         if (isValid(now)) {
             return;

@@ -7,12 +7,12 @@ import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.Comparator;
 
-/** The file with the certificate that a port shows. */
+/** Reads the file with the certificate chain that a port presents. */
 public final class CertificateFile {
     private CertificateFile() {}
 
     /**
-     * When the first of the certificates in it ends: from then on the others refuse the port.
+     * Returns the earliest expiry of the certificates in the file. From then on, handshakes with the port fail.
      *
      * @throws IOException with a one-line message that names the file and what is wrong with it
      */

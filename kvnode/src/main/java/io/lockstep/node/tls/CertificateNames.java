@@ -11,7 +11,7 @@ import javax.naming.InvalidNameException;
 import javax.naming.ldap.LdapName;
 import javax.naming.ldap.Rdn;
 
-/** Whom a certificate names, judged as Go does it for etcd. */
+/** Reads and matches the names in a certificate by the rules of Go, which etcd uses. */
 public final class CertificateNames {
     /** The kinds of subject alternative names, as X.509 numbers them. */
     static final int DNS_NAME = 2;
@@ -20,11 +20,11 @@ public final class CertificateNames {
 
     private CertificateNames() {}
 
-    /** Of several, the last, which is the most particular. */
+    /** Returns the subject's common name. If there are several, returns the last, which is the most specific. */
     public static Optional<String> commonName(X509Certificate certificate) {
         Optional<String> last = Optional.empty();
         try {
-            // In the certificate's order.
+            // getRdns returns the parts in the order in which the certificate has them.
             for (Rdn part : new LdapName(certificate.getSubjectX500Principal().getName()).getRdns()) {
                 if (part.getType().equalsIgnoreCase("CN")) {
                     last = Optional.of(part.getValue().toString());
@@ -36,7 +36,9 @@ public final class CertificateNames {
         return last;
     }
 
-    /** Only subject alternative names count, never the common name. */
+    /**
+     * Whether the certificate is valid for any of the hosts. Only subject alternative names count, not the common name.
+     */
     static boolean coversAny(X509Certificate certificate, List<String> hosts) throws CertificateParsingException {
         Collection<List<?>> names = certificate.getSubjectAlternativeNames();
         return names != null && names.stream().anyMatch(name -> hosts.stream().anyMatch(host -> covers(name, host)));

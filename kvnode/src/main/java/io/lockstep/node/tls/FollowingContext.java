@@ -7,7 +7,10 @@ import java.util.List;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSessionContext;
 
-/** A context that can be handed to what asks for one context for ever: each connection gets the newest. */
+/**
+ * An {@link SslContext} that delegates each new connection to the port's newest context. gRPC and netty keep one
+ * context for ever, and get renewed certificates this way.
+ */
 final class FollowingContext extends SslContext {
     private final PortTls port;
     private final boolean client;

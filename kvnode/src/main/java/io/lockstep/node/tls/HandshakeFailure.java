@@ -4,11 +4,13 @@ import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateNotYetValidException;
 import javax.net.ssl.SSLHandshakeException;
 
-/** Why no TLS connection came about, for a person. */
+/** Explains to an operator why a TLS handshake failed. */
 public final class HandshakeFailure {
     private HandshakeFailure() {}
 
-    /** Speaks of the other side as "it", like "its certificate has expired (NotAfter: ...)". */
+    /**
+     * Returns a phrase that refers to the other side as "it", such as "its certificate has expired (NotAfter: ...)".
+     */
     public static String reason(Throwable failure) {
         Throwable cause = failure;
         while (cause.getCause() != null) {

@@ -13,7 +13,7 @@ import java.util.Objects;
 import java.util.Optional;
 import javax.net.ssl.SSLException;
 
-/** What the files of a port hold, found to be usable and to belong together. */
+/** A port's private key, certificate chain and trusted CAs. The key has been checked against the certificate. */
 record KeyMaterial(PrivateKey key, List<X509Certificate> chain, Optional<List<X509Certificate>> authorities) {
     /** @throws IOException with a one-line message that names the file and what is wrong with it */
     static KeyMaterial load(PemFiles files) throws IOException {
@@ -27,7 +27,8 @@ record KeyMaterial(PrivateKey key, List<X509Certificate> chain, Optional<List<X5
     /**
      * Builds a context from the given files.
      *
-     * @throws IOException with a one-line message that names them and the first cause; netty's own names neither
+     * @throws IOException with a one-line message that names the files and the root cause, which netty's own message
+     *     does not
      */
     static SslContext build(SslContextBuilder builder, List<Path> files) throws IOException {
         try {

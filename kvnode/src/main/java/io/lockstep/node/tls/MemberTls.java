@@ -3,10 +3,10 @@ package io.lockstep.node.tls;
 import java.util.Optional;
 
 /**
- * The TLS of the peer port, where members connect to each other.
+ * The TLS settings of the peer port, on which members connect to each other.
  *
- * @param files without authorities, the members have signed their own certificates: connections are encrypted, and nobody is
- *     checked
- * @param outgoing what this member shows when it connects, if that is another certificate than the port's
+ * @param files if they name no CAs, the members' certificates are self-signed: connections are encrypted, but members
+ *     are not authenticated
+ * @param outgoing the certificate that this member presents when it connects, if it differs from the port's
  */
 public record MemberTls(PemFiles files, Optional<PemFiles> outgoing, TlsRules rules) {}

@@ -15,15 +15,15 @@ import java.security.cert.X509Certificate;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** TLS of a connection from this node to a server outside of its cluster. */
+/** Sets up TLS for a connection from this node to a server outside its cluster. */
 public final class OutgoingTls {
     private OutgoingTls() {}
 
     /**
-     * Reads the files once: a connection that begins after they have changed needs a new context.
+     * Builds a context from the files as they are now. After they have changed, the caller needs a new context.
      *
-     * @param authorities who signed the server's certificate; empty: those that the JDK trusts
-     * @param certificate shown to the server, with its key; both or neither
+     * @param authorities the CAs that signed the server's certificate; if empty, the JDK's CAs are used
+     * @param certificate the certificate to present to the server; give both it and its key, or neither
      * @throws IOException with a one-line message that says what is wrong with the files
      */
     public static SslContext context(Optional<Path> authorities, Optional<Path> certificate, Optional<Path> key)

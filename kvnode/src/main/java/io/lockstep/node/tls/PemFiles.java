@@ -6,12 +6,12 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The files of one port.
+ * The PEM files for TLS on one port.
  *
- * @param certificate PEM: the certificate that is shown, and those between it and its authority
- * @param key PEM, not encrypted: the certificate's private key
- * @param authorities PEM, one certificate or several: the other side must show a certificate that one of these signed;
- *     empty: it is not asked for one
+ * @param certificate the certificate that the port presents, followed by any intermediate certificates
+ * @param key the certificate's private key, not encrypted
+ * @param authorities the CAs, one of which must have signed the other side's certificate; if empty, the other side is
+ *     not asked for a certificate
  */
 public record PemFiles(Path certificate, Path key, Optional<Path> authorities) {
     List<Path> all() {

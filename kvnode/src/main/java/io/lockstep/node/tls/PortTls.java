@@ -25,12 +25,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * TLS 1.2 and 1.3 of one port, by the files of this moment: they are looked at again once a second at most, while
- * connections come. Files that can't be used leave in force what is there, and are told of in one line until they change
- * again. Called on all event loops of the port, hence the lock.
+ * The TLS contexts of one port, reloaded when its files change. A new connection triggers a check of the files, at most
+ * once a second. If the changed files are unusable, the old certificates stay in use and one warning is logged. All
+ * event loops of the port call this class, hence the lock.
  *
- * <p>Each change of the files makes new contexts rather than new keys in the old one, since a context remembers sessions: a
- * client that resumes one is not asked for its certificate again, and would outlive the authority that signed it, or its revocation.
+ * <p>A reload creates new contexts instead of replacing the keys in the old ones, because a context caches sessions. A
+ * client that resumes a session is not asked for its certificate again, so it would stay accepted after its CA was
+ * removed or its certificate revoked.
  */
 public final class PortTls {
     private static final Logger LOG = LoggerFactory.getLogger(PortTls.class);
@@ -41,7 +42,7 @@ public final class PortTls {
     private final PemFiles outgoing;
     private final TlsRules rules;
 
-    /** Whether those who connect are connected to as well, with the same certificate. */
+    /** Whether the certificate of a connecting peer must also be valid for a server: see {@link #ofMembers}. */
     private final boolean onlyServers;
 
     private final ApplicationProtocolConfig alpn;
@@ -54,8 +55,8 @@ public final class PortTls {
     private record Contexts(SslContext server, SslContext client) {}
 
     /**
-     * @param port what it is, for the log
-     * @param protocols offered by ALPN, the best first
+     * @param port the name of the port, for the log
+     * @param protocols the protocols to offer by ALPN, the preferred one first
      * @throws IOException with a one-line message that says what is wrong with the files
      */
     public PortTls(String port, PemFiles files, TlsRules rules, String... protocols) throws IOException {
@@ -63,8 +64,8 @@ public final class PortTls {
     }
 
     /**
-     * The port of members, who connect to each other: see {@link PortTrust#requireServer}. Members that have a second
-     * certificate for connecting can't demand that, since it is for clients only.
+     * Creates the TLS of the peer port. A connecting member's certificate must also be valid for a server ({@link
+     * PortTrust#requireServer}), unless members have a separate client certificate for connecting.
      *
      * @throws IOException with a one-line message that says what is wrong with the files
      */
@@ -91,17 +92,17 @@ public final class PortTls {
         }
     }
 
-    /** For who is connected to: asks for a certificate where there are authorities. */
+    /** Returns the context for incoming connections. It demands a client certificate if the port has trusted CAs. */
     public SslContext server() {
         return server;
     }
 
-    /** For who connects: trusts the same authorities. Without any, it trusts everybody: see {@link MemberTls}. */
+    /** Returns the context for outgoing connections. It trusts the port's CAs, or any certificate if there are none. */
     public SslContext client() {
         return client;
     }
 
-    /** What a connection that begins now gets. */
+    /** Returns the context for a new connection, after reloading the files if they have changed. */
     synchronized SslContext newest(boolean ofClient) {
         long now = System.nanoTime();
         if (now - checkedNanos >= CHECK_INTERVAL.toNanos()) {
@@ -116,17 +117,20 @@ public final class PortTls {
         if (found.equals(seen)) {
             return;
         }
-        // Noted first: what does not load is tried again when it changes again, not with each connection.
+        // Record the change before loading, so that unusable files are retried only when they change again.
         seen = found;
         try {
             contexts = load();
             LOG.info("{}: new connections get the changed certificates of {}", port, paths());
         } catch (IOException e) {
-            LOG.warn("{}: goes on with the certificates that it has: {}", port, e.getMessage());
+            LOG.warn("{}: keeps its current certificates: {}", port, e.getMessage());
         }
     }
 
-    /** What tells a changed file from an unchanged one: a replaced one may have the time and the size of the old. */
+    /**
+     * Returns the attributes that reveal a change of the files. They include the inode, because a replaced file may
+     * have the time and size of the old one.
+     */
     private List<Object> look() {
         List<Object> found = new ArrayList<>();
         for (Path file : paths()) {

@@ -16,7 +16,7 @@ final class PortTrust extends X509ExtendedTrustManager {
     private static final String SERVER = "1.3.6.1.5.5.7.3.1";
     private static final String ANY = "2.5.29.37.0";
 
-    /** Throws if the other side is not admitted. */
+    /** A port's additional check, which throws if the other side's certificate is not accepted. */
     interface Check {
         void accept(X509Certificate[] chain) throws CertificateException;
     }
@@ -41,11 +41,11 @@ final class PortTrust extends X509ExtendedTrustManager {
     }
 
     /**
-     * Who connects to the port of members must have a certificate that is good for servers too, as each member's is: others
-     * connect to it. So a certificate for clients only does not make a member of a client where both have one CA.
+     * Checks that a certificate is valid for a server, as every member's is. So where clients and members share a CA, a
+     * client-only certificate can't be used to pose as a member.
      *
-     * <p>The purposes are judged as Go does: by the certificate and by each authority that was sent with it; one that names none,
-     * as many private CAs leave it, is good for all.
+     * <p>As in Go, the extended key usage of every certificate in the presented chain counts. A certificate without
+     * one, which many private CAs issue, is valid for all purposes.
      */
     static void requireServer(X509Certificate[] chain) throws CertificateException {
         for (X509Certificate certificate : chain) {

@@ -21,13 +21,13 @@ import java.util.List;
 import java.util.Locale;
 import javax.security.auth.x500.X500Principal;
 
-/** Writes a certificate that its own EC key signs, as RFC 5280 lays it out. The JDK has no public API for that. */
+/** Encodes a self-signed certificate for an EC key, according to RFC 5280. The JDK has no public API for that. */
 final class SelfSigned {
     private static final byte[] VERSION_3 = HexFormat.of().parseHex("a003020102");
     private static final byte[] ECDSA_WITH_SHA256 = HexFormat.of().parseHex("300a06082a8648ce3d040302");
     private static final byte[] ALTERNATIVE_NAMES = HexFormat.of().parseHex("0603551d11");
 
-    /** No common name: with auth, that would be the name of a user. */
+    /** The subject has no common name, which auth would take for the name of a user. */
     private static final X500Principal NAME = new X500Principal("O=Lockstep");
 
     private static final int EXTENSIONS = 0xa3;

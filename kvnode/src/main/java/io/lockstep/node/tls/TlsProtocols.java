@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * The versions of TLS and the cipher suites that a port agrees to, by the JDK's names. Never more than HTTP/2 permits: no CBC,
- * no RSA key exchange, nothing before TLS 1.2.
+ * The TLS versions and cipher suites that a port accepts, by their names in the JDK. They never exceed what HTTP/2
+ * permits: no CBC, no RSA key exchange, nothing before TLS 1.2.
  */
 public record TlsProtocols(List<String> versions, List<String> cipherSuites) {
     private static final String TLS_12 = "TLSv1.2";
@@ -18,15 +18,18 @@ public record TlsProtocols(List<String> versions, List<String> cipherSuites) {
 
     public static final TlsProtocols ALL = new TlsProtocols(List.of(TLS_13, TLS_12), Http2SecurityUtil.CIPHERS);
 
-    /** Suites that Go knows and HTTP/2 forbids. Lists for etcd often have them at their end. */
+    /**
+     * The suites that Go knows and HTTP/2 forbids. They are skipped without an error, since lists written for etcd
+     * often include them.
+     */
     private static final Pattern WEAK =
             Pattern.compile("TLS_RSA_WITH_\\w+|TLS_ECDHE_(RSA|ECDSA)_WITH_\\w*(CBC|RC4)\\w+");
 
     /**
-     * As in Go, the list of suites limits only TLS 1.2: those of TLS 1.3 are all sound.
+     * Selects versions and suites. As in Go, the list restricts only TLS 1.2, because all suites of TLS 1.3 are secure.
      *
-     * @param suites by Go's names; empty: all
-     * @throws IllegalArgumentException with one line, if a suite is unknown, or none of them can be used
+     * @param suites the suites by their names in Go; empty allows all
+     * @throws IllegalArgumentException if a suite is unknown, or none of them can be used
      */
     public static TlsProtocols of(boolean tls12, boolean tls13, List<String> suites) {
         List<String> named = suites.stream().map(TlsProtocols::jdkName).toList();
@@ -49,9 +52,10 @@ public record TlsProtocols(List<String> versions, List<String> cipherSuites) {
     }
 
     /**
-     * A suite of TLS 1.2 names the kind of the server's key. Those of TLS 1.3 work with any.
+     * Checks that a suite fits the server's key. A TLS 1.2 suite needs either an RSA or an EC key; TLS 1.3 works with
+     * both.
      *
-     * @throws IOException with one line, if no handshake can succeed with this key
+     * @throws IOException if no handshake can succeed with this key
      */
     void requireSuiteFor(PrivateKey key, Path file) throws IOException {
         String prefix = key.getAlgorithm().startsWith("RSA") ? "TLS_ECDHE_RSA_" : "TLS_ECDHE_ECDSA_";

@@ -9,17 +9,17 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What a port demands of the other side, beyond a certificate that a trusted authority has signed.
+ * What a port requires of the other side, besides a certificate that a trusted CA has signed.
  *
  * @param revocations a file that lists revoked certificates
- * @param commonNames the other side's certificate must have one of these; empty: any
- * @param hostNames it must be valid for one of these names or addresses; empty: any
+ * @param commonNames the other side's certificate must have one of these common names; empty allows any
+ * @param hostNames the other side's certificate must be valid for one of these names or addresses; empty allows any
  */
 public record TlsRules(
         TlsProtocols protocols, Optional<Path> revocations, List<String> commonNames, List<String> hostNames) {
     public static final TlsRules NONE = new TlsRules(TlsProtocols.ALL, Optional.empty(), List.of(), List.of());
 
-    /** @param revoked as in etcd, a serial number counts whoever issued it */
+    /** @param revoked the revoked serial numbers; as in etcd, they match regardless of the issuer */
     void check(X509Certificate[] chain, Set<BigInteger> revoked) throws CertificateException {
         for (X509Certificate certificate : chain) {
             if (revoked.contains(certificate.getSerialNumber())) {

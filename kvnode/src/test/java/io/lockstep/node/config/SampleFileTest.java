@@ -26,7 +26,7 @@ class SampleFileTest {
                 # Settings of a node: kv node --config-file FILE
                 #
                 # Each line shows a default. To change one, remove the "#" before it. Flags and LOCKSTEP_...
-                # variables go before this file.
+                # variables override this file.
                 """
                 + Settings.all().stream()
                         .filter(setting -> !setting.equals(Settings.CONFIG_FILE))

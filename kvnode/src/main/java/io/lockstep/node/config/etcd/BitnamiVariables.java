@@ -10,9 +10,10 @@ public final class BitnamiVariables {
     private BitnamiVariables() {}
 
     /**
-     * Empty: the script does not read this variable.
+     * Returns the fate of a variable, or empty if the script does not read it.
      *
-     * @param name without {@code ETCD_}, and written like a flag
+     * @param name the variable without {@code ETCD_}, spelled like a flag
+     * @param own the names of Lockstep's settings
      */
     public static Optional<Fate> fate(String name, Set<String> own) {
         return switch (name) {
@@ -29,7 +30,7 @@ public final class BitnamiVariables {
                     "init-snapshots-dir",
                     "init-snapshot-filename",
                     "disable-store-member-id",
-                    "disable-prestop" -> Optional.of(new Fate.Ignored("it steers the script"));
+                    "disable-prestop" -> Optional.of(new Fate.Ignored("it only controls the start script"));
             default ->
                 namesFileOfSetting(name, own)
                         ? refused("give the value itself, in the variable without _FILE")

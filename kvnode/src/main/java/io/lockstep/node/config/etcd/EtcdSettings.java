@@ -22,7 +22,7 @@ public final class EtcdSettings {
     private static final Set<String> NEVER = Set.of();
     private static final Set<String> OFF = Set.of("0", "f", "F", "false", "FALSE", "False", "no", "off");
 
-    /** Both are filled while the class loads, and never later. */
+    /** This list and the map below are filled while the class loads, and never change afterwards. */
     private static final List<Row> ROWS = new ArrayList<>();
 
     private static final Map<String, Fate> FATES = new HashMap<>();
@@ -36,7 +36,7 @@ public final class EtcdSettings {
             snapshot socket-reuse-address socket-reuse-port stop-grpc-service-on-defrag strict-reconfig-check
             txn-mode-write-with-shared-buffer unsafe-no-fsync v vv"""));
 
-    /** The flags for what stands in sections of etcd's file. */
+    /** The flag for each name within a section of etcd's file. */
     private static final Map<String, String> IN_SECTIONS = Map.ofEntries(
             Map.entry("client-transport-security.cert-file", "cert-file"),
             Map.entry("client-transport-security.key-file", "key-file"),
@@ -150,8 +150,8 @@ public final class EtcdSettings {
     }
 
     /**
-     * The one name of a setting that has several: that of its flag, and without {@code experimental-} unless Lockstep's
-     * own setting has it.
+     * Returns the canonical name of a setting that has several spellings. That is the name of its flag, without {@code
+     * experimental-} unless Lockstep's own setting has this prefix.
      */
     public String flag(String name) {
         if (own.contains(name)) {
@@ -167,7 +167,7 @@ public final class EtcdSettings {
         return FATES.containsKey(plain) || own.contains(plain) ? plain : name;
     }
 
-    /** Whether the name is within the one section of the file that has sections of its own. */
+    /** Whether the name is within {@code discovery-config}, the only section of the file that has subsections. */
     public static boolean isInDiscovery(String name) {
         return name.startsWith(DISCOVERY_SECTION + ".");
     }
@@ -181,8 +181,8 @@ public final class EtcdSettings {
         if (own.contains(flag)) {
             return Optional.empty();
         }
-        // Patch releases and forks of etcd have further experiments.
-        Fate otherwise = flag.startsWith(EXPERIMENTAL) ? new Fate.Ignored("it is an experiment") : null;
+        // Patch releases and forks of etcd have experimental flags that this table does not list.
+        Fate otherwise = flag.startsWith(EXPERIMENTAL) ? new Fate.Ignored("it is an experimental flag of etcd") : null;
         return Optional.ofNullable(FATES.getOrDefault(flag, otherwise));
     }
 

@@ -4,17 +4,18 @@ import java.util.Set;
 
 /** How Lockstep treats a setting of etcd that it does not have under the same name. */
 public sealed interface Fate {
-    /** It works, as the setting with this name. */
+    /** The setting works, as an alias of the named one. */
     record Renamed(String setting) implements Fate {}
 
-    /** It is passed over with a warning, since nothing depends on it. */
+    /** The setting is ignored with a warning, since nothing depends on it. */
     record Ignored(String why) implements Fate {}
 
     /**
-     * It protects something or others rely on it, and Lockstep lacks it, so the first start is refused. A member that has
-     * data starts with a warning: a release may have passed the setting over, and the member must survive its upgrade.
+     * Lockstep lacks the setting, and ignoring it would remove a protection or break other programs, so a first start
+     * is refused. A member that has data starts with a warning: an older release may have ignored the setting, and the
+     * member must survive its upgrade.
      *
-     * @param harmless values that ask for nothing; with these it is passed over
+     * @param harmless values that turn the feature off; with these, the setting is only ignored
      */
     record Refused(String advice, Set<String> harmless) implements Fate {}
 }

@@ -1,13 +1,13 @@
 package io.lockstep.node.config.etcd;
 
 /**
- * The value of a setting as it was given.
+ * The unparsed value of a setting, and where it came from.
  *
- * @param written the name of the flag, variable or line
- * @param place where it stands, for people
+ * @param written the name of the flag, variable or line, as it was typed
+ * @param place the flag, variable or line number, for messages
  */
 public record Given(String value, String written, String place) {
-    /** A flag or a variable, whose name is its place. */
+    /** Creates the value of a flag or variable, for which the name also serves as the place. */
     public Given(String value, String written) {
         this(value, written, written);
     }

@@ -5,7 +5,10 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/** The settings of etcd that a node was given and does not act on. Each meets its {@link Fate} here. */
+/**
+ * Collects the settings of etcd that a node was given but does not support, as warnings or refusals according to their
+ * {@link Fate}.
+ */
 public final class PassedOver {
     private final Set<String> ignored = new LinkedHashSet<>();
 
@@ -37,7 +40,7 @@ public final class PassedOver {
         return List.copyOf(unmet);
     }
 
-    /** Lines for the log of a node that starts. */
+    /** Returns the warnings to log at startup. */
     public List<String> warnings() {
         List<String> lines = new ArrayList<>();
         unmet.forEach(problem -> lines.add("NOT IN EFFECT, and refused if the data directory is empty: " + problem));

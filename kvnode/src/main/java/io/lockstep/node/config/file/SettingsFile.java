@@ -10,20 +10,20 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The lines of a settings file, in their order. The file is YAML: flat, or etcd's own with its nested sections. Releases
- * before read Java's properties instead, which look alike but for {@code key=value} and the backslash: those files keep
- * their meaning.
+ * Parses a settings file into its lines. The file is YAML: flat, or with etcd's nested sections. Older releases read it
+ * as Java properties, which look the same except for {@code key=value} and backslash escapes. Such files keep their
+ * meaning.
  */
 public final class SettingsFile {
-    /** @param number from 1 on; 0: not known */
+    /** @param number the line number, starting at 1; 0 if unknown */
     public record Line(String name, String value, int number) {}
 
-    /** The message says which line, and what to do; the file's name belongs before it. */
+    /** Thrown if the file is invalid. The message names the line and what to do; the caller adds the file's name. */
     public static final class UnreadableException extends Exception {
         private static final long serialVersionUID = 1L;
         private final boolean yaml;
 
-        /** @param yaml whether it is YAML all the same, and means what properties would misread */
+        /** @param yaml true if the file is clearly meant as YAML, so that it must not be retried as properties */
         UnreadableException(String message, boolean yaml) {
             super(message);
             this.yaml = yaml;
@@ -38,11 +38,11 @@ public final class SettingsFile {
     public static List<Line> lines(String text, Set<String> known) throws UnreadableException {
         List<Line> lines = parse(text, known);
         for (Line line : lines) {
-            // No flag or variable can hold these, and no path may.
+            // A zero byte or a lone surrogate can't occur in a flag, a variable or a path.
             if (line.value().indexOf('\0') >= 0
                     || !StandardCharsets.UTF_8.newEncoder().canEncode(line.value())) {
                 throw new UnreadableException(
-                        "the value of " + line.name() + " has a zero byte or half a character: remove it", true);
+                        "the value of " + line.name() + " has a zero byte or a lone surrogate: remove it", true);
             }
         }
         return lines;
@@ -57,7 +57,7 @@ public final class SettingsFile {
                 if (!isWhole(line.value())) {
                     throw new UnreadableException(
                             "the value of " + line.name()
-                                    + " has half a pair of quotes, or a comment behind it, which needs"
+                                    + " has an unclosed quote, or a trailing comment, which needs"
                                     + " a colon after the name: \"" + line.name() + ": value  # comment\"",
                             true);
                 }
@@ -73,7 +73,7 @@ public final class SettingsFile {
         }
     }
 
-    /** Whether properties read all of the value and nothing else: a comment or half a pair of quotes is none of it. */
+    /** Whether a value that was read as a property is intact: it has no trailing comment and no unclosed quote. */
     private static boolean isWhole(String value) {
         boolean quoteOpens = value.startsWith("\"") || value.startsWith("'");
         return !value.contains(" #") && !value.contains("\t#") && (!quoteOpens || isQuoted(value));

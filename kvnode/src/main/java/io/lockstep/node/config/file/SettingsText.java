@@ -12,15 +12,20 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.regex.Pattern;
 
-/** The text of a settings file, as editors of all systems save it: UTF-8, or UTF-16 as PowerShell writes it. */
+/** Reads the text of a settings file in UTF-8, or in UTF-16 as PowerShell writes it, and normalises its line ends. */
 public final class SettingsText {
-    /** Far more than all settings together; whoever names a log or a disk is told so at once. */
+    /**
+     * The limit is far above any real settings file. It makes a log file or device that was named by mistake fail at
+     * once.
+     */
     public static final int MAX_BYTES = 1 << 20;
 
-    /** What stands before a value. */
+    /** Matches the part of a line before its value. */
     private static final Pattern LINE_START = Pattern.compile("(?m)^\\h*(?:-\\h+)?(?:[A-Za-z0-9.-]+:\\h*)?");
 
-    /** No-break spaces and their like, as web pages have them: not to be seen, and no spaces to YAML. */
+    /**
+     * Matches no-break spaces and the like, which text copied from web pages has. YAML does not treat them as spaces.
+     */
     private static final Pattern SPACES = Pattern.compile("[\\h&&[^ \\t]]");
 
     private SettingsText() {}
@@ -44,7 +49,7 @@ public final class SettingsText {
                 .replaceAll(start -> SPACES.matcher(start.group()).replaceAll(" "));
     }
 
-    /** By the byte order mark, or by the zero that is half of each letter of UTF-16. */
+    /** Detects the charset by the byte order mark, or by the zero byte that each ASCII letter has in UTF-16. */
     private static Charset charset(byte[] bytes) {
         if (bytes.length < 2) {
             return StandardCharsets.UTF_8;

@@ -28,35 +28,35 @@ import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 
 /**
- * Settings in YAML. Reads the parser's events and not its objects: so a value is the text that was typed, {@code no} and
- * {@code 007} too, each has its line, and an anchor can't grow into gigabytes.
+ * Reads settings from YAML. It uses the parser's events instead of its objects, so that a value such as {@code no} or
+ * {@code 007} stays as it was typed, each value has a line number, and aliases can't expand into gigabytes.
  */
 final class YamlLines {
-    /** The text is no mapping at all: not one "name: value" in it. */
+    /** Thrown if the text is not a YAML mapping of names to values. */
     static final class NoMapping extends Exception {
         private static final long serialVersionUID = 1L;
     }
 
-    /** Word processors and web pages make them of the quotes that were typed. */
+    /** Word processors and web pages substitute these characters for plain quotes. */
     private static final String TYPOGRAPHIC_QUOTES = "“”„‟‘’‚‛«»";
 
-    /** What a backslash may stand before in a properties file with a meaning of its own; a line's end for one. */
+    /** Matches a value in which each backslash starts a valid escape or line continuation of a properties file. */
     private static final Pattern ESCAPED =
             Pattern.compile("(?:[^\\\\\\n]|\\\\(?:[\\\\ :=#!tnrf]|u[0-9a-fA-F]{4}|\\n))*+");
 
-    /** The section of discovery has the most: discovery-config.client.secure.cert. */
+    /** The deepest name in etcd's file has four parts: discovery-config.client.secure.cert. */
     private static final int MAX_DEPTH = 4;
 
-    /** Far more than there are settings; aliases could make millions of a short file. */
+    /** The limit is far above the number of settings. Aliases could expand a short file into millions of lines. */
     private static final int MAX_LINES = 10_000;
 
     private static final int MAX_NAME_CHARS = 200;
 
     /**
-     * What an anchor stands for.
+     * The content of a YAML anchor.
      *
-     * @param name under which it was read
-     * @param lines one for a value or a list, any number for a mapping
+     * @param name the setting or section in which the anchor was defined
+     * @param lines one line for a value or a list, any number for a mapping
      */
     private record Anchored(String name, List<SettingsFile.Line> lines) {}
 
@@ -100,7 +100,10 @@ final class YamlLines {
         }
     }
 
-    /** Quotes that nobody closes are found at the end of the file: where they open helps more. */
+    /**
+     * Names the line where the faulty construct began. The parser reports an unclosed quote only at the end of the
+     * file.
+     */
     private static String began(MarkedYamlEngineException e) {
         int start = line(e.getContextMark());
         return e.getContext() == null || start == line(e.getProblemMark())
@@ -112,7 +115,7 @@ final class YamlLines {
         return events.next();
     }
 
-    /** @param section the name that this mapping stands under; empty: none */
+    /** @param section the name of the enclosing section; empty at the top level */
     private void mapping(String section) throws UnreadableException {
         int start = lines.size();
         for (Event event = next(); event.getEventId() != Event.ID.MappingEnd; event = next()) {
@@ -128,7 +131,7 @@ final class YamlLines {
             if (earlier == null) {
                 value(name, key, value);
             } else if (key.getValue().equals("<<") && !section.isEmpty()) {
-                // What a mapping says itself counts for more than what is merged into it, so that comes first.
+                // A mapping's own entries override merged ones, and the last line wins, so merged lines go first.
                 lines.addAll(start, renamed(earlier, section, key));
             } else {
                 lines.addAll(renamed(earlier, name, key));
@@ -184,7 +187,7 @@ final class YamlLines {
         lines.add(new SettingsFile.Line(name, value, line(key.getStartMark())));
     }
 
-    /** A list is what has commas between its parts on the command line. */
+    /** Joins a YAML list with commas, as it would be written on the command line. */
     private String list(String name) throws UnreadableException {
         List<String> parts = new ArrayList<>();
         for (Event event = next(); event.getEventId() != Event.ID.SequenceEnd; event = next()) {
@@ -200,7 +203,7 @@ final class YamlLines {
     private void requirePlainNode(Event event) throws UnreadableException {
         if (event instanceof AliasEvent alias) {
             String name = alias.getAlias().getValue();
-            // Without its anchor it is a text that begins with a star, as files of properties may have it.
+            // If no such anchor exists, this may be a properties file with a value that begins with a star.
             throw new UnreadableException(
                     "line " + line(event.getStartMark()) + " refers to another one (*" + name
                             + "): write the value out, or put it in quotes",
@@ -235,7 +238,9 @@ final class YamlLines {
         return value.indexOf('\\') < 0 ? value : unescaped(scalar);
     }
 
-    /** As properties files have it, for those that were written before the file was YAML; which has no escapes here. */
+    /**
+     * Resolves backslash escapes as a properties file does, for files of older releases. Unquoted YAML has no escapes.
+     */
     private String unescaped(ScalarEvent scalar) throws UnreadableException {
         String source = text.substring(
                 index(scalar.getStartMark().orElseThrow()),
@@ -252,7 +257,7 @@ final class YamlLines {
         return properties.getProperty("v", "");
     }
 
-    /** Marks count characters, strings their halves. */
+    /** Converts the parser's position, in code points, to an index of the string. */
     private int index(Mark mark) {
         return text.offsetByCodePoints(0, mark.getIndex());
     }

@@ -6,7 +6,7 @@ import java.util.concurrent.ExecutionException;
 
 /** Waits for futures on the copying thread, which may block. */
 final class Blocking {
-    /** The timeout allows for an answer of several megabytes over a slow link. */
+    /** The timeout of a call during a copy. It allows for an answer of several megabytes over a slow link. */
     static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     private Blocking() {}

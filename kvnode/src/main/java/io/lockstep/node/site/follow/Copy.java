@@ -34,9 +34,9 @@ import org.slf4j.LoggerFactory;
  * Other keys are fetched, or deleted if the source lacks them. If an operator ordered a copy regardless of this site's
  * content, equal revisions prove nothing, and all keys are fetched.
  *
- * <p>A source may compact its history more often than a copy takes. So a watch collects its changes from the start. When
- * the copied revision is compacted, the copy stores those changes, which brings the keys that it already has to a newer
- * revision, and continues at that revision where it was. Only if the watch has failed does it start over.
+ * <p>A source may compact its history more often than a copy takes. So a watch collects its changes from the start.
+ * When the copied revision is compacted, the copy stores those changes, which brings the keys that it already has to a
+ * newer revision, and continues with the remaining keys at that revision. It starts over only if the watch has failed.
  *
  * <p>The copy runs on its own thread and blocks. An interrupt stops it.
  */
@@ -45,7 +45,9 @@ final class Copy {
     private static final int PAGE_KEYS = 5_000;
     private static final int UNDONE_AT_ONCE = 10_000;
     private static final int MAX_STARTS = 3;
-    /** How often the copy waits for its requests and notes how far it is. A compaction costs at most this much work. */
+    /**
+     * How often the copy waits for its requests and records its progress. A compaction loses at most this much work.
+     */
     private static final long CHECKPOINT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private static final Comparator<ByteString> ORDER = ByteString.unsignedLexicographicalComparator();
@@ -54,10 +56,10 @@ final class Copy {
     private final KeyTransfer transfer;
     /** This site's revision before the copy. */
     private final long ownRevision;
-    /** Whether keys here may have come from another store, so that equal revisions mean nothing. */
+    /** Whether this site's keys may have come from another store, so that equal revisions do not prove equal values. */
     private final boolean fetchesAll;
 
-    /** All keys before this one are stored here as the source has them at the copied revision. */
+    /** The copy's progress: all keys before this one already match the source at the copied revision. */
     private ByteString copiedUpTo = SourceClient.FIRST_KEY;
 
     /** Whether the source has a key that this site had before the copy. */
@@ -151,7 +153,7 @@ final class Copy {
         }
     }
 
-    /** Returns false if the copy has to move on to a newer revision first. */
+    /** Completes the copy at this revision. Returns false if the copy must first advance to a newer revision. */
     private boolean completeAt(long revision, CompletableFuture<Optional<List<Event>>> changes, EarlyWatch early)
             throws InterruptedException {
         try {
@@ -174,7 +176,9 @@ final class Copy {
         }
     }
 
-    /** Copies the keys from {@link #copiedUpTo} on. Returns false if it has stopped early to empty the watch's buffer. */
+    /**
+     * Copies the keys from {@link #copiedUpTo} on. Returns false if it has stopped early to empty the watch's buffer.
+     */
     private boolean copyRest(long revision, EarlyWatch early) throws InterruptedException {
         OwnKeys own = new OwnKeys(link.here(), copiedUpTo);
         RangeEnds ranges = new RangeEnds(copiedUpTo);
@@ -192,7 +196,7 @@ final class Copy {
                 }
             }
             if (isFirstPage && page.getKvsCount() > 0) {
-                checkpoint(page.getKvs(page.getKvsCount() - 1)); // so that even a short scan makes progress
+                checkpoint(page.getKvs(page.getKvsCount() - 1)); // progress survives even if the source compacts soon
             }
             ranges.onPage(page, PAGE_KEYS);
         }
@@ -243,7 +247,7 @@ final class Copy {
         }
     }
 
-    /** Deletes keys here that the source does not have. */
+    /** Deletes this site's keys before {@code end}, which the source does not have. Null deletes all remaining keys. */
     private void deleteUpTo(@Nullable ByteString end, OwnKeys own) throws InterruptedException {
         KeyValue ours = own.peek();
         while (ours != null && (end == null || ORDER.compare(ours.getKey(), end) < 0)) {

@@ -97,10 +97,10 @@ final class EarlyWatch implements SourceWatch.Listener, AutoCloseable {
     }
 
     /**
-     * Removes all whole revisions from the buffer, so that the copy can move on to the newest of them. Blocks until there
-     * is one.
+     * Removes all complete revisions from the buffer, so that the copy can advance to the newest of them. Blocks until
+     * there is one.
      *
-     * @return empty if none has arrived in time, or if the watch has ended or left one out
+     * @return empty if none has arrived in time, or if the watch has ended or skipped a revision
      */
     synchronized List<Follow> takeRevisions(Duration timeout) throws InterruptedException {
         long deadlineNanos = System.nanoTime() + timeout.toNanos();

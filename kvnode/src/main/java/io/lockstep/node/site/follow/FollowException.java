@@ -4,8 +4,8 @@ import io.lockstep.node.error.KvException;
 import io.lockstep.node.site.source.CallFailure;
 
 /**
- * Thrown if the source can't be followed or copied. The message tells the operator why. It is empty if nothing is wrong,
- * and the attempt only has to start again.
+ * Thrown if the source can't be followed or copied. The message tells the operator why. It is empty if nothing is
+ * wrong, and the attempt only has to start again.
  */
 public final class FollowException extends RuntimeException {
     private static final long serialVersionUID = 1L;

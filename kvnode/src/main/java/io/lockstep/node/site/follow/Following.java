@@ -47,7 +47,10 @@ final class Following implements ReplicationAttempt, SourceWatch.Listener {
     /** The source's newest timeline when its history was checked. */
     private long sourceTimeline;
 
-    /** False behind a proxy that passes on only etcd's services: its watches name timelines that can't be looked up. */
+    /**
+     * Whether the timelines in watch answers can be checked. They can't behind a proxy that forwards only etcd's
+     * services.
+     */
     private boolean namesTimelines;
 
     /** Whether the source has accepted the watch. */

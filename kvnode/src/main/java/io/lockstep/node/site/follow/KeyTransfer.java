@@ -62,8 +62,7 @@ final class KeyTransfer {
 
     private long revision;
     /**
-     * The number of pieces before the next one. Guarded by this: both event loops and the copying thread propose
-     * pieces.
+     * The number of pieces proposed so far. Guarded by this: both event loops and the copying thread propose pieces.
      */
     private long pieces;
 
@@ -126,7 +125,7 @@ final class KeyTransfer {
         }
     }
 
-    /** Stores the outcome of changes that a watch has delivered, and returns once it is applied. */
+    /** Stores the last change of each key among the watched changes, and waits until all of them are applied. */
     void apply(List<Event> changes) throws InterruptedException {
         Map<ByteString, Event> newest = new LinkedHashMap<>();
         changes.forEach(change -> newest.put(change.getKv().getKey(), change));
@@ -144,7 +143,7 @@ final class KeyTransfer {
         finish();
     }
 
-    /** Returns once everything is applied. */
+    /** Sends the remaining requests, and waits until all pieces are applied. */
     void finish() throws InterruptedException {
         send();
         sendAbsent();
@@ -281,9 +280,9 @@ final class KeyTransfer {
     }
 
     /**
-     * Completes the copy of a revision whose events don't fit into a command. If it is the next revision here, its
-     * changes are exactly what the copy has placed, and watchers get those. Otherwise every watcher that needs them ends
-     * as after a compaction.
+     * Completes the copy of a revision whose events don't fit into a command. If it directly follows this site's
+     * revision, watchers get the copied keys as its events. Otherwise a watcher that needs the events is cancelled, as
+     * after a compaction.
      */
     void completeLargeRevision() throws InterruptedException {
         if (!link.here().hasFinishedUpgrade()) {

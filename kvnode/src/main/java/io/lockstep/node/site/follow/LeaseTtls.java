@@ -17,16 +17,16 @@ import java.util.concurrent.CompletableFuture;
 /**
  * Fetches the granted TTLs of leases from the source, and caches them.
  *
- * <p>The source may grant the id of an ended lease again, with another TTL, and its watch reports neither. But the end of
- * a lease deletes all its keys. So each cached TTL has a witness, a key with that lease, and is valid until a change
- * takes the witness from the lease.
+ * <p>The source may grant the id of an ended lease again, with another TTL, and its watch reports neither. But the end
+ * of a lease deletes all its keys. So each cached TTL has a witness, a key with that lease, and is valid until a change
+ * detaches the witness from the lease.
  *
  * <p>The lock is shared by callers and the event loops that deliver answers.
  */
 final class LeaseTtls {
     private static final int MAX_CALLS = 100;
     private static final int MAX_KNOWN = 10_000;
-    /** A lease that has ended has no TTL, so it gets this one. A later revision deletes its keys. */
+    /** The TTL used for a lease that has already ended at the source. A later revision deletes its keys. */
     private static final long ENDED_TTL_SECONDS = 1;
 
     private final SourceClient source;
@@ -51,7 +51,9 @@ final class LeaseTtls {
         return ofKeys(changes.stream().map(Event::getKv).toList(), here);
     }
 
-    /** Returns the leases of keys of a copy. The caller must {@link #clear} the cache when it copies another revision. */
+    /**
+     * Returns the leases of keys of a copy. The caller must {@link #clear} the cache when it copies another revision.
+     */
     CompletableFuture<List<SourceLease>> ofKeys(List<KeyValue> keys, Standby here) {
         Map<Long, CompletableFuture<SourceLease>> found = new LinkedHashMap<>();
         for (KeyValue key : keys) {
@@ -109,7 +111,10 @@ final class LeaseTtls {
         return fresh.lease();
     }
 
-    /** This site may still have an earlier lease with the same id: one without keys, or one that a copy replaces. */
+    /**
+     * Builds the lease for a command. It replaces an earlier lease with the same id and another TTL, which this site
+     * may still have if that lease had no keys or a copy is under way.
+     */
     private static SourceLease lease(long id, long ttl, Standby here) {
         return SourceLease.newBuilder()
                 .setId(id)

@@ -28,7 +28,7 @@ record Link(Standby here, SourceClient source, SiteRecord record, LeaseTtls leas
                 && (record.getCopyFirst() || !now.getCopyFirst());
     }
 
-    /** The newest timeline that this site knew of when the attempt began. Each command names it. */
+    /** Returns the newest timeline that this site knew when the attempt began. Each command carries it. */
     long timeline() {
         return SiteRecords.followedTimeline(record);
     }

@@ -7,7 +7,7 @@ package io.lockstep.node.site.follow;
 interface ReplicationAttempt {
     void onTick(long nowNanos);
 
-    /** Ends the attempt as soon as possible. What it has proposed may still be applied. */
+    /** Ends the attempt as soon as possible. Commands that it has already proposed may still be applied. */
     void stop();
 
     boolean isOver();

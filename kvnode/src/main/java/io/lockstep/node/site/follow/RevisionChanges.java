@@ -19,7 +19,7 @@ final class RevisionChanges implements SourceWatch.Listener {
      */
     private static final long PATIENCE_SECONDS = 5;
 
-    /** The events have to fit into one command. */
+    /** The maximum size of the revision's events, which must fit into one command. */
     static final int MAX_BYTES = 8 << 20;
 
     private final long revision;
@@ -32,8 +32,8 @@ final class RevisionChanges implements SourceWatch.Listener {
     }
 
     /**
-     * @return empty if the events exceed {@link #MAX_BYTES}, or if the source's history starts right after them. Fails with
-     *     OUT_OF_RANGE if the source has compacted more
+     * @return empty if the events exceed {@link #MAX_BYTES}, or if the source's history starts right after them. Fails
+     *     with OUT_OF_RANGE if the source has compacted more
      */
     static CompletableFuture<Optional<List<Event>>> at(long revision, SourceClient source) {
         RevisionChanges question = new RevisionChanges(revision);
@@ -57,7 +57,7 @@ final class RevisionChanges implements SourceWatch.Listener {
 
     private void end(RevisionFeed.End end) {
         if (end.equals(new RevisionFeed.End.TooFarBehind(revision + 1))) {
-            changes.complete(Optional.empty()); // the source may have got it as a copy, and still serve its keys
+            changes.complete(Optional.empty()); // a source that copied this revision has its keys, but no events
         } else if (end instanceof RevisionFeed.End.TooFarBehind) {
             changes.completeExceptionally(Status.OUT_OF_RANGE.asRuntimeException());
         } else if (end instanceof RevisionFeed.End.OutOfOrder) {

@@ -66,7 +66,8 @@ final class RevisionFeed {
     private final Deque<Revision> inFlight = new ArrayDeque<>();
 
     /**
-     * The number of revisions in flight whose commands failed. They are the last ones, as each needs the one before.
+     * The number of revisions in flight whose commands failed. They are the last in the queue, since each command needs
+     * the previous one.
      */
     private int lost;
 
@@ -151,12 +152,12 @@ final class RevisionFeed {
         partialBytes = 0;
     }
 
-    /** The newest revision that has arrived as a whole. */
+    /** Returns the newest revision whose events have all arrived. */
     long last() {
         return last;
     }
 
-    /** Whether one more answer may be asked for. */
+    /** Whether the feed has space for another answer of the watch. */
     boolean wantsMore() {
         return end == null && !failed && heldBytes < limits.maxBytes();
     }

@@ -37,8 +37,8 @@ public final class SourceFollower implements AutoCloseable {
     private static final long MAX_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final long IDLE_SECONDS = 10;
     /**
-     * Limits the copies made to spare an etcd a long watch. The second copy has less to fetch, so fewer changes pile up
-     * while it runs. A third would gain little.
+     * Limits how many copies in a row are made to spare an etcd a long watch. The second copy has less to fetch, so
+     * fewer changes pile up while it runs. A third would gain little.
      */
     private static final int MAX_COPIES_IN_ROW = 2;
 
@@ -52,7 +52,10 @@ public final class SourceFollower implements AutoCloseable {
 
     private final FollowedSite site;
     private final Standby here;
-    /** The pool's queue is bounded by what may be in flight: one tick, one check, one watch answer, and command outcomes. */
+    /**
+     * The pool's queue is bounded by what may be in flight: one tick, one check, one watch answer, and command
+     * outcomes.
+     */
     private final ThreadPoolExecutor pool = new ThreadPoolExecutor(
             1,
             1,
@@ -228,7 +231,7 @@ public final class SourceFollower implements AutoCloseable {
                         timeline -> timeline.getParentRevision() < revision && revision < timeline.getFirstRevision());
     }
 
-    /** Checks the source's history once more, and notes what has changed there. Any thread may call. */
+    /** Checks the source's history again, and records its new timelines and epoch. Any thread may call. */
     public CompletableFuture<?> verify(SourceClient source) {
         return CompletableFuture.supplyAsync(() -> here.verify(source), pool)
                 .thenCompose(Function.identity())

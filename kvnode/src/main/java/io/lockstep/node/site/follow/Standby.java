@@ -10,15 +10,15 @@ import io.lockstep.proto.site.SiteRecord;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** What {@link SourceFollower} needs from its node. Any thread may call these methods. */
+/** The view of its own node that {@link SourceFollower} needs. Any thread may call these methods. */
 public interface Standby {
     /** Whether this member leads its cluster. Only the leader replicates the source's changes. */
     boolean leads();
 
-    /** The newest revision here. */
+    /** Returns this site's newest revision. */
     long revision();
 
-    /** Up to which revision history is compacted here. */
+    /** Returns this site's compact revision. */
     long compactRevision();
 
     /**
@@ -33,16 +33,19 @@ public interface Standby {
     /** Proposes a command: see {@link io.lockstep.node.propose.Proposer#propose}. */
     CompletableFuture<CommandResult> propose(Command.Builder command, long deadlineNanos);
 
-    /** Whether this site has the lease with another TTL. */
+    /** Whether this site has a lease with this id but a different TTL. */
     boolean hasOtherTtl(long id, long ttlSeconds);
 
-    /** Whether commands of level 3 may be proposed. Until then, the members must be able to go back to an older release. */
+    /**
+     * Whether commands of feature level 3 may be proposed. Until then, members must be able to go back to an older
+     * release.
+     */
     boolean hasFinishedUpgrade();
 
     /** Checks that the source has this site's history: see {@code HistoryCheck.verify}. */
     CompletableFuture<Newest> verify(SourceClient source);
 
-    /** How many keys readers see. */
+    /** Returns the number of keys that readers see, which excludes those of an incomplete copy. */
     long keyCount();
 
     /**

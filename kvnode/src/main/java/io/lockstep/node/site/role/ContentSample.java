@@ -19,29 +19,29 @@ import java.util.function.BinaryOperator;
 import java.util.stream.Stream;
 
 /**
- * A few keys of this site at its newest revision: some that the revision changed, and the first ones in order. A source
- * with the same history has them alike at that revision. This tells stores apart that have no timelines, and notices a
- * source whose disks were rolled back together with its timelines.
+ * A sample of this site's keys at its newest revision: some that the revision changed, and the first keys in order. A
+ * source with the same history has the same keys at that revision. The sample distinguishes stores that have no
+ * timelines, and detects a source whose disks were rolled back together with its timelines.
  */
 final class ContentSample {
     private static final int CHANGED_KEYS = 4;
     private static final int FIRST_KEYS = 8;
     private static final ChangeChunk.Limit CHANGES = new ChangeChunk.Limit(CHANGED_KEYS, 2 << 20, 2 << 20);
 
-    /** A read, and what this site answers to it. */
+    /** A read to send to the source, and this site's own result for it. */
     private record Probe(RangeRequest.Builder read, List<KeyValue> expected) {}
 
     private final long revision;
     private final List<Probe> probes = new ArrayList<>();
 
-    /** Reads the disk. */
+    /** Takes the sample, which reads the disk. */
     ContentSample(ReadView view) {
         revision = view.revision();
         List<KeyValue> first = new ArrayList<>(
                 view.range(firstKeys(FIRST_KEYS).build()).toResponse().getKvsList());
         RangeRequest.Builder read = firstKeys(FIRST_KEYS + 1);
         if (first.size() == FIRST_KEYS) {
-            // An etcd counts all keys of a range, whatever the limit.
+            // Bound the range, because etcd counts all of its keys whatever the limit.
             read.setRangeEnd(SourceClient.keyAfter(first.get(FIRST_KEYS - 1).getKey()));
         }
         probes.add(new Probe(read, first));
@@ -62,7 +62,7 @@ final class ContentSample {
                 .setLimit(limit);
     }
 
-    /** @return fails if the source does not answer */
+    /** Compares the sample with the source. The future fails if the source does not answer. */
     CompletableFuture<Content> compareWith(SourceClient source) {
         CompletableFuture<Content> all = CompletableFuture.completedFuture(Content.NOT_COMPARED);
         for (Probe probe : probes) {
@@ -72,7 +72,7 @@ final class ContentSample {
     }
 
     private CompletableFuture<Content> compare(Probe probe, SourceClient source) {
-        // A source that has yielded answers no linearizable read, and a past revision needs none.
+        // The read is stale: a source that has yielded refuses linearizable reads, and a past revision can't change.
         RangeRequest read =
                 probe.read().setRevision(revision).setSerializable(true).build();
         return source.call(KVGrpc.getRangeMethod(), read, SourceClient.ANSWER_TIMEOUT)

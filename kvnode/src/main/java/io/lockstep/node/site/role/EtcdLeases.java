@@ -24,7 +24,9 @@ final class EtcdLeases {
     private static final Duration ANSWER = Duration.ofSeconds(3);
     private static final int QUESTIONS_AT_ONCE = 200;
 
-    /** @return fails with {@link io.grpc.StatusRuntimeException} */
+    /**
+     * Returns the leases without keys. The future fails with {@link io.grpc.StatusRuntimeException} if a call fails.
+     */
     CompletableFuture<List<SourceLease>> of(SourceClient etcd, ThisSite self) {
         return etcd.call(LeaseGrpc.getLeaseLeasesMethod(), LeaseLeasesRequest.getDefaultInstance(), ANSWER)
                 .thenApplyAsync(

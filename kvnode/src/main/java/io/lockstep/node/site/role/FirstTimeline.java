@@ -10,14 +10,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /**
- * Gives a leading site its first timeline, or the timeline of a restore its id. Each member is bootstrapped or restored
- * separately, so the id has to travel through the log.
+ * Proposes a leading site's first timeline, or an id for the timeline that a restore has started. Each member is
+ * bootstrapped or restored separately, so the members can agree on the random id only through the log.
  *
- * <p>Members of an upgraded cluster can go back to their old release until it uses feature level 3. So such a cluster
- * gets no timeline here.
+ * <p>An upgraded cluster gets no timeline from this class. A timeline needs feature level 3, after which the members
+ * could not go back to their old release.
  */
 public final class FirstTimeline {
-    /** The leader may have joined later, and then does not know that the cluster is new. So the others wait only this long for it. */
+    /**
+     * How long a follower waits for the leader to propose the timeline. A leader that joined later does not know that
+     * the cluster is new, and never proposes it.
+     */
     private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final BooleanSupplier isLeader;

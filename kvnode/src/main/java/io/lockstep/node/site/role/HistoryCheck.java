@@ -20,8 +20,8 @@ import java.util.concurrent.TimeUnit;
  * Checks that the store at the source's address has this site's history, before any change is taken from it. This is
  * the shell around {@link SourceRules}.
  *
- * <p>It also registers this site there. So a standby that has data to be promoted with is known to its source, unless the source
- * has refused that or did not answer.
+ * <p>It also registers this site there. So the source knows every standby that has its data and could be promoted,
+ * unless the registration failed.
  */
 public final class HistoryCheck {
     private static final long UNDO_NANOS = TimeUnit.MINUTES.toNanos(10);

@@ -57,8 +57,8 @@ public final class LeadCheck implements AutoCloseable {
     }
 
     /**
-     * Runs the work. Until this member has asked the other sites once, the work waits for it to catch up with the log,
-     * and then up to 2 s for their answers.
+     * Runs the work, but only after this member's first check of the other sites. That check waits until the member has
+     * caught up with the log, and then up to 2 s for their answers.
      */
     public <T> CompletableFuture<T> afterFirstCheck(long deadlineNanos, Supplier<CompletableFuture<T>> work) {
         return checked
@@ -72,7 +72,9 @@ public final class LeadCheck implements AutoCloseable {
         return checked ? CompletableFuture.completedFuture(null) : askAll().thenRun(() -> checked = true);
     }
 
-    /** Runs a change of keys or leases. Behind a fence it needs the standbys' confirmations before and after. */
+    /**
+     * Runs a write to keys or leases. With a site lease, the standbys' confirmations must be valid before and after it.
+     */
     public <T> CompletableFuture<T> write(long deadlineNanos, Supplier<CompletableFuture<T>> write) {
         if (!fence.isOn()) {
             return afterFirstCheck(deadlineNanos, write);
@@ -92,7 +94,10 @@ public final class LeadCheck implements AutoCloseable {
                 }));
     }
 
-    /** Holds back a linearizable read, whose gate has to open first. */
+    /**
+     * Returns a future that completes when a linearizable read may proceed: after {@code gate}, the first check and any
+     * confirmations.
+     */
     public CompletableFuture<?> read(CompletableFuture<?> gate) {
         if (checked && !fence.isOn()) {
             return gate;

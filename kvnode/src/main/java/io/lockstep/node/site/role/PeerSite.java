@@ -20,14 +20,14 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One site that a leading site's record names. Asks it, and acts on the verdict of {@link Rivals}. */
+/** Another site that this leading site knows. This class polls it, and acts on the verdict of {@link Rivals}. */
 final class PeerSite implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PeerSite.class);
 
     /** How long the first write waits for the site to answer. */
     private static final Duration ANSWER = Duration.ofSeconds(2);
 
-    /** Calls that wait for a confirmation don't make this site ask more often. */
+    /** The minimum time between polls, however many calls are waiting for a confirmation. */
     private static final long MIN_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final ThisSite self;
@@ -41,7 +41,7 @@ final class PeerSite implements AutoCloseable {
     private long askedNanos;
 
     /**
-     * What the newest answer showed.
+     * The result of the newest poll.
      *
      * @param problem a line for the operator; empty if all is well
      */
@@ -59,17 +59,18 @@ final class PeerSite implements AutoCloseable {
         this.client = client;
     }
 
-    /** Asks the site, or joins the question that is in flight. The future never fails. */
+    /** Polls the site, or joins the poll that is in flight. The future never fails. */
     CompletableFuture<?> ask(long nowNanos) {
         if (asking == null || (asking.isDone() && nowNanos - askedNanos >= MIN_PAUSE_NANOS)) {
             askedNanos = nowNanos;
-            // Only a confirmation has to be current. A single member of a lost site can still tell who leads.
+            // Only a confirmation needs a linearizable read. A stale read works even if that site has lost its
+            // majority, and still shows who leads.
             SiteStatusRequest request =
                     SiteStatusRequest.newBuilder().setLinearizable(fence.isOn()).build();
             asking = client.status(request, ANSWER)
                     .thenCompose(status -> onAnswer(OtherSite.state(status, listed.getEndpointsList()), nowNanos))
                     .exceptionally(failure -> {
-                        LOG.debug("{} was not heard: {}", OtherSite.name(listed), CallFailure.reason(failure));
+                        LOG.debug("{} did not answer: {}", OtherSite.name(listed), CallFailure.reason(failure));
                         seen = Seen.NOTHING;
                         return null;
                     });

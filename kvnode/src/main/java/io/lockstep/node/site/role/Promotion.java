@@ -31,7 +31,7 @@ public final class Promotion {
     }
 
     /**
-     * @param heardRevision see {@link PromotionRules#objection}
+     * @param heardRevision the newest revision that the source has reported; 0 if it has not
      * @return the change to propose. If it fails with SITE_NOT_READY, the request has to be repeated; a promotion that
      *     waits for the lease of its source also completes by itself
      */

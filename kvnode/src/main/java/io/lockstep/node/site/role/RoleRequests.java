@@ -93,7 +93,7 @@ public final class RoleRequests {
         SiteState other = OtherSite.state(status, successor.getEndpointsList());
         boolean isMeant = other.clusterId() == successor.getClusterId() || successor.getClusterId() == 0;
         if (!isMeant && other.clusterId() != here.clusterId()) {
-            throw OtherSite.refusal(other.name() + " is another site than the one that is to take over");
+            throw OtherSite.refusal(other.name() + " is not the site that is meant to take over");
         }
         if (!here.leads()) {
             throw new KvException.Failed(KvError.SITE_NOT_READY, "this site has just changed its role");
@@ -131,7 +131,7 @@ public final class RoleRequests {
 
     /**
      * Registers a standby, or removes a site if it has no endpoints. If the caller leads and outranks this site, this
-     * site gives way instead.
+     * site stops leading instead.
      */
     public CompletableFuture<SetSite> register(RegisterSiteRequest request) {
         Site site = request.getStandby();

@@ -25,9 +25,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Polls the source once a second, on the leader of a standby. If the source leads, this site notes what has changed
- * there, and registers. If it has yielded to this site, the check completes the switch. If a third site leads, this
- * site follows that one. A promotion that has waited for its source's lease is completed here too.
+ * Polls the source once a second, on the leader of a standby. If the source leads, this site records its timelines and
+ * epoch, and registers with it. If it has yielded to this site, the check completes the switch. If a third site leads,
+ * this site follows that one. A promotion that has waited for its source's lease is completed here too.
  *
  * <p>Every member of a superseded site polls as well, only to advise the operator.
  */
@@ -45,9 +45,9 @@ public final class SourceCheck {
     private final Promotion promotion;
 
     /**
-     * What the newest poll has found.
+     * The result of the newest poll.
      *
-     * @param lasts whether the poll before it found a problem too. Each switch is a problem for a moment
+     * @param lasts whether the previous poll found a problem too. Every switch looks like a problem for a moment
      */
     private record Found(Advice advice, boolean lasts) {}
 
@@ -88,7 +88,7 @@ public final class SourceCheck {
                 .thenCompose(start -> poll(self.state()))
                 .whenComplete((done, failure) -> {
                     if (failure != null) {
-                        LOG.debug("this site stays as it is: {}", CallFailure.reason(failure));
+                        LOG.debug("polling the source has failed: {}", CallFailure.reason(failure));
                     }
                     asking.set(false);
                 });

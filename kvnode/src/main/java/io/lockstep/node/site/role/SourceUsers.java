@@ -17,7 +17,10 @@ import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/** Copies the source's users and roles, if the operator has asked for that. They are few, so they travel as a whole. */
+/**
+ * Copies the source's users and roles, if the operator has asked for that. They are few, so all are sent in one
+ * message.
+ */
 public final class SourceUsers {
     private static final Duration ANSWER = Duration.ofSeconds(3);
 

@@ -40,7 +40,9 @@ final class StoppedEtcd {
         this.self = self;
     }
 
-    /** @return fails with {@link KvException.Failed} once the time is up */
+    /**
+     * Polls until the etcd's writers have stopped. The future fails with {@link KvException.Failed} at the deadline.
+     */
     CompletableFuture<TakeOver.Yielded> stopped(SourceClient etcd, long deadlineNanos) {
         long askedNanos = System.nanoTime();
         return etcd.newest(ANSWER)

@@ -25,8 +25,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * Prepares the second half of a planned switch: see {@link SwitchRules}. Any member can do that, and several may do so
- * at once: the first command wins, and the others are rejected.
+ * Prepares the successor's takeover in a planned switch: see {@link SwitchRules}. Any member can do that, and several
+ * may do so at once: the first command wins, and the others are rejected.
  */
 public final class TakeOver {
     private static final Duration ANSWER = Duration.ofSeconds(3);
@@ -76,7 +76,7 @@ public final class TakeOver {
                         return decide(source, here, yielded(answer, here), deadlineNanos);
                     }
                     if (!isSame(self.state(), here)) {
-                        return prepare(deadlineNanos); // another call was faster, and the client is closed
+                        return prepare(deadlineNanos); // another call has changed the role, which closed the client
                     }
                     return SourceClient.codeOf(failure) == Status.Code.UNIMPLEMENTED
                             ? fromEtcd(source, here, deadlineNanos)
@@ -118,8 +118,8 @@ public final class TakeOver {
     private CompletableFuture<SetSite> decide(SourceClient client, SiteState here, Yielded last, long deadlineNanos) {
         SiteState source = last.source();
         if (source.hasYieldedTo(here)) {
-            // The source's users are final too. If they can't be fetched, those of a second ago are better than no
-            // leader.
+            // Copy the source's users one last time. If that fails, continue with those from the last poll: slightly
+            // old users are better than no leading site.
             CompletableFuture<?> users = source.record().getDeclined()
                     ? CompletableFuture.completedFuture(null)
                     : SourceUsers.copy(self, client);
@@ -134,9 +134,9 @@ public final class TakeOver {
         // The member that answered may lag behind, so a linearizable call checks whether the source still leads.
         return client.newest(ANSWER)
                 .handle((newest, notLeading) -> newest != null
-                        ? OtherSite.<SetSite>refused("the site that this one follows still takes writes: have it"
+                        ? OtherSite.<SetSite>refused("the site that this one follows still takes writes: make it"
                                 + " yield first, as \"kv site switch\" does")
-                        : self.later(deadlineNanos, "the source is just changing", () -> prepare(deadlineNanos)))
+                        : self.later(deadlineNanos, "the source is changing its role", () -> prepare(deadlineNanos)))
                 .thenCompose(Function.identity());
     }
 

@@ -94,10 +94,10 @@ public record ThisSite(
         return software() == Software.CURRENT;
     }
 
-    /** Draws the id of a new timeline, and notes the time. */
+    /** Returns a new timeline with a random id and the current time. */
     static Timeline freshTimeline() {
         return Timeline.newBuilder()
-                .setId(RANDOM.nextLong() | 1) // 0 means that there is none
+                .setId(RANDOM.nextLong() | 1) // never 0, which means "no timeline"
                 .setStartedMillis(System.currentTimeMillis())
                 .build();
     }
@@ -109,7 +109,7 @@ public record ThisSite(
                 .build();
     }
 
-    /** Proposes a change that no operator waits for. The future fails if the change is rejected. */
+    /** Proposes a change on the cluster's own behalf, without a user. The future fails if the change is rejected. */
     CompletableFuture<?> propose(SetSite change) {
         return change.equals(SiteState.NO_CHANGE)
                 ? CompletableFuture.completedFuture(null)

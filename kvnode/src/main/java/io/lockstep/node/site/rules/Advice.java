@@ -12,12 +12,12 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells the operator of a site what is wrong, and what to do. Pure. Whenever no site may be accepting writes, the last
- * command in a line ends that (invariant T5).
+ * Words the status line that tells a site's operator what is wrong and what to do. Pure. If it is possible that no site
+ * accepts writes, the last command in the line makes one accept them again (invariant T5).
  *
- * @param look what the source of this site answered
- * @param others what the sites of {@link NextSource#candidates} answered
- * @param heardRevision see {@link PromotionRules#objection}
+ * @param look the answer of this site's source
+ * @param others the answers of the sites in {@link NextSource#candidates}
+ * @param heardRevision the newest revision that the source has reported; 0 if it has not
  */
 public record Advice(SiteState here, SiteAnswer look, List<SiteAnswer> others, long heardRevision) {
     /**
@@ -60,7 +60,7 @@ public record Advice(SiteState here, SiteAnswer look, List<SiteAnswer> others, l
                 : stalled;
     }
 
-    /** Whether a store leads at the source's address, and this site takes nothing from it. */
+    /** Whether a leading store answers at the source's address, but this site refuses its changes. */
     public boolean refusesSource() {
         SiteState source = look.site();
         return source != null
@@ -84,7 +84,10 @@ public record Advice(SiteState here, SiteAnswer look, List<SiteAnswer> others, l
         return "; if it is lost, run " + promote();
     }
 
-    /** This site may be the last good copy, so the last advice is to keep it, unless the source has taken over. */
+    /**
+     * Words the choice between the source's data and this site's. This site may be the last good copy, so the advice
+     * ends with keeping it, unless the source has taken over.
+     */
     private String choice(SiteState source) {
         boolean hasTakenOver = here.relationTo(source).kind() == Relation.Kind.PARTED
                 && source.record().getPromotedEpoch() > 0;
@@ -144,15 +147,15 @@ public record Advice(SiteState here, SiteAnswer look, List<SiteAnswer> others, l
                         + AdvisedCommands.promote(successor.site(), true);
     }
 
-    /** Returns the line for a leading site that knows another one to accept writes as well. */
+    /** Returns the line for a leading site that has found another site that also accepts writes. */
     public static String ofRival(SiteState here, Site listed, SiteState other, String refusal) {
-        return other.name() + " accepts writes as well, which nobody merges"
+        return other.name() + " accepts writes as well, and the two sites will not be merged"
                 + (refusal.isEmpty() ? "" : " (it does not let this site stop it: " + refusal + ")")
                 + ": make it a standby with " + AdvisedCommands.follow(other.site(), here.site(), true)
                 + ", or if it is another cluster by now, run " + AdvisedCommands.forget(here.site(), listed);
     }
 
-    /** Returns the line for a leading site whose standby has turned to another site. */
+    /** Returns the line for a leading site whose standby no longer follows it. */
     public static String ofStrayStandby(SiteState here, Site listed, SiteState standby) {
         return "the standby " + standby.name() + " does not follow this site: " + OtherSite.whoLeads(standby)
                 + "; if that is intended, run " + AdvisedCommands.forget(here.site(), listed);

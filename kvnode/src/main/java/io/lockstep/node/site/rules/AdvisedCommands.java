@@ -3,8 +3,8 @@ package io.lockstep.node.site.rules;
 import io.lockstep.proto.site.Site;
 
 /**
- * The commands that messages advise. Each names the site to run it at, because without {@code --endpoints} it would go
- * to whichever site the operator's environment names.
+ * Words the {@code kv} commands that messages recommend. Each has {@code --endpoints}, because it would otherwise go to
+ * whichever site the operator's environment names.
  */
 public final class AdvisedCommands {
     private AdvisedCommands() {}

@@ -12,16 +12,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * Keeps a leading site from serving while one of its standbys may have been promoted.
  *
- * <p><b>Rule.</b> The site serves only while each registered standby has confirmed it, in the answer to a question that
- * was asked less than one lease ago. A standby that is being promoted first commits that it confirms no more, and then
- * waits for a lease. So the last confirmation has run out before the promoted site accepts a write.
+ * <p><b>Rule.</b> The site serves only while each registered standby has confirmed it, in response to a poll that was
+ * sent less than one site lease ago. A standby that is being promoted first commits that it stops confirming, and then
+ * waits for the length of the lease. So its last confirmation has expired before it accepts a write.
  *
  * <p>The caller passes in the time. Any thread may call.
  */
 public final class Fence {
     private final long leaseMillis;
 
-    /** By the standby's cluster id. Event loops write it, and the threads of clients' calls read it. */
+    /** The last confirmation of each standby, by cluster id. Event loops write it, and clients' calls read it. */
     private final Map<Long, Confirmation> confirmations = new ConcurrentHashMap<>();
 
     private record Confirmation(long epoch, long askedNanos) {}
@@ -48,8 +48,8 @@ public final class Fence {
     }
 
     /**
-     * Returns why a site can't become a registered standby; empty if it can. One that does not confirm this site would
-     * stop all writes here, and register again whenever the operator has removed it.
+     * Returns why a site can't be registered as a standby; empty if it can. A standby that gives no confirmations would
+     * stop all writes here, and would register again each time the operator removes it.
      */
     public static Optional<String> objection(SiteState here, SiteAnswer look) {
         SiteState standby = look.site();
@@ -61,7 +61,11 @@ public final class Fence {
                 : Optional.of("it has --site-lease, and this site gives no confirmations: all its members need 0.3.0");
     }
 
-    /** @param standby as a linearizable read at that site found it after {@code askedNanos} */
+    /**
+     * Records a standby's answer to a poll.
+     *
+     * @param standby its state, from a linearizable read that was sent at {@code askedNanos}
+     */
     public void onAnswer(SiteState here, SiteState standby, long askedNanos) {
         List<Long> registered =
                 here.record().getStandbysList().stream().map(Site::getClusterId).toList();

@@ -8,7 +8,10 @@ import io.lockstep.proto.site.FollowSiteRequest;
 import io.lockstep.proto.site.SiteRecord.Role;
 import io.lockstep.proto.timeline.Relation;
 
-/** Decides whether this site may follow the one that an operator names, and whether it has to become a copy first. Pure. */
+/**
+ * Decides whether this site may follow the site that an operator names, and whether it must first copy that site's
+ * keys. Pure.
+ */
 public final class FollowRules {
     private FollowRules() {}
 

@@ -14,7 +14,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the site that leads in place of a source that does not serve, and moves a standby there if that loses nothing. Pure. */
+/**
+ * Finds the site that now leads if a standby's source does not, and makes the standby follow it if that loses no
+ * changes. Pure.
+ */
 public final class NextSource {
     private NextSource() {}
 
@@ -32,7 +35,9 @@ public final class NextSource {
         return SiteRecords.distinct(sites, here.clusterId());
     }
 
-    /** Returns the candidate that the source has made way for, or that has taken over later in the same history. */
+    /**
+     * Returns the leading candidate that the source has yielded to, or that has the same history and a higher epoch.
+     */
     static Optional<SiteState> leader(SiteState here, SiteAnswer look, List<SiteAnswer> candidates) {
         return candidates.stream()
                 .filter(SiteAnswer::serves)
@@ -66,7 +71,10 @@ public final class NextSource {
                 .build();
     }
 
-    /** Without timelines this is likely only after a planned switch. The content is compared before the first change. */
+    /**
+     * Whether the new leading site has all of this site's changes. Without timelines, that is assumed only after a
+     * planned switch; the keys are compared before the first change is accepted.
+     */
     private static boolean hasAllOf(SiteState here, @Nullable SiteState source, SiteState leader) {
         Relation relation = here.relationTo(leader);
         if (here.sharesTimelineWith(leader)) {

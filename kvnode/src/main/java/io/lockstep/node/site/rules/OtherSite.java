@@ -11,7 +11,7 @@ import io.lockstep.proto.site.SiteStatusResponse;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Builds the state of another site from its answers, and words the messages and refusals that name it. */
+/** Builds the state of another site from its answers, and describes that site in messages. */
 public final class OtherSite {
     private OtherSite() {}
 

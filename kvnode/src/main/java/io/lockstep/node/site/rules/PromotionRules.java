@@ -17,12 +17,16 @@ import java.util.stream.Stream;
  * <p><b>Problem.</b> A lost source may have used the next revisions for changes that never arrived, and another standby
  * may be promoted later. Clients use revisions as fencing tokens, so no number may name two changes.
  *
- * <p><b>Rule.</b> A promoted site continues at the microseconds since 1970, plus a billion for each epoch. No site
- * writes a million revisions a second, so a later promotion starts above all that an earlier one has written, as long as
- * the clocks of both differ by less than half the time between them. The number stays below 2^53 until the year 2255.
+ * <p><b>Rule.</b> A promoted site's next revision is the number of microseconds since 1970, plus a billion for each
+ * epoch. No site writes a million revisions a second, so a later promotion starts above all that an earlier one has
+ * written, as long as the clocks of both differ by less than half the time between them. The number stays below 2^53
+ * until the year 2255.
  */
 public final class PromotionRules {
-    /** The least gap. It exceeds the revisions that a source can write after its last contact with this site. */
+    /**
+     * The minimum number of revisions that a promotion skips. It exceeds what a source can write after its last contact
+     * with this site.
+     */
     private static final long MIN_SKIPPED = 1_000_000_000;
 
     /** Leaves space for a trillion writes below 2^53, above which JavaScript and Lua round a number. */
@@ -70,7 +74,10 @@ public final class PromotionRules {
                 : here.change().setPromoting(true).build();
     }
 
-    /** Returns why a promotion needs force, given what the sites other than the source have answered; empty if it does not. */
+    /**
+     * Returns why a promotion needs force, given what the sites other than the source have answered; empty if it does
+     * not.
+     */
     public static Optional<String> objection(SiteState here, List<SiteAnswer> others) {
         Optional<String> leads = others.stream()
                 .filter(SiteAnswer::serves)
@@ -93,7 +100,9 @@ public final class PromotionRules {
     }
 
     /**
-     * @param looks what the source and the other known sites have answered. The new epoch exceeds theirs
+     * Returns the change that promotes this site.
+     *
+     * @param looks the answers of the source and the other known sites. The new epoch exceeds theirs
      * @param fresh the id and start of a new timeline
      */
     public static SetSite promote(SiteState here, List<SiteAnswer> looks, Timeline fresh) {
@@ -103,7 +112,7 @@ public final class PromotionRules {
                         .mapToLong(PromotionRules::highestEpoch)
                         .reduce(highestEpoch(here), Math::max);
         long start = TimeUnit.MILLISECONDS.toMicros(fresh.getStartedMillis()) + epoch * MIN_SKIPPED;
-        // A clock that is centuries ahead must not use up the numbers.
+        // A clock that is centuries ahead must not use up the revision numbers.
         long skipped = start > MAX_START ? MIN_SKIPPED : Math.max(MIN_SKIPPED, start - here.revision());
         Lead.Builder lead = Lead.newBuilder().setEpoch(epoch).setSkippedRevisions(skipped);
         lead.setAllLeases(true); // the source may have revoked the leases that have no keys here

@@ -14,9 +14,9 @@ import java.util.List;
  * Decides what a leading site does about another site that its record names. Pure.
  *
  * <p>Two sites with a common history must not both lead, unless one was detached. They are ranked by their newest
- * timelines: the higher epoch wins. Within an epoch, a switch or promotion wins over the original cluster, and that
- * wins over a restore of its backup; then the later start wins. Both sites come to the same result, so it is enough that
- * either can reach the other.
+ * timelines: the higher epoch wins. Within an epoch, a switch or promotion wins over the original cluster, which wins
+ * over a restore of its backup. Otherwise the later start wins. Both sites come to the same result, so it is enough
+ * that either can reach the other.
  *
  * <p>A store without a common timeline is only reported. It may be somebody else's cluster at reused addresses. The
  * exception is a former source with its old cluster id, to which this site's clients would still write.
@@ -29,13 +29,13 @@ public final class Rivals {
 
     public enum Verdict {
         NONE,
-        /** The entry of the record is outdated: the site was detached, or has registered under another cluster id. */
+        /** This site's entry for the other site is outdated: that site was detached, or now has another cluster id. */
         FORGET,
         /** This site stops accepting writes. */
         GIVE_WAY,
         /** The other site must stop accepting writes. */
         STOP_IT,
-        /** The other site accepts writes, and only an operator can tell whether it may. */
+        /** The other site also accepts writes, and only an operator can tell whether that is intended. */
         REPORT
     }
 
@@ -83,14 +83,17 @@ public final class Rivals {
                 && !hasReplacedUnlisted(other, one);
     }
 
-    /** A standby that kept no timelines does not list an earlier detach of its source, and yet is that site's successor. */
+    /**
+     * Whether a promoted site has replaced this source although they share no timeline. That happens if the standby
+     * kept no timelines: it then does not know that its source had once been detached.
+     */
     private static boolean hasReplacedUnlisted(SiteState promoted, SiteState source) {
         return !promoted.sharesTimelineWith(source)
                 && promoted.record().getFormerSource().getClusterId() == source.clusterId()
                 && newest(source).getEpoch() < promoted.record().getPromotedEpoch();
     }
 
-    /** Whether the other site, or one that it knows to lead, has taken over from this one. */
+    /** Whether this site has been replaced by the other site, or by a site that the other one follows. */
     private static boolean hasTakenOver(SiteState other, SiteState here, boolean isListed) {
         if (other.follows(here)) {
             return false;
@@ -118,7 +121,7 @@ public final class Rivals {
         return RANK.compare(newest(one), newest(other)) > 0;
     }
 
-    /** Returns a site's newest timeline. Without a list, its epoch and cluster id stand in. */
+    /** Returns a site's newest timeline. For a site without timelines, one is made up from its epoch and cluster id. */
     private static Timeline newest(SiteState site) {
         List<Timeline> timelines = site.timelines();
         return timelines.isEmpty()

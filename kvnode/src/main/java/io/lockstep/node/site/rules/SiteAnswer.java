@@ -3,10 +3,10 @@ package io.lockstep.node.site.rules;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The outcome of asking another site how it stands.
+ * The outcome of asking another site for its state.
  *
- * @param site null if the site was silent or refused
- * @param why the reason for that; otherwise empty
+ * @param site the state, or null if the site did not answer or refused
+ * @param why why {@code site} is null; otherwise empty
  */
 public record SiteAnswer(SiteAnswer.Reach reach, @Nullable SiteState site, String why) {
     public enum Reach {
@@ -14,7 +14,7 @@ public record SiteAnswer(SiteAnswer.Reach reach, @Nullable SiteState site, Strin
         SERVES,
         /** A member answered, which may lag behind. The site does not lead, or has lost its majority. */
         ANSWERS,
-        /** The site runs, but refuses this one, for example because of its password. */
+        /** The site is running but refuses this site's calls, for example because the password is wrong. */
         REFUSES,
         SILENT
     }

@@ -14,18 +14,20 @@ import io.lockstep.proto.timeline.Timelines;
 import java.util.List;
 
 /**
- * What the rules know about a site, this one or another one, as one of its members has it.
+ * The state of a site, this one or another, as reported by one of its members. It is the input of all rules.
  *
  * @param site its cluster id, and the endpoints by which it is known
  * @param record a plain etcd has the default record, so it leads and knows no other site
  */
 public record SiteState(Site site, long revision, SiteRecord record, SiteFitness fitness, SiteState.Software software) {
-    /** What a site's members can do. */
+    /** The software that a site runs, which decides whether it supports timelines. */
     public enum Software {
         ETCD,
-        /** A member can't execute the commands for timelines. */
+        /** At least one member runs a release without timelines. */
         OLD,
-        /** All members could, but can still go back to an older release. Only an operator's action ends that. */
+        /**
+         * All members support timelines, but may still be downgraded. Timelines are first used when an operator acts.
+         */
         UPGRADED,
         CURRENT;
 
@@ -63,7 +65,7 @@ public record SiteState(Site site, long revision, SiteRecord record, SiteFitness
         return record.getRole() == Role.FOLLOWS && (source == other.clusterId() || source == 0);
     }
 
-    /** Whether this site has made way for the other one, which has yet to take over. */
+    /** Whether this site has yielded to the other one in a planned switch, and the other one has not taken over yet. */
     public boolean hasYieldedTo(SiteState other) {
         return record.getRole() == Role.FOLLOWS
                 && record.getSource().getClusterId() == other.clusterId()
@@ -92,12 +94,12 @@ public record SiteState(Site site, long revision, SiteRecord record, SiteFitness
         return new SiteState(site, revision, record.toBuilder().clearTimelines().build(), fitness, software);
     }
 
-    /** Starts a change that is rejected if the site's epoch has changed by the time it is applied. */
+    /** Returns a builder for a change that is rejected if the site's epoch has changed by the time it is applied. */
     public SetSite.Builder change() {
         return SetSite.newBuilder().setKnownEpoch(epoch());
     }
 
-    /** Starts the terms of a change of source, with the values that the record has now. */
+    /** Returns a builder for the terms of following a source, filled with the record's current values. */
     FollowTerms.Builder terms() {
         return FollowTerms.newBuilder()
                 .setOrderedCopy(record.getOrderedCopy())

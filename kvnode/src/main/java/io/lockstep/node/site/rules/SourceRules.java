@@ -28,21 +28,21 @@ public final class SourceRules {
     }
 
     public sealed interface Step {
-        /** The change of this site's record that goes with the step. */
+        /** Returns the change to this site's record that the step requires, if any. */
         default SetSite change() {
             return SiteState.NO_CHANGE;
         }
 
-        /** The timelines allow it. The standby compares the content too, and then proposes the change, if there is one. */
+        /** The timelines match. The standby also compares a sample of keys, and then proposes the change, if any. */
         record Proceed(SetSite change) implements Step {}
 
-        /** The source has no changes to give at the moment. */
+        /** The source can't supply its newest changes at the moment. */
         record Wait() implements Step {}
 
         /** The unfinished copy has keys of another history, and must be rolled back first. */
         record UndoCopy() implements Step {}
 
-        /** The standby takes nothing, and proposes the change, if there is one. */
+        /** The standby refuses the source's changes, and proposes the change to its record, if any. */
         record Refuse(String why, SetSite change) implements Step {}
     }
 
@@ -67,7 +67,8 @@ public final class SourceRules {
         Relation relation =
                 here.record().getCopyFirst() ? Relation.of(needed, source.history()) : here.relationTo(source);
         if (serves && source.revision() < needed.getRevision() && isSameStore(needed, source, relation)) {
-            // A wiped source has no timeline until all its members run. Its first one will tell it apart.
+            // A wiped source has no timeline until all its members run. Its first timeline will show that it is another
+            // store, so it need not be marked as distrusted.
             boolean isNew = needed.getTimelinesCount() > 0 && source.timelines().isEmpty();
             return new Step.Refuse(
                     "the source has gone back to revision " + source.revision() + ", from " + needed.getRevision(),
@@ -79,14 +80,14 @@ public final class SourceRules {
         return holdsForeignCopy(here, source) ? new Step.UndoCopy() : new Step.Proceed(learned(here, source));
     }
 
-    /** Decides again, after {@link Step.Proceed}, with what the comparison of the content has found. */
+    /** Decides again after {@link Step.Proceed}, using the result of comparing a sample of keys. */
     public static Step check(SiteState here, SiteState source, boolean serves, Content content) {
         if (content == Content.DIFFERENT) {
             return new Step.Refuse(
                     "the source has other keys at revision " + here.revision() + " than this site",
                     distrust(here.record()));
         }
-        // The source's timelines become this site's only with evidence that its revisions came from them.
+        // This site adopts the source's timelines only with evidence that its own revisions came from them.
         boolean isUnproven =
                 content == Content.NOT_COMPARED && here.relationTo(source).kind() == Relation.Kind.UNKNOWN;
         return check(here, isUnproven ? source.withoutTimelines() : source, serves);
@@ -96,7 +97,9 @@ public final class SourceRules {
         return new Step.Refuse(why, SiteState.NO_CHANGE);
     }
 
-    /** Whether the timelines would not tell the two apart, once the source has written more. */
+    /**
+     * Whether the source's timelines would look like this site's history once the source has written more revisions.
+     */
     private static boolean isSameStore(History needed, SiteState source, Relation relation) {
         return relation.kind() == Relation.Kind.UNKNOWN
                 || (relation.kind() == Relation.Kind.AHEAD
@@ -118,14 +121,17 @@ public final class SourceRules {
                 : "the source lacks this site's changes after revision " + relation.sharedRevision();
     }
 
-    /** Returns the change that keeps the source refused. It would cancel a promotion, so none is made during one. */
+    /**
+     * Returns the change that marks the source as distrusted. During a promotion there is no change, since it would
+     * cancel the promotion.
+     */
     public static SetSite distrust(SiteRecord here) {
         return here.getPromoting()
                 ? SiteState.NO_CHANGE
                 : withSource(here, here.getSource().toBuilder().setClusterId(Relation.DISTRUSTED), here.getEpoch());
     }
 
-    /** Returns the change that notes the source's timelines, epoch and related sites, unless the record has them. */
+    /** Returns the change that records the source's timelines, epoch and related sites, unless the record has them. */
     private static SetSite learned(SiteState here, SiteState source) {
         SiteRecord record = here.record();
         // A source that has yielded is one epoch ahead, which is how this site knows that it may take over.

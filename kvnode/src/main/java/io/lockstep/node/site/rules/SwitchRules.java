@@ -23,16 +23,17 @@ import java.util.Optional;
  * epoch. Each step names the epoch that it expects, so a successor can't both decline and lead.
  */
 public final class SwitchRules {
-    /** The successor may lag by this many revisions, which it can apply in about a second. */
+    /** The successor may lag by at most this many revisions, which it can apply in about a second. */
     private static final long MAX_BEHIND = 10_000;
 
     private SwitchRules() {}
 
     /**
-     * The first half. No site accepts writes until the second one, so it checks that the successor can take over.
+     * Returns the change by which the leading site yields. No site accepts writes until the switch is complete, so this
+     * first checks that the successor can take over.
      *
      * @param problem why the successor receives no changes; empty if it does
-     * @throws KvException SITE_REFUSED, or SITE_NOT_READY if the reason may pass
+     * @throws KvException SITE_REFUSED, or SITE_NOT_READY if the obstacle is temporary
      */
     public static SetSite yieldTo(SiteState here, SiteState successor, String problem) {
         requireStandby(here, successor);
@@ -108,7 +109,7 @@ public final class SwitchRules {
     }
 
     /**
-     * The second half. Returns nothing as long as changes of the source are missing here.
+     * Returns the change by which the successor takes over, or empty while it still lacks changes of the source.
      *
      * @param source the site that has yielded, or an etcd whose writers have stopped
      * @param leases the source's leases without keys
@@ -138,7 +139,7 @@ public final class SwitchRules {
     }
 
     /**
-     * Takes back an unfinished switch at the successor.
+     * Returns the change by which the successor aborts an unfinished switch.
      *
      * @param yieldedEpoch the epoch in which the source has yielded
      * @throws KvException.Rejected SITE_REFUSED

@@ -35,7 +35,7 @@ public final class FollowedSite implements AutoCloseable {
     /** Written by the apply thread, read by any other. */
     private volatile @Nullable SourceClient client;
 
-    /** When this member first saw that a promotion waits. Written by the apply thread, read by any other. */
+    /** When this member first saw a pending promotion. Written by the apply thread, read by any other. */
     private volatile long promotingNanos;
 
     public FollowedSite(SiteAccess access, EventLoops loops) {
@@ -93,13 +93,13 @@ public final class FollowedSite implements AutoCloseable {
         return new SourceClient(endpoints, access, loops, receivedBytes);
     }
 
-    /** Asks the source how it stands. */
+    /** Asks the source for its state. */
     public CompletableFuture<SiteAnswer> lookAtSource(SiteRecord known, Duration timeout) {
         return client().map(source -> SiteQuery.look(source, known.getSource().getEndpointsList(), timeout))
                 .orElseGet(() -> CompletableFuture.completedFuture(SiteAnswer.NOBODY));
     }
 
-    /** Asks any other site how it stands. Fails as {@link #visit} does. */
+    /** Asks any other site for its state. Fails as {@link #visit} does. */
     public CompletableFuture<SiteAnswer> lookAt(List<String> endpoints, Duration timeout) {
         return visit(endpoints, other -> SiteQuery.look(other, endpoints, timeout));
     }
@@ -128,7 +128,7 @@ public final class FollowedSite implements AutoCloseable {
         return calls.apply(other).whenComplete((answer, failure) -> other.close());
     }
 
-    /** Whether a promotion of this site has waited until no confirmation of its source counts any more. */
+    /** Whether a pending promotion has waited until this site's last confirmation of its source has expired. */
     public boolean hasWaitedForLease() {
         SiteRecord now = record;
         return now.getPromoting() && System.nanoTime() - promotingNanos >= Fence.waitNanos(now);

@@ -12,7 +12,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Registers this site and its addresses at its source. When the source returns after a failure, it checks here
+ * Registers this site and its addresses at its source. When the source returns after a failure, it uses them to ask
  * whether this site has taken over.
  */
 public final class Introduction {

@@ -166,7 +166,10 @@ public final class SourceClient implements AutoCloseable {
         return Status.fromThrowable(KvException.causeOf(failure)).getCode();
     }
 
-    /** Whether another member may answer. A learner refuses with UNAVAILABLE up to etcd 3.5, and with another code since. */
+    /**
+     * Whether the failure concerns only one member, so that another may answer. A learner refuses with UNAVAILABLE up
+     * to etcd 3.5, and with another code in later releases.
+     */
     private static boolean isOfOneMember(Status status) {
         return NO_ANSWER.contains(status.getCode())
                 || KvError.LEARNER_NOT_SUPPORTED.text().equals(status.getDescription());

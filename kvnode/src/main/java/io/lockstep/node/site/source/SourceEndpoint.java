@@ -58,7 +58,7 @@ final class SourceEndpoint {
     synchronized Channel channel() {
         if (closed) {
             throw Status.CANCELLED
-                    .withDescription("the node has left the other site")
+                    .withDescription("this node has closed its connection to the other site")
                     .asRuntimeException();
         }
         ManagedChannel usable = channel;

@@ -249,7 +249,7 @@ class TlsTest {
             assertThat(log.warnings())
                     .singleElement()
                     .satisfies(line -> assertThat(line)
-                            .startsWith("client port: goes on with the certificates that it has: \"" + trusted
+                            .startsWith("client port: keeps its current certificates: \"" + trusted
                                     + "\" holds a damaged certificate: "));
 
             // The key of another certificate would end every handshake.
