@@ -3,15 +3,15 @@ package io.lockstep.client;
 /** How many members must have a write before it is acknowledged. */
 public enum Ack {
     /**
-     * The leader has accepted the write. Fast, but the write may be lost if the leader dies. The answer has no result,
-     * so this can be combined neither with a request for the previous value nor with a transaction.
+     * The leader has accepted the write. This is fast, but the write may be lost if the leader dies. The response has
+     * no result, so this level works neither for transactions nor with a request for the previous value.
      */
     ACCEPTED(io.lockstep.api.Ack.ACK_ACCEPTED),
-    /** Committed, and applied by the member that received the call: never lost. The default. */
+    /** The write is committed, so it is never lost, and the member that received it has applied it. The default. */
     QUORUM(io.lockstep.api.Ack.ACK_QUORUM),
     /**
-     * Applied by every member, so that a stale read of any member sees it. The answer's header names the members that
-     * did not report this by the deadline ({@code ack_missing}). The write is committed even then.
+     * Every member has applied the write, so a stale read sees it at any member. If some members have not confirmed
+     * this by the deadline, {@link Acked#missing} lists them; the write is committed nonetheless.
      */
     ALL(io.lockstep.api.Ack.ACK_ALL);
 

@@ -11,10 +11,10 @@ import java.util.stream.Collectors;
 /**
  * The result of a write.
  *
- * @param revision of the store after the write; empty: it was only accepted ({@link Ack#ACCEPTED}), has no revision yet and
- *     may be lost
- * @param missing with {@link Ack#ALL}, the members that have not reported it, as unsigned numbers; none: a stale read of any
- *     member sees the write. Always empty with another {@link Ack}
+ * @param revision the store's revision after the write; empty with {@link Ack#ACCEPTED}, where the write has no
+ *     revision yet and may be lost
+ * @param missing with {@link Ack#ALL}, the ids (unsigned) of the members that have not confirmed the write. If there
+ *     are none, a stale read sees the write at any member. Always empty with any other {@link Ack}
  */
 public record Acked(OptionalLong revision, List<Long> missing) {
     public Acked {
@@ -43,7 +43,7 @@ public record Acked(OptionalLong revision, List<Long> missing) {
                 accepted ? OptionalLong.empty() : OptionalLong.of(header.getRevision()), header.getAckMissingList());
     }
 
-    /** Returns a text for people: {@code committed as revision 42, not reported by 8e9e05c52164694d}. */
+    /** Returns a readable summary, like {@code committed as revision 42, not reported by 8e9e05c52164694d}. */
     @Override
     public String toString() {
         if (revision.isEmpty()) {

@@ -32,9 +32,10 @@ import java.util.function.Function;
 /**
  * The calls of a {@link Keyspace}, with futures. Nothing blocks. Thread safe.
  *
- * <p>A future fails with a {@link DefiniteFailure} or an {@link UnknownOutcome}, or with what a codec or an action of yours has thrown.
- * Cancelling it cancels the call; a write may still happen. Futures complete on the client's callback executor. A dependent may make
- * blocking calls there, but must not wait for another of these futures, which may need the same threads.
+ * <p>A future fails with a {@link DefiniteFailure}, an {@link UnknownOutcome}, or the exception that your codec or
+ * action has thrown. Cancelling a future cancels its call, but a write may still happen. Futures complete on the
+ * client's callback executor. Your callbacks may make blocking calls there, but must not wait for another of these
+ * futures, which may need the same threads.
  */
 public final class AsyncKeyspace {
     private final Parts parts;
@@ -49,7 +50,7 @@ public final class AsyncKeyspace {
         this.delivery = delivery;
     }
 
-    /** Returns the same keys, with calls that block. */
+    /** Returns the blocking view of the same keys. */
     public Keyspace blocking() {
         return new Keyspace(parts, port);
     }
@@ -199,7 +200,10 @@ public final class AsyncKeyspace {
         return delivery.of(stream(options, listener, ended).startedOrClosed(), Watch::new, WatchStream::close);
     }
 
-    /** See {@link Keyspace#events(WatchOptions)}. Subscribing does not block: {@code onSubscribe} is called when that would return. */
+    /**
+     * See {@link Keyspace#events(WatchOptions)}. Subscribing does not block: {@code onSubscribe} is called once the
+     * watch has started, or the client's timeout has passed.
+     */
     public Flow.Publisher<WatchEvent> events(WatchOptions options) {
         return events(options, false);
     }
@@ -242,7 +246,7 @@ public final class AsyncKeyspace {
         return delivery.of(KeptLease.open(caller, parts.keepAliver(), ttl), Lease::new, KeptLease::revoke);
     }
 
-    /** See {@link Keyspace#mutex(String)}. Its calls block. */
+    /** See {@link Keyspace#mutex(String)}. The methods of the mutex block. */
     public Mutex mutex(String name) {
         return new Mutex(parts, port, name);
     }
@@ -257,12 +261,15 @@ public final class AsyncKeyspace {
         return new LeaderLatch(parts, port, name, value);
     }
 
-    /** See {@link Keyspace#lock(String, Lease, Duration)}. It is not re-entrant here: each call waits for all earlier ones. */
+    /**
+     * See {@link Keyspace#lock(String, Lease, Duration)}. This form is not re-entrant: each call waits until all
+     * earlier callers have released the lock.
+     */
     public CompletableFuture<Lock> lock(String name, Lease lease, Duration timeout) {
         return take(Contest.exclusive(port.prefix().name(name), lease.kept(), ByteString.EMPTY, owner()), timeout);
     }
 
-    /** The lock of a blocking call belongs to its thread. That of a future belongs to the call. */
+    /** Returns the owner of a lock: the thread for a blocking call, and a new object for an asynchronous call. */
     private Object owner() {
         return delivery.equals(caller.callbacks().delivery()) ? new Object() : Thread.currentThread();
     }
@@ -292,7 +299,9 @@ public final class AsyncKeyspace {
                 QueuePlace::leave);
     }
 
-    /** See {@link Keyspace#campaign(String, String, Lease, Duration)}. Each call is a candidate of its own here. */
+    /**
+     * See {@link Keyspace#campaign(String, String, Lease, Duration)}. In this form, each call is a separate candidate.
+     */
     public CompletableFuture<Leadership> campaign(String name, String value, Lease lease, Duration timeout) {
         ByteString stored = port.prefix().name(name);
         return new Elections(caller)

@@ -57,7 +57,7 @@ public final class Auth {
         return change(AuthGrpc.getAuthEnableMethod(), AuthEnableRequest.getDefaultInstance());
     }
 
-    /** Turns auth off and logs everybody out. Users and roles are kept. */
+    /** Turns auth off and invalidates all tokens. Users and roles are kept. */
     public CompletableFuture<AuthDisableResponse> disable() {
         return change(AuthGrpc.getAuthDisableMethod(), AuthDisableRequest.getDefaultInstance());
     }
@@ -114,7 +114,7 @@ public final class Auth {
                         .build());
     }
 
-    /** Takes a role from the user. Fails if the user does not have it. */
+    /** Revokes a role from the user. Fails if the user does not have the role. */
     public CompletableFuture<AuthUserRevokeRoleResponse> userRevokeRole(String user, String role) {
         return change(
                 AuthGrpc.getUserRevokeRoleMethod(),
@@ -143,7 +143,7 @@ public final class Auth {
                 AuthRoleAddRequest.newBuilder().setName(role).build());
     }
 
-    /** Deletes the role, and takes it from all users. */
+    /** Deletes the role, and revokes it from all users. */
     public CompletableFuture<AuthRoleDeleteResponse> roleDelete(String role) {
         return change(
                 AuthGrpc.getRoleDeleteMethod(),
@@ -164,7 +164,7 @@ public final class Auth {
                         .build());
     }
 
-    /** Takes a permission from the role. The range must be exactly the one that was granted. */
+    /** Revokes a permission from the role. The range must be exactly the range that was granted. */
     public CompletableFuture<AuthRoleRevokePermissionResponse> roleRevokePermission(String role, KeyRange keys) {
         return change(
                 AuthGrpc.getRoleRevokePermissionMethod(),

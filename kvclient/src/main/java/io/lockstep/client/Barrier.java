@@ -18,14 +18,15 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets a number of parties begin something together, and end it together. {@link #enter} returns when that many wait;
- * {@link #leave} when all of them have left. Then the barrier may be used again. If more parties come than needed, the
- * later ones form the next group, which enters when the one before has left.
+ * A double barrier, with which a fixed number of parties start and finish a task together. {@link #enter} returns once
+ * that many parties are waiting, and {@link #leave} returns once all of them have left. The barrier can then be used
+ * again. Surplus parties form the next group, which enters after the previous group has left.
  *
- * <p>A party that gives up, or whose lease ends, no longer counts. If that happens just when the barrier opens, the others
- * enter without it.
+ * <p>A party that gives up, or whose lease ends, no longer counts. If that happens just as the barrier opens, the
+ * others enter without it.
  *
- * <p>Each party needs an object of its own, but several may use the same lease. All must name the same number.
+ * <p>Each party needs its own {@code Barrier} object, but parties may share a lease. All must specify the same number
+ * of parties.
  */
 public final class Barrier {
     private final Caller caller;
@@ -33,7 +34,7 @@ public final class Barrier {
     private final Assembly assembly;
     private final LongConsumer saw;
 
-    /** Null: it is outside. Guarded by this. */
+    /** Null while this party is neither waiting nor inside. Guarded by this. */
     private @Nullable Party party;
 
     /** @param entered completes when the party enters */
@@ -54,12 +55,12 @@ public final class Barrier {
     }
 
     /**
-     * Waits until enough parties are there.
+     * Blocks until enough parties have arrived.
      *
-     * @param lease this party no longer counts when it ends
-     * @param timeout how long to wait; after that this party gives up, which takes a few more seconds at most
-     * @throws Busy if too few parties have come in time
-     * @throws IllegalStateException if this party waits or is inside already
+     * @param lease this party no longer counts once the lease ends
+     * @param timeout how long to wait; giving up afterwards takes at most a few more seconds
+     * @throws Busy if too few parties have arrived in time
+     * @throws IllegalStateException if this party is already waiting or inside
      */
     public void enter(Lease lease, Duration timeout) {
         Blocking.refuseEventLoop();
@@ -67,7 +68,7 @@ public final class Barrier {
         try {
             var unused = Blocking.await(arrived::entered);
         } catch (ClientException failure) {
-            // If the caller tries again, the others must not have entered with its former self.
+            // Wait for the withdrawal, so that the others don't count this attempt if the caller retries.
             Blocking.farewell(arrived.place().givenUp());
             throw failure;
         } catch (CancellationException interrupted) {
@@ -77,9 +78,9 @@ public final class Barrier {
     }
 
     /**
-     * Leaves, and waits until the others of the group have left or are gone.
+     * Leaves the barrier, and blocks until the other parties of the group have left or lost their leases.
      *
-     * @param timeout how long to wait; this party has left in any case
+     * @param timeout how long to wait for the others; this party leaves in any case
      * @throws Busy if others are still inside after the timeout
      * @throws IllegalStateException if this party is not inside
      */
@@ -87,12 +88,14 @@ public final class Barrier {
         var unused = Blocking.await(() -> leaveInner(timeout));
     }
 
-    /** Like {@link #enter}, with a future of this barrier. If the future is cancelled, the party gives up. */
+    /**
+     * Like {@link #enter}, but returns a future that completes with this barrier. Cancelling it withdraws the party.
+     */
     public CompletableFuture<Barrier> enterAsync(Lease lease, Duration timeout) {
         return caller.callbacks().delivery().of(arrive(lease, timeout).entered(), entered -> entered, Barrier::abandon);
     }
 
-    /** Like {@link #leave}, with a future of this barrier. */
+    /** Like {@link #leave}, but returns a future that completes with this barrier. */
     public CompletableFuture<Barrier> leaveAsync(Duration timeout) {
         return caller.outer(leaveInner(timeout));
     }

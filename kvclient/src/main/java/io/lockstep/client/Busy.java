@@ -3,13 +3,14 @@ package io.lockstep.client;
 import io.lockstep.client.internal.call.Failure;
 
 /**
- * A wait for a lock, a permit, an election or a barrier has timed out because of other callers. The cluster has confirmed that at the
- * end of the wait: if it does not answer, the failure is another {@link DefiniteFailure}. The code is {@code DEADLINE_EXCEEDED}.
+ * A wait for a lock, a permit, an election or a barrier has timed out because of other callers. The client throws this
+ * only if the cluster has confirmed the reason at the end of the wait; if the cluster does not answer, it throws a
+ * plain {@link DefiniteFailure}. The code is {@code DEADLINE_EXCEEDED}.
  */
 public final class Busy extends DefiniteFailure {
     private static final long serialVersionUID = 1L;
 
-    /** For the client itself. A signature with an internal type is not part of the API. */
+    /** Internal: only the client creates this exception. */
     public Busy(Failure failure, Attempts made) {
         super(failure, made, null);
     }

@@ -1,20 +1,22 @@
 package io.lockstep.client;
 
 /**
- * How much one client may have in flight at once, so that a caller that is faster than the cluster waits instead of
- * filling memory. Beyond that, a call waits for its turn, in order and until its deadline. When too many wait already,
- * it is refused at once with a {@link DefiniteFailure} (code RESOURCE_EXHAUSTED). When a server answers "too many
- * requests", the client has fewer calls in flight for a while.
+ * Limits what one client has in flight, so that a caller that outpaces the cluster waits instead of filling memory.
+ * Calls beyond the limits wait in order, until their deadlines. If too many are waiting already, a call fails at once
+ * with a {@link DefiniteFailure} (code {@code RESOURCE_EXHAUSTED}). When a server answers "too many requests", the
+ * client lowers its limit for a while.
  *
- * @param maxCalls calls in flight, including those between two attempts; at least 1
- * @param maxBytes the size of their requests together; a larger request is sent alone. As many bytes may wait
- * @param maxWaiting calls that wait for their turn; 0: a call beyond the limits is refused at once
+ * @param maxCalls the most calls in flight, including calls between two attempts; at least 1
+ * @param maxBytes the most bytes of requests in flight, and also of waiting requests. A larger request is sent alone
+ * @param maxWaiting the most calls that may wait; with 0, a call beyond the limits fails at once
  */
 public record CallLimits(int maxCalls, long maxBytes, int maxWaiting) {
     /** 1,000 calls and 64 MiB in flight, 10,000 calls waiting. */
     public static final CallLimits DEFAULT = new CallLimits(1_000, 64L << 20, 10_000);
 
-    /** @throws IllegalArgumentException with one line if a limit is too small */
+    /**
+     * @throws IllegalArgumentException if a limit is too small
+     */
     public CallLimits {
         if (maxCalls < 1 || maxBytes < 1 || maxWaiting < 0) {
             throw new IllegalArgumentException("maxCalls is " + maxCalls + " and maxBytes " + maxBytes

@@ -5,8 +5,8 @@ import io.lockstep.client.internal.call.TwoListeners;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A listener for metrics and traces, see {@link KvClientBuilder#listener}. It runs on the thread that ends
- * the call, mostly the event loop: it must not block. Its exceptions are ignored.
+ * A listener for metrics and traces; see {@link KvClientBuilder#listener}. It runs on the thread that ends the call,
+ * usually the event loop, so it must not block. Its exceptions are ignored.
  */
 @FunctionalInterface
 public interface CallListener {
@@ -16,14 +16,18 @@ public interface CallListener {
     /** A listener for the end of one call. */
     @FunctionalInterface
     interface OfOneCall {
-        /** @param failure as the caller gets it; null: there was an answer, or the caller has cancelled the call */
+        /**
+         * Called once, when the call has ended.
+         *
+         * @param failure the exception that the caller gets; null if the call succeeded or was cancelled
+         */
         void onCallEnded(CallReport report, @Nullable ClientException failure);
     }
 
     /**
-     * Called when a call begins, on the thread that makes it, for traces and for counting calls in flight.
+     * Called on the caller's thread when a call begins. Use it for traces, or to count calls in flight.
      *
-     * @param method as grpc names it: {@code etcdserverpb.KV/Range}
+     * @param method the full gRPC name, like {@code etcdserverpb.KV/Range}
      * @param headers headers that you add here are sent with each attempt
      * @return the listener for the end of this call; by default it calls {@link #onCallEnded}
      */

@@ -6,24 +6,24 @@ import java.util.Optional;
 /**
  * The outcome of a call.
  *
- * @param method as grpc names it: {@code etcdserverpb.KV/Range}
- * @param endpoint of the last attempt, as {@code host:port}
- * @param attempts how often it was tried; 0: it never left the client
- * @param outcome how it ended
- * @param nanos from the call to its end, waiting included
- * @param staleness the upper bound for an answered read, if the member has proven one
+ * @param method the full gRPC name, like {@code etcdserverpb.KV/Range}
+ * @param endpoint the endpoint of the last attempt, as {@code host:port}
+ * @param attempts how often the call was tried; 0 if it never left the client
+ * @param outcome how the call ended
+ * @param nanos the duration of the call, including all waits
+ * @param staleness the most that the result of a read may be stale; empty if the member has proven no bound
  */
 public record CallReport(
         String method, String endpoint, int attempts, Outcome outcome, long nanos, Optional<Duration> staleness) {
     /** How a call ended. */
     public enum Outcome {
-        /** With an answer. */
+        /** The call succeeded. */
         ANSWERED,
-        /** With a {@link DefiniteFailure}. */
+        /** The call failed with a {@link DefiniteFailure}. */
         FAILED,
-        /** With an {@link UnknownOutcome}. */
+        /** The call failed with an {@link UnknownOutcome}. */
         UNKNOWN,
-        /** The caller cancelled it. */
+        /** The caller cancelled the call. */
         CANCELLED
     }
 }

@@ -11,13 +11,13 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A call that failed. After a {@link DefiniteFailure}, nothing has happened and nothing will. After an
+ * A call has failed. After a {@link DefiniteFailure}, nothing has happened and nothing will. After an
  * {@link UnknownOutcome}, the write may have happened or may still happen. A read changes nothing, so its failures are
  * always definite.
  *
- * <p>The message is the server's own text where a server answered (texts are API: {@code "etcdserver: no leader"}). Otherwise
- * it names the endpoints that did not answer. {@link #toString}, and so a stack trace and most logs, also has the call, its
- * endpoint and its deadline.
+ * <p>If a server answered, the message is the server's text, which programs may match ({@code "etcdserver: no
+ * leader"}). Otherwise it names the endpoints that did not answer. {@link #toString}, which stack traces and most logs
+ * show, adds the call, its endpoint and its deadline.
  */
 public abstract sealed class ClientException extends RuntimeException permits DefiniteFailure, UnknownOutcome {
     private static final long serialVersionUID = 1L;
@@ -30,15 +30,18 @@ public abstract sealed class ClientException extends RuntimeException permits De
     /**
      * The attempts of a call.
      *
-     * @param count how many times the call was tried; 0: it never left the client
-     * @param endpoint the one whose failure is shown, as {@code host:port}
-     * @param endpoints how many the client has
-     * @param unreachable those, as {@code host:port}, which the call could not connect to when it last tried
+     * @param count how often the call was tried; 0 if it never left the client
+     * @param endpoint the endpoint whose failure the exception reports, as {@code host:port}
+     * @param endpoints how many endpoints the client has
+     * @param unreachable the endpoints, as {@code host:port}, to which the call's latest attempt there could not
+     *     connect
      */
     public record Attempts(int count, String endpoint, int endpoints, List<String> unreachable)
             implements Serializable {}
 
-    /** @param asked null: the failure is not one call's */
+    /**
+     * @param asked null if the failure does not belong to a single call
+     */
     ClientException(Failure failure, Attempts made, @Nullable Asked asked) {
         super(FailureText.message(failure, made, asked), failure.cause());
         this.code = failure.code();
@@ -47,21 +50,21 @@ public abstract sealed class ClientException extends RuntimeException permits De
         this.asked = asked;
     }
 
-    /** The gRPC code of the attempt that {@link #endpoint} names. */
+    /** Returns the gRPC code of the attempt at {@link #endpoint}. */
     public Status.Code code() {
         return code;
     }
 
     /**
-     * The endpoint of the failure that is shown, as {@code host:port}. If the outcome is unknown, that is the last one.
-     * Of several definite failures, the answer of a server is shown rather than a lost connection, and that rather than
-     * a refused one; of equal ones the newest.
+     * Returns the endpoint whose failure this exception reports, as {@code host:port}. For an unknown outcome, that is
+     * the last endpoint tried. Among definite failures, a server's answer is preferred to a lost connection, and a lost
+     * connection to a refused connection. Among equals, the newest is reported.
      */
     public String endpoint() {
         return made.endpoint();
     }
 
-    /** How many times the call was tried; 0: it never left the client. */
+    /** Returns how often the call was tried, or 0 if it never left the client. */
     public int attempts() {
         return made.count();
     }
@@ -71,27 +74,27 @@ public abstract sealed class ClientException extends RuntimeException permits De
         return made;
     }
 
-    /** The message without endpoints and times, such as {@code "Connection refused"}, for texts that name them already. */
+    /** Returns the message without endpoints and times, such as {@code "Connection refused"}. */
     public String reason() {
         return reason;
     }
 
     /**
-     * The call as grpc names it, such as {@code etcdserverpb.KV/Put}. Empty if the failure is not one call's: the end of a watch,
-     * or of the wait for a lock.
+     * Returns the full gRPC name of the call, such as {@code etcdserverpb.KV/Put}. It is empty if the failure does not
+     * belong to a single call, as when a watch ends or the wait for a lock times out.
      */
     public Optional<String> method() {
         return Optional.ofNullable(asked).map(Asked::method);
     }
 
-    /** How long the call was allowed to take, all its attempts together. Empty like {@link #method}. */
+    /** Returns the time limit for all attempts of the call together. It is empty whenever {@link #method} is. */
     public Optional<Duration> deadline() {
         return Optional.ofNullable(asked).map(Asked::deadline);
     }
 
-    /** The class and the message, then the call, its endpoint, attempts and deadline. */
+    /** Returns the class and the message, followed by the call, its endpoint, attempts and deadline. */
     @Override
-    @SuppressWarnings("OverrideThrowableToString") // The message must stay the server's.
+    @SuppressWarnings("OverrideThrowableToString") // getMessage() must remain the server's text.
     public String toString() {
         return super.toString() + " [" + FailureText.details(made, asked) + "]";
     }

@@ -6,9 +6,9 @@ import java.util.Optional;
 /**
  * The PEM files for TLS connections to the servers.
  *
- * @param ca the authorities that may sign the servers' certificates; empty: the JVM's trust store
+ * @param ca the authorities that may sign the servers' certificates; if empty, the JVM's trust store is used
  * @param certificate the client's own certificate chain; give both this and {@code key}, or neither
- * @param key its key, not encrypted: RSA, EC or Ed25519, as PKCS#8, PKCS#1 or SEC 1
+ * @param key the certificate's private key, not encrypted: RSA, EC or Ed25519, as PKCS#8, PKCS#1 or SEC 1
  */
 public record ClientTls(Optional<Path> ca, Optional<Path> certificate, Optional<Path> key) {
     public ClientTls {

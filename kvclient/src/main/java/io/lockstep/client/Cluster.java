@@ -41,11 +41,11 @@ public final class Cluster {
     }
 
     /**
-     * Adds a member. Start its node afterwards; it gets the data from the others. The call is not repeated once it may have
-     * happened.
+     * Adds a member. Start its node afterwards; it gets the data from the other members. The client does not retry the
+     * call if it may have taken effect.
      *
-     * @param peerUrls the one URL at which the others will reach it
-     * @param learner whether it holds the data without a vote; otherwise it votes once it has caught up
+     * @param peerUrls exactly one URL, at which the other members will reach the new member
+     * @param learner whether the member replicates the data without voting; otherwise it votes once it has caught up
      */
     public CompletableFuture<MemberAddResponse> add(List<String> peerUrls, boolean learner) {
         MemberAddRequest request = MemberAddRequest.newBuilder()

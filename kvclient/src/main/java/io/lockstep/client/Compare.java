@@ -12,7 +12,7 @@ import io.lockstep.client.internal.keys.Prefix;
 public final class Compare {
     private final io.lockstep.api.Compare message;
 
-    /** Whether the key is the stored one, so that no keyspace adds its prefix. */
+    /** Whether the key already includes its prefix, so that no keyspace may add one. */
     private final boolean whole;
 
     private Compare(io.lockstep.api.Compare message) {
@@ -111,12 +111,12 @@ public final class Compare {
         return forRange(ByteString.copyFromUtf8(end));
     }
 
-    /** Returns the same condition for a stored key: it means the same in every keyspace. */
+    /** Returns the same condition, marked so that no keyspace adds its prefix to the key. */
     Compare whole() {
         return new Compare(message, true);
     }
 
-    /** Returns the condition as a keyspace with this prefix means it. */
+    /** Returns the condition with this prefix added to its key. No keyspace adds a further prefix. */
     Compare in(Prefix prefix) {
         return new Compare(toMessage(prefix), true);
     }

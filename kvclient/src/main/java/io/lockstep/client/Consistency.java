@@ -5,7 +5,7 @@ import io.lockstep.client.internal.call.Durations;
 import java.time.Duration;
 
 /**
- * How fresh a read must be. A fresher read needs more members, and a staler one is more available. The result's
+ * How fresh a read must be. A fresher read depends on more members, and a staler read is more available. The result's
  * {@link Served} says how the read was served, and how stale it may be.
  */
 public sealed interface Consistency {
@@ -14,24 +14,24 @@ public sealed interface Consistency {
         return Linearizable.INSTANCE;
     }
 
-    /** Sees whatever the answering member has. It is always answered, also by a partitioned member. */
+    /** Reads the answering member's own state, however old it is. Even a partitioned member answers. */
     static Consistency stale() {
         return Stale.INSTANCE;
     }
 
     /**
-     * Sees at least every write that was acknowledged this long before the read began: the member answers by itself if it can
-     * prove that, else linearizably.
+     * Sees every write that was acknowledged at least {@code staleness} before the read began. The member answers from
+     * its own state if it can prove this bound, and otherwise reads linearizably.
      *
-     * @param staleness in whole milliseconds, not negative
+     * @param staleness rounded down to whole milliseconds; not negative
      */
     static Consistency atMost(Duration staleness) {
         return new AtMost(staleness);
     }
 
     /**
-     * Sees at least the state of this revision: the member answers as soon as it has that revision. One that the cluster has
-     * not reached is refused.
+     * Sees the state at this revision or a later one. The member answers as soon as it has applied the revision. The
+     * read fails if the cluster has not reached the revision.
      */
     static Consistency atLeast(long revision) {
         return new AtLeast(revision);

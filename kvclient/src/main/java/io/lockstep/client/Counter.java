@@ -26,12 +26,12 @@ public final class Counter {
     }
 
     /**
-     * Adds to the number, which starts at 0, and returns the sum. The addition happens exactly once, also if a member dies
-     * meanwhile.
+     * Adds to the number, which starts at 0, and returns the sum. Blocks. The addition happens exactly once, even if a
+     * member dies meanwhile.
      *
      * @param delta negative to subtract
      * @throws DefiniteFailure if nothing was added
-     * @throws UnknownOutcome if the cluster could not be reached for minutes, and may have received the addition before that
+     * @throws UnknownOutcome if the cluster may have received the addition, and was then unreachable for minutes
      */
     public long add(long delta) {
         Additions.Sum sum = Blocking.await(() -> parts.additions().add(parts.once(), place, delta));

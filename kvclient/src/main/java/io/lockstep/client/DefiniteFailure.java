@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 public sealed class DefiniteFailure extends ClientException permits Busy {
     private static final long serialVersionUID = 1L;
 
-    /** For the client itself. A signature with an internal type is not part of the API. */
+    /** Internal: only the client creates this exception. */
     public DefiniteFailure(Failure failure, Attempts made, @Nullable Asked asked) {
         super(failure, made, asked);
     }

@@ -34,7 +34,7 @@ public final class Elections {
     }
 
     /**
-     * Waits until this caller leads. Calls that one thread makes with the same lease lead together.
+     * Completes when this caller is the leader. Calls of one thread with the same lease share the leadership.
      *
      * @deprecated use {@link AsyncKeyspace#campaign}
      */
@@ -70,9 +70,9 @@ public final class Elections {
     }
 
     /**
-     * Notifies the listener of every leader, the present one first, and of each value that it proclaims, until the
-     * observer is closed. Continues at another member when one is lost; of what happened meanwhile, only the last state
-     * may be seen.
+     * Notifies the listener of the current leader, of each later leader and of each value that a leader proclaims,
+     * until the observer is closed. If a member is lost, the observer continues at another member, and may then see
+     * only the latest state.
      *
      * @param listener runs on a thread that it may block
      */
@@ -81,9 +81,9 @@ public final class Elections {
     }
 
     /**
-     * The same, but it ends if the server refuses it: a wrong password, or no permission.
+     * Like {@link #observe(ByteString, Consumer)}, but ends if the server rejects the password or denies permission.
      *
-     * @param refused gets the reason, after the listener's last call; null: the client keeps trying
+     * @param refused gets the reason, after the listener's last call; if null, the client keeps trying
      */
     public Observer observe(ByteString name, Consumer<LeaderResponse> listener, @Nullable Consumer<String> refused) {
         LeaderRequest request = LeaderRequest.newBuilder().setName(name).build();

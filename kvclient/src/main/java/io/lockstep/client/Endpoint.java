@@ -8,11 +8,11 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client port of one member. Written as {@code host:port}, {@code http://host:port} or {@code https://host:port}; a unix socket
- * as {@code unix:///path}, or with TLS as {@code unixs:///path}.
+ * The client address of one member. It is written as {@code host:port}, {@code http://host:port} or
+ * {@code https://host:port}. A unix socket is written as {@code unix:///path}, or with TLS as {@code unixs:///path}.
  *
- * @param host of a unix socket: its path
- * @param port of a unix socket: -1
+ * @param host the host name or address, or the path of a unix socket
+ * @param port the TCP port, or -1 for a unix socket
  */
 public record Endpoint(String host, int port, boolean tls) {
     private static final int DEFAULT_PORT = 2379;
@@ -40,7 +40,7 @@ public record Endpoint(String host, int port, boolean tls) {
         return port == UNIX_SOCKET;
     }
 
-    /** As grpc sees it, which would fail only when it is to connect. */
+    /** Checks the host by gRPC's rules now, because gRPC itself would fail only when it connects. */
     private static boolean isHost(String host) {
         try {
             return new URI(null, null, host.replace('_', 'x'), 1, null, null, null).getHost() != null;
@@ -52,7 +52,7 @@ public record Endpoint(String host, int port, boolean tls) {
     /**
      * Parses one endpoint. The default port is 2379.
      *
-     * @throws IllegalArgumentException with one line that names the text and what is allowed
+     * @throws IllegalArgumentException if the text is not a valid endpoint
      */
     public static Endpoint parse(String text) {
         String rest = text.strip();
@@ -100,7 +100,7 @@ public record Endpoint(String host, int port, boolean tls) {
         return new Endpoint(host, number, tls);
     }
 
-    /** Parses endpoints that commas separate. Spaces around them and empty entries are ignored. */
+    /** Parses a comma-separated list of endpoints. Surrounding spaces and empty entries are ignored. */
     static List<Endpoint> parseAll(String text) {
         if (text.contains("@") && !text.strip().startsWith("unix")) {
             return List.of(parse(text)); // fails without showing the password, which may contain a comma
@@ -124,7 +124,10 @@ public record Endpoint(String host, int port, boolean tls) {
                 + " (use host:port, http://host:port, https://host:port or unix:///path)");
     }
 
-    /** Written out, since a record's own is made of method handles at its first use: 25 ms of a command's start. */
+    /**
+     * Written by hand: a record's generated {@code equals} links method handles on first use, which adds 25 ms to the
+     * start of a command.
+     */
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof Endpoint that && port == that.port && tls == that.tls && host.equals(that.host);
@@ -135,12 +138,12 @@ public record Endpoint(String host, int port, boolean tls) {
         return 31 * (31 * host.hashCode() + port) + Boolean.hashCode(tls);
     }
 
-    /** With the scheme, as members name each other: {@code https://host:port}. */
+    /** Returns the URL with its scheme, like {@code https://host:port}. */
     String url() {
         return isUnixSocket() ? toString() : (tls ? "https://" : "http://") + this;
     }
 
-    /** {@code host:port}, with brackets around an IPv6 address; the URL of a unix socket. */
+    /** Returns {@code host:port}, with brackets around an IPv6 address, or the URL of a unix socket. */
     @Override
     public String toString() {
         if (isUnixSocket()) {

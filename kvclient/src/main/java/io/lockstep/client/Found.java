@@ -8,11 +8,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a read found, and how stale that may be.
+ * The result of a read.
  *
- * @param keyValues in the order that was asked for, by key unless set
- * @param count how many keys there are, also if a limit left some out
- * @param served how the read was served; a watch that misses nothing starts at the revision after this one's
+ * @param keyValues the keys in the requested order, by default ascending
+ * @param count how many keys matched, including keys that a limit left out
+ * @param served how the read was served and how stale it may be. To miss no change, start a watch at the revision after
+ *     {@link Served#revision}
  */
 public record Found(List<KeyValue> keyValues, long count, Served served) implements Iterable<KeyValue> {
     public Found {

@@ -4,9 +4,9 @@ import com.google.protobuf.ByteString;
 import io.lockstep.api.DeleteRangeRequest;
 
 /**
- * Keys in [key, end), in unsigned byte order.
+ * The keys in [key, end), in unsigned byte order.
  *
- * @param end empty: the one key; one zero byte: all keys from {@code key} on
+ * @param end if empty, the range is only {@code key}; if a single zero byte, the range has no upper bound
  */
 public record KeyRange(ByteString key, ByteString end) {
     private static final ByteString ZERO = ByteString.copyFrom(new byte[] {0});
@@ -55,7 +55,9 @@ public record KeyRange(ByteString key, ByteString end) {
         return DeleteRangeRequest.newBuilder().setKey(key).setRangeEnd(end).build();
     }
 
-    /** Returns the first key after all keys with this prefix: it ends with the prefix's last byte below 0xff, raised by one. */
+    /**
+     * Returns the first key after all keys with this prefix: drops trailing 0xff bytes and increments the last byte.
+     */
     private static ByteString prefixEnd(ByteString prefix) {
         for (int i = prefix.size() - 1; i >= 0; i--) {
             if (prefix.byteAt(i) != (byte) 0xff) {

@@ -3,14 +3,14 @@ package io.lockstep.client;
 import com.google.protobuf.ByteString;
 
 /**
- * A key with its value, as of one revision. {@link #key} and {@link #value} read both as UTF-8.
+ * A key with its value, as of one revision. {@link #key} and {@link #value} decode them as UTF-8.
  *
- * @param keyBytes without the prefix of the {@link Keyspace} that was asked
- * @param valueBytes empty for a deleted key
+ * @param keyBytes the key, without the prefix of the {@link Keyspace} that returned it
+ * @param valueBytes the value; empty for a deleted key
  * @param createRevision the revision that created the key
- * @param modRevision the revision that last changed it
- * @param version how often it was written since it was created; 0: it is deleted
- * @param lease the id of the lease that the key is attached to; 0: none
+ * @param modRevision the revision that last changed the key
+ * @param version how often the key was written since it was created; 0 for a deleted key
+ * @param lease the id of the lease that the key is attached to, or 0 if there is none
  */
 public record KeyValue(
         ByteString keyBytes, ByteString valueBytes, long createRevision, long modRevision, long version, long lease) {
@@ -42,7 +42,7 @@ public record KeyValue(
         return codec.decode(valueBytes.toByteArray());
     }
 
-    /** Returns a text for people, with at most 50 bytes of the value: {@code jobs/1 = sweep (revision 42)}. */
+    /** Returns a readable summary with at most 50 bytes of the value, like {@code jobs/1 = sweep (revision 42)}. */
     @Override
     public String toString() {
         String shown = valueBytes.size() <= SHOWN_BYTES

@@ -33,7 +33,7 @@ public final class Keyspace {
         this.port = port;
     }
 
-    /** Returns the same keys, with calls that return futures. */
+    /** Returns the asynchronous view of the same keys, whose calls return futures. */
     public AsyncKeyspace async() {
         return new AsyncKeyspace(parts, port, parts.caller().callbacks().delivery());
     }
@@ -50,7 +50,7 @@ public final class Keyspace {
         return async().withPrefix(prefix).blocking();
     }
 
-    /** Returns the same keys, with another limit for the time that a call may take. */
+    /** Returns a view of the same keys with another timeout for each call. */
     public Keyspace withTimeout(Duration timeout) {
         return async().withTimeout(timeout).blocking();
     }
@@ -96,14 +96,15 @@ public final class Keyspace {
     }
 
     /**
-     * Passes the keys that the options select to the action, in their order and all as of one revision. Neither this process nor the server
-     * holds the whole list in memory, unless the options sort it otherwise or filter it by revisions. The action may take its time; what it
-     * throws ends the scan.
+     * Passes the keys that the options select to the action, in order and all as of one revision. Neither this process
+     * nor the server holds the whole list in memory, unless the options change the sort order or filter by revisions.
+     * The action may be slow; if it throws, the scan ends.
      *
-     * <p>The client's timeout applies to each chunk. If a member is lost, the scan continues at another one. If it fails, the action has
-     * seen only the first keys. It fails with {@code OUT_OF_RANGE} if its revision is compacted before the server has sent the rest.
+     * <p>The client's timeout applies to each chunk. If a member is lost, the scan continues at another member. If the
+     * scan fails, the action has seen only the first keys. It fails with {@code OUT_OF_RANGE} if its revision is
+     * compacted before the server has sent the rest.
      *
-     * @return how the read was served; a watch that misses nothing starts at the revision after this one's
+     * @return how the read was served. To miss no change, start a watch at the revision after {@link Served#revision}
      */
     public Served scan(String key, GetOptions options, Consumer<KeyValue> action) {
         return await(keys -> keys.scan(key, options, action));
@@ -114,7 +115,7 @@ public final class Keyspace {
         return await(keys -> keys.put(key, value));
     }
 
-    /** Writes the key, with a lease or another acknowledgement. */
+    /** Writes the key with these options, such as a lease or an acknowledgement level. */
     public Acked put(String key, String value, PutOptions options) {
         return await(keys -> keys.put(key, value, options));
     }
@@ -150,24 +151,26 @@ public final class Keyspace {
     }
 
     /**
-     * Runs the transaction exactly once, even if a member dies or an answer is lost. The result, with its reads, is that of this one run.
+     * Runs the transaction exactly once, even if a member dies or an answer is lost. The result, including its reads,
+     * comes from that one run.
      *
-     * @throws IllegalArgumentException if a read stands between two writes, or in a nested transaction. It could not be repeated after
-     *     a lost answer
-     * @throws UnknownOutcome if the cluster could not be reached for minutes, or the reads could not be repeated
+     * @throws IllegalArgumentException if a read stands between two writes, or in a nested transaction. The client
+     *     could not reproduce such a read after a lost answer
+     * @throws UnknownOutcome if the cluster was unreachable for minutes, or the reads could not be reproduced
      */
     public TxnResult commitOnce(Txn txn) {
         return await(keys -> keys.commitOnce(txn));
     }
 
     /**
-     * Replaces the value of a key by what the function makes of it, exactly once, and returns the new value. An empty value stands for a
-     * missing key, so returning it deletes the key. An unchanged value is not written. The key keeps its lease.
+     * Applies the function to the value of a key, stores the result exactly once, and returns it. An empty
+     * {@link Optional} stands for a missing key, so returning it deletes the key. An unchanged value is not written.
+     * The key keeps its lease.
      *
-     * <p>If somebody else changes the key meanwhile, the function is called again with the newer value, so it should have no side effects.
-     * What it throws ends the call, and nothing is written.
+     * <p>If another client changes the key meanwhile, the function is called again with the newer value, so it should
+     * have no side effects. If it throws, the call ends and nothing is written.
      *
-     * @throws UnknownOutcome if the cluster could not be reached for minutes, and may have received the write before that
+     * @throws UnknownOutcome if the cluster may have received the write, and was then unreachable for minutes
      */
     public Optional<String> update(String key, Function<Optional<String>, Optional<String>> function) {
         return await(keys -> keys.update(key, function));
@@ -195,8 +198,9 @@ public final class Keyspace {
     /**
      * Watches the keys and revisions that the options select.
      *
-     * @param ended is called once if the watch ends other than by {@link Watch#close}: changes that it missed are compacted
-     *     ({@code OUT_OF_RANGE}), or the server refuses it. Lost members and connections do not end it
+     * @param ended is called once if the watch ends other than by {@link Watch#close}: either changes that it still
+     *     needs were compacted ({@code OUT_OF_RANGE}), or the server refused it. Losing a member or a connection does
+     *     not end a watch
      */
     public Watch watch(WatchOptions options, Consumer<WatchEvent> listener, Consumer<ClientException> ended) {
         return new Watch(async().stream(options, listener, ended).awaitStart());
@@ -241,12 +245,12 @@ public final class Keyspace {
         return await(keys -> keys.openLease(ttl));
     }
 
-    /** Returns a re-entrant lock whose lease the client manages. This makes no call. */
+    /** Returns a re-entrant lock whose lease the client manages. This sends no request. */
     public Mutex mutex(String name) {
         return async().mutex(name);
     }
 
-    /** Returns a candidate of an election that campaigns again after each loss, once it is started. This makes no call. */
+    /** Returns an election candidate that, once started, campaigns again after each loss. This sends no request. */
     public LeaderLatch latch(String name) {
         return async().latch(name);
     }
@@ -257,26 +261,29 @@ public final class Keyspace {
     }
 
     /**
-     * Waits for a lock under a lease of your own; see {@link #mutex} for one without. Callers get it in the order of their calls. etcd's
-     * client libraries use the same keys, so they can share it. A thread that holds it with this lease gets it again at once, and must
-     * close both. Other threads wait, even if they use the same lease.
+     * Waits for a lock under your own lease; {@link #mutex} manages the lease for you. Callers get the lock in the
+     * order of their calls. etcd's client libraries use the same keys, so they can share the lock. A thread that
+     * already holds it with this lease acquires it again at once, and must close both {@code Lock} objects. Other
+     * threads wait, even if they use the same lease.
      *
      * @param lease the lock ends with this lease at the latest
-     * @param timeout how long to wait for the others; zero acquires a lock that is free
-     * @throws Busy if others still hold it after the timeout
+     * @param timeout how long to wait for other holders; with zero, the lock is acquired only if it is free
+     * @throws Busy if others still hold the lock after the timeout
      */
     public Lock lock(String name, Lease lease, Duration timeout) {
         return await(keys -> keys.lock(name, lease, timeout));
     }
 
     /**
-     * Waits for a read lock. Many may hold one at a time, but not while somebody has the write lock. Whoever asked for the write lock
-     * before goes first, so readers can't keep a writer waiting forever.
+     * Waits for a read lock. Many callers may hold one at a time, but not while the write lock is held. A caller that
+     * asked for the write lock earlier goes first, so readers can't starve a writer.
      *
-     * <p>Each call counts on its own, also under the same lease. So a caller that has a read lock and asks for the write lock waits for itself.
+     * <p>Each call counts separately, even under the same lease. So a caller that has a read lock and asks for the
+     * write lock waits for itself.
      *
      * @param lease the lock ends with this lease at the latest
-     * @param timeout how long to wait for the others
+     * @param timeout how long to wait for writers
+     * @throws Busy if the lock is still unavailable after the timeout
      */
     public Lock readLock(String name, Lease lease, Duration timeout) {
         return await(keys -> keys.readLock(name, lease, timeout));
@@ -288,13 +295,14 @@ public final class Keyspace {
     }
 
     /**
-     * Waits for one of a number of permits. Callers get them in the order of their calls. Each call counts on its own, so one lease may have
-     * several.
+     * Waits for a permit of a semaphore. Callers get permits in the order of their calls. Each call counts separately,
+     * so one lease may hold several permits.
      *
-     * @param permits how many there are. If callers name different numbers, each waits until fewer than its own number of callers are before
-     *     it, whether they have a permit or wait for one
+     * @param permits the total number of permits. If callers disagree, each waits until fewer than its own number of
+     *     holders and waiters are ahead of it
      * @param lease the permit ends with this lease at the latest
-     * @param timeout how long to wait for the others
+     * @param timeout how long to wait for other holders
+     * @throws Busy if no permit is free after the timeout
      */
     public Lock permit(String name, int permits, Lease lease, Duration timeout) {
         return await(keys -> keys.permit(name, permits, lease, timeout));
@@ -318,9 +326,10 @@ public final class Keyspace {
     }
 
     /**
-     * Notifies the listener of the {@link #leader}: first of the present one, then of each change, also if nobody leads any more. It runs on
-     * a thread that it may block. Of several quick changes it may see only the last. This neither blocks nor fails while the cluster is
-     * down. If the cluster refuses it, the failure goes to that thread's uncaught exception handler.
+     * Notifies the listener of the current {@link #leader}, and then of each change, including the loss of the leader.
+     * The listener runs on a thread that it may block, and may see only the last of several quick changes. This method
+     * neither blocks nor fails while the cluster is down. If the cluster refuses the observation, the failure goes to
+     * that thread's uncaught exception handler.
      */
     public Observer observeLeader(String name, Consumer<Optional<KeyValue>> listener) {
         return async().observeLeader(name, listener);
@@ -331,17 +340,17 @@ public final class Keyspace {
         return async().observeLeader(name, listener, ended);
     }
 
-    /** Returns one party's view of a barrier. This makes no call. */
+    /** Returns one party's handle to a barrier. This sends no request. */
     public Barrier barrier(String name, int parties) {
         return async().barrier(name, parties);
     }
 
-    /** Returns a number that many clients may add to. This makes no call. */
+    /** Returns a number that many clients may add to. This sends no request. */
     public Counter counter(String name) {
         return async().counter(name);
     }
 
-    /** Returns a queue whose items are each finished by one worker. This makes no call. */
+    /** Returns a work queue, in which each item is finished by exactly one consumer. This sends no request. */
     public WorkQueue queue(String name) {
         return async().queue(name);
     }

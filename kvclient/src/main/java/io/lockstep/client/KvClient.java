@@ -53,7 +53,7 @@ public final class KvClient implements AutoCloseable {
         this.endpoints = endpoints;
     }
 
-    /** Starts the settings of a new client. */
+    /** Returns a builder for a new client. */
     public static KvClientBuilder builder() {
         return new KvClientBuilder();
     }
@@ -68,7 +68,10 @@ public final class KvClient implements AutoCloseable {
         return new Session(parts);
     }
 
-    /** Continues a session, also one of another process. Its reads see what that one had seen. */
+    /**
+     * Continues the session that the token came from, which may be in another process. Reads see at least what that
+     * session had seen.
+     */
     public Session session(Session.Token token) {
         Session session = session();
         session.follow(token);
@@ -119,10 +122,12 @@ public final class KvClient implements AutoCloseable {
     }
 
     /**
-     * Adds a listener for the state of the connection. It gets the present state as soon as that is known, and then each change, on a thread
-     * that it may block. An outage is reported after 3 to 7 s, so an election or the loss of one member is not. Closing the client is no change.
+     * Adds a listener for the state of the connection. It gets the current state as soon as that is known, and then
+     * each change, on a thread that it may block. An outage is reported only after 3 to 7 s, so an election or the loss
+     * of one member goes unreported. So does closing the client.
      *
-     * <p>While there are listeners, the client sends one small read a second, so it also notices an outage while you make no calls.
+     * <p>While there are listeners, the client sends one small read a second, so it also notices an outage while you
+     * make no calls.
      */
     public Registration onConnectionChange(Consumer<ConnectionState> listener) {
         return connection.add(listener);
@@ -136,14 +141,15 @@ public final class KvClient implements AutoCloseable {
         return Blocking.await(connection::state);
     }
 
-    /** Returns the same client with another limit for the time that a call may take. Closing one closes both. */
+    /** Returns a view of this client with another timeout for each call. Closing either closes both. */
     public KvClient withTimeout(Duration timeout) {
         return new KvClient(parts.withTimeout(KvClientBuilder.checkTimeout(timeout)), endpoints, connection);
     }
 
     /**
-     * Revokes the leases that this client keeps alive, which releases their locks, and ends the connections and the client's threads. Calls
-     * in flight fail. Blocks for at most some seconds. If the cluster is down, the leases end after their TTL.
+     * Revokes the leases that this client keeps alive, which releases their locks, and closes the connections and the
+     * client's threads. Calls in flight fail. Blocks for a few seconds at most, and may be called from a listener. If
+     * the cluster is down, the leases end after their TTL.
      */
     @Override
     public void close() {

@@ -27,7 +27,7 @@ public final class KvClientBuilder {
     private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration DEFAULT_LEASE_TTL = Duration.ofSeconds(10);
     private static final Duration DEFAULT_KEEP_ALIVE = Duration.ofSeconds(10);
-    /** etcd's servers drop a connection that pings faster. */
+    /** etcd's servers drop a connection that pings more often than this. */
     private static final Duration MIN_KEEP_ALIVE = Duration.ofSeconds(5);
 
     private List<Endpoint> endpoints = List.of();
@@ -48,17 +48,17 @@ public final class KvClientBuilder {
     KvClientBuilder() {}
 
     /**
-     * Sets the members' client ports: {@code host:port}, {@code http://...} or {@code https://...}. A text may have several, separated by
-     * commas. An endpoint that is named twice counts once.
+     * Sets the members' client addresses: {@code host:port}, {@code http://...} or {@code https://...}. One string may
+     * hold several, separated by commas. Duplicates are ignored.
      *
-     * <p>Writes and linearizable reads use the first endpoint until it fails, then the next. Reads that a member may answer by itself
-     * (stale, bounded, of a revision or of a session) go to the nearest one.
+     * <p>Writes and linearizable reads use the first endpoint until it fails, then the next. Reads that a member may
+     * answer by itself (stale, bounded, at least a revision, or in a session) go to the nearest endpoint.
      */
     public KvClientBuilder endpoints(String... endpoints) {
         return endpoints(Arrays.asList(endpoints));
     }
 
-    /** Like {@link #endpoints(String...)}, for a collection of texts, URIs or {@link Endpoint}s. */
+    /** Like {@link #endpoints(String...)}, for a collection of strings, URIs or {@link Endpoint}s. */
     public KvClientBuilder endpoints(Collection<?> endpoints) {
         // With Collection<String>, a call such as endpoints(List.of()) would be ambiguous.
         List<Endpoint> all = endpoints.stream()
@@ -113,8 +113,8 @@ public final class KvClientBuilder {
     }
 
     /**
-     * Sets the TTL of the lease that the client manages for its mutexes, leader latches and queue workers. If this process dies, others
-     * wait that long for what it held. The default is 10 s.
+     * Sets the TTL of the lease that the client manages for its mutexes, leader latches and queue workers. If this
+     * process dies, others wait that long for its locks and items. The default is 10 s.
      *
      * @param leaseTtl in whole seconds, at least 1 s; the cluster raises it to its own minimum
      */
@@ -167,8 +167,8 @@ public final class KvClientBuilder {
     }
 
     /**
-     * Sets the executor that completes futures. The default is four threads of the client's own, which also run what this executor rejects.
-     * {@code Runnable::run} completes futures on the event loop, where nothing may block.
+     * Sets the executor that completes futures. The default is a pool of four client threads, which also runs any task
+     * that your executor rejects. {@code Runnable::run} completes futures on the event loop, where nothing may block.
      */
     public KvClientBuilder callbackExecutor(Executor executor) {
         this.callbackExecutor = executor;

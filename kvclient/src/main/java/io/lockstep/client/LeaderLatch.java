@@ -32,7 +32,7 @@ public final class LeaderLatch implements AutoCloseable {
         ByteString stored = port.prefix().nonEmptyName(name);
         Claim claim = new Claim(parts.caller(), parts.managedLease(), stored, ByteString.copyFromUtf8(value));
         this.candidate = new Candidate(claim, port::saw);
-        // The key is one that candidates have the permission to read.
+        // The condition uses a key that candidates are permitted to read.
         this.never = Compare.createRevision(stored.concat(ByteString.copyFromUtf8("/")))
                 .lessThan(0)
                 .whole();
@@ -45,8 +45,8 @@ public final class LeaderLatch implements AutoCloseable {
     }
 
     /**
-     * Resigns and stops campaigning; it may be started again. A leader waits for the cluster for at most a few seconds, and the client then
-     * continues to try until the lease ends.
+     * Resigns and stops campaigning. The latch may be started again. If it is the leader, this blocks for a few seconds
+     * at most; the client then keeps trying to resign until the lease ends.
      */
     public void stop() {
         Blocking.farewell(candidate.stop());
@@ -58,14 +58,14 @@ public final class LeaderLatch implements AutoCloseable {
         stop();
     }
 
-    /** Whether it campaigns or leads. */
+    /** Whether this latch is started, so that it is campaigning or leading. */
     public boolean isRunning() {
         return candidate.isRunning();
     }
 
     /**
-     * Whether this latch leads. This makes no call. It turns false before the lease can expire, by this process's own clock, and about a
-     * second after somebody has deleted the key or revoked the lease.
+     * Whether this latch is the leader. This sends no request. It turns false before the lease can expire, as measured
+     * by this process's clock, and about a second after another client has deleted the key or revoked the lease.
      */
     public boolean isLeader() {
         return candidate.leading() != null;

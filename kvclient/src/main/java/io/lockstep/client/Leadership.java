@@ -8,8 +8,9 @@ import io.lockstep.client.internal.lock.QueuePlace;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * An election that was won, until it is closed. If a slow process must not write after it has lost the leadership, add the condition
- * {@link #leads} to its transactions. A {@link LeaderLatch} also campaigns again after a loss. Thread safe.
+ * The leadership of an election, held until it is closed or lost. If a slow process must not write after it has lost
+ * the leadership, add the condition {@link #leads} to its transactions. To campaign again after a loss, use a
+ * {@link LeaderLatch}. Thread safe.
  */
 public final class Leadership implements AutoCloseable {
     private final QueuePlace place;
@@ -36,14 +37,14 @@ public final class Leadership implements AutoCloseable {
     }
 
     /**
-     * Whether this caller still leads. It turns false before the lease can expire, by this process's own clock, and about a second after
-     * somebody has deleted the key or revoked the lease.
+     * Whether this caller is still the leader. It turns false before the lease can expire, as measured by this
+     * process's clock, and about a second after another client has deleted the key or revoked the lease.
      */
     public boolean isLeader() {
         return place.isHeld();
     }
 
-    /** Completes if the leadership is lost before it is closed. Dependents run on a thread that they may block. */
+    /** Completes if the leadership is lost before it is closed. Callbacks run on a thread that they may block. */
     public CompletableFuture<Void> lost() {
         return place.lostForUser();
     }
@@ -68,7 +69,7 @@ public final class Leadership implements AutoCloseable {
         return elections.proclaim(leader, value);
     }
 
-    /** Resigns. Waits for that for at most a few seconds; the client then continues to try until the lease ends. */
+    /** Resigns. Blocks for a few seconds at most; the client then keeps trying until the lease ends. */
     @Override
     public void close() {
         Blocking.farewell(place.leave());

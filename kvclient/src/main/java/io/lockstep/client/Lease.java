@@ -16,7 +16,7 @@ public final class Lease implements AutoCloseable {
         this.kept = kept;
     }
 
-    /** Returns the id by which keys are attached to it. It is never 0. */
+    /** Returns the id with which keys are attached to this lease. It is never 0. */
     public long id() {
         return kept.id();
     }
@@ -27,8 +27,9 @@ public final class Lease implements AutoCloseable {
     }
 
     /**
-     * Whether the lease can't have expired yet, by this process's own clock: less than its TTL has passed since the client sent the last
-     * renewal that was answered. If somebody revokes the lease, the next renewal notices that. Once false, it stays false.
+     * Whether the lease is certainly unexpired: by this process's clock, less than the TTL has passed since the client
+     * sent the last acknowledged renewal. If another client revokes the lease, the next renewal notices that. Once
+     * false, the result stays false.
      */
     public boolean isAlive() {
         return kept.isAlive();
@@ -36,20 +37,23 @@ public final class Lease implements AutoCloseable {
 
     /**
      * Completes when the lease has ended, or may have ended because it was not renewed in time. Never completes if the
-     * lease was closed before. Dependents run on a thread that they may block.
+     * lease was closed first. Callbacks run on a thread that they may block.
      */
     public CompletableFuture<Void> lost() {
         return kept.lostForUser();
     }
 
-    /** Stops the renewals: the lease ends after its TTL, unless somebody else renews it. Closing the client does not revoke it. */
+    /**
+     * Stops renewing the lease, so it expires after its TTL unless another client renews it. Closing this client no
+     * longer revokes it.
+     */
     public void leave() {
         kept.leave();
     }
 
     /**
-     * Ends the lease and deletes its keys. Waits for that for at most a few seconds; if it fails, the lease ends after
-     * its TTL.
+     * Revokes the lease, which deletes its keys. Blocks for a few seconds at most. If the revocation fails, the lease
+     * expires after its TTL.
      */
     @Override
     public void close() {

@@ -26,10 +26,10 @@ public final class Leases {
     }
 
     /**
-     * Grants a lease that nobody keeps alive.
+     * Grants a lease, without keeping it alive.
      *
-     * @param ttlSeconds how long it lives without a renewal; the cluster raises this to its minimum
-     * @param id 0: the cluster picks one
+     * @param ttlSeconds how long the lease lives without a renewal; the cluster raises this to its minimum
+     * @param id the id of the lease, or 0 to let the cluster choose
      */
     public CompletableFuture<LeaseGrantResponse> grant(long ttlSeconds, long id) {
         return caller.outer(calls.grant(ttlSeconds, id));

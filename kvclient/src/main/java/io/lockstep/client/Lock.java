@@ -33,14 +33,14 @@ public final class Lock implements AutoCloseable {
     }
 
     /**
-     * Whether the lock is still held. It turns false before the lease can expire, by this process's own clock, and about a second after
-     * somebody has deleted the key or revoked the lease.
+     * Whether the lock is still held. It turns false before the lease can expire, as measured by this process's clock,
+     * and about a second after another client has deleted the key or revoked the lease.
      */
     public boolean isHeld() {
         return place.isHeld();
     }
 
-    /** Completes if the lock is lost before it is closed. Dependents run on a thread that they may block. */
+    /** Completes if the lock is lost before it is closed. Callbacks run on a thread that they may block. */
     public CompletableFuture<Void> lost() {
         return place.lostForUser();
     }
@@ -50,10 +50,7 @@ public final class Lock implements AutoCloseable {
         return place.held().whole();
     }
 
-    /**
-     * Releases the lock. Waits for that for at most a few seconds; the client then continues to try until the lease
-     * ends.
-     */
+    /** Releases the lock. Blocks for a few seconds at most; the client then keeps trying until the lease ends. */
     @Override
     public void close() {
         Blocking.farewell(place.leave());

@@ -29,7 +29,7 @@ import java.util.Iterator;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
 
-/** An operator's calls to the cluster and to its members. Thread safe; nothing blocks but {@link #snapshot}. */
+/** An operator's calls to the cluster and to its members. Thread safe; only {@link #snapshot} blocks. */
 public final class Maintenance {
     private final Caller caller;
 
@@ -62,10 +62,10 @@ public final class Maintenance {
     }
 
     /**
-     * Transfers the leadership, and completes when the target leads. The call is tried once.
+     * Transfers the leadership, and completes when the target is the leader. The call is tried once.
      *
-     * @param leader the member that leads now; any other refuses the call
-     * @param target the id of the next leader
+     * @param leader the current leader; any other member refuses the call
+     * @param target the member id of the next leader
      */
     public CompletableFuture<MoveLeaderResponse> moveLeader(Endpoint leader, long target) {
         MoveLeaderRequest request =
@@ -73,7 +73,7 @@ public final class Maintenance {
         return caller.outer(caller.at(leader, MaintenanceGrpc.getMoveLeaderMethod(), request, Call.Kind.WRITE));
     }
 
-    /** Asks a member for its own view of itself. The call is tried once. */
+    /** Asks a member for its status. The call is tried once. */
     public CompletableFuture<StatusResponse> status(Endpoint member) {
         return caller.outer(statusInner(member));
     }
@@ -83,9 +83,10 @@ public final class Maintenance {
     }
 
     /**
-     * Asks a member for the hash of its keys up to the revision, which is the same on all members. The call is tried once.
+     * Asks a member for the hash of its keys up to the revision, which is the same on all members. The call is tried
+     * once.
      *
-     * @param revision 0: the newest
+     * @param revision the last revision to include, or 0 for the newest
      */
     public CompletableFuture<HashKVResponse> hashKv(Endpoint member, long revision) {
         return caller.outer(hashKvInner(member, revision));
@@ -97,9 +98,9 @@ public final class Maintenance {
     }
 
     /**
-     * Removes from history what was overwritten or deleted before the revision.
+     * Discards the values that were overwritten or deleted before the revision.
      *
-     * @param physical whether to answer only when the space is released
+     * @param physical whether to complete only after the space is released
      */
     public CompletableFuture<CompactionResponse> compact(long revision, boolean physical) {
         return caller.outer(compactInner(revision, physical));
@@ -114,11 +115,11 @@ public final class Maintenance {
     }
 
     /**
-     * Writes a backup of this member's state; blocks until all of it is written, as long as bytes arrive. After a failure,
-     * discard what was written.
+     * Writes a backup of this member's state to the stream, and blocks until it is complete. The client's timeout does
+     * not apply. After a failure, discard what was written.
      *
-     * @param remaining receives the number of bytes that are still to come, after each piece
-     * @throws IOException if it can't be written, or the member fails or ends the backup early
+     * @param remaining receives the number of bytes that are still to come, after each chunk
+     * @throws IOException if the stream can't be written, or the member fails or ends the backup early
      */
     public void snapshot(Endpoint member, OutputStream out, LongConsumer remaining) throws IOException {
         Status logIn = caller.logIn(member).join();

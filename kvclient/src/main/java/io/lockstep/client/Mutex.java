@@ -128,7 +128,10 @@ public final class Mutex implements java.util.concurrent.locks.Lock {
         }
     }
 
-    /** The thread before this one may not hold the lock, but wait for a cluster that is down. Then this read throws. */
+    /**
+     * Throws if the cluster is down. The local thread ahead of the caller may be waiting for the cluster rather than
+     * holding the lock, and then the lock must not be reported as busy.
+     */
     private void confirmBusy() {
         if (!parts.gates().isHeld(stored)) {
             ByteString key = stored.concat(ByteString.copyFromUtf8("/"));
@@ -148,7 +151,7 @@ public final class Mutex implements java.util.concurrent.locks.Lock {
                 claim.thenAccept(QueuePlace::leave);
                 throw interrupted;
             } catch (ExecutionException failed) {
-                // Thrown below, with its own type.
+                // join() below rethrows the failure with its own type.
             }
         }
         return join(claim);
@@ -163,11 +166,11 @@ public final class Mutex implements java.util.concurrent.locks.Lock {
     }
 
     /**
-     * Releases the lock, once this thread has unlocked it as often as it has locked it. Waits for the cluster for at most a few seconds;
-     * the client then continues to try until the lease ends.
+     * Releases the lock, once this thread has unlocked it as often as it has locked it. Blocks for a few seconds at
+     * most; the client then keeps trying until the lease ends.
      *
-     * @throws LockLost from the last unlock, if the lock was lost meanwhile. The thread has unlocked it all the same
-     * @throws IllegalMonitorStateException if this thread has not locked it
+     * @throws LockLost from the last unlock, if the lock was lost meanwhile. The mutex is unlocked nonetheless
+     * @throws IllegalMonitorStateException if this thread has not locked the mutex
      */
     @Override
     public void unlock() {
@@ -189,8 +192,9 @@ public final class Mutex implements java.util.concurrent.locks.Lock {
     }
 
     /**
-     * Whether this thread holds the lock. This makes no call. It turns false before the lease can expire, by this process's own clock, and
-     * about a second after somebody has deleted the key or revoked the lease.
+     * Whether this thread holds the lock. This sends no request. It turns false before the lease can expire, as
+     * measured by this process's clock, and about a second after another client has deleted the key or revoked the
+     * lease.
      */
     public boolean isHeld() {
         Gates.Gate gate = parts.gates().ofThisThread(stored);

@@ -8,7 +8,7 @@ public final class Observer implements AutoCloseable {
         this.end = end;
     }
 
-    /** Ends the notifications. One that is running continues. */
+    /** Stops the notifications. A notification that is already running is not interrupted. */
     @Override
     public void close() {
         end.run();

@@ -39,7 +39,10 @@ public final class Op {
         return put(ByteString.copyFromUtf8(key), ByteString.copyFromUtf8(value), options);
     }
 
-    /** Reads the key, or the range that the options select. A transaction reads the state that it runs on, so leave the consistency as it is. */
+    /**
+     * Reads the key, or the range that the options select. Do not set a consistency in the options: the step reads the
+     * state that the transaction runs on.
+     */
     public static Op get(ByteString key, GetOptions options) {
         RangeRequest request = options.toRequest(key);
         return new Op(prefix ->
@@ -56,7 +59,10 @@ public final class Op {
         return get(key, GetOptions.DEFAULT);
     }
 
-    /** Reads the key, or the range that the options select. A transaction reads the state that it runs on, so leave the consistency as it is. */
+    /**
+     * Reads the key, or the range that the options select. Do not set a consistency in the options: the step reads the
+     * state that the transaction runs on.
+     */
     public static Op get(String key, GetOptions options) {
         return get(ByteString.copyFromUtf8(key), options);
     }
@@ -85,7 +91,7 @@ public final class Op {
                 RequestOp.newBuilder().setRequestTxn(txn.toRequest(prefix)).build());
     }
 
-    /** Returns the step with this prefix added to its keys. No keyspace adds another one. */
+    /** Returns the step with this prefix added to its keys. No keyspace adds a further prefix. */
     Op in(Prefix prefix) {
         RequestOp stored = toMessage(prefix);
         return new Op(other -> stored);

@@ -10,7 +10,7 @@ import io.lockstep.client.internal.once.Marks;
 import io.lockstep.client.internal.once.OnceCaller;
 import java.time.Duration;
 
-/** What all views of one client share, and the timeout of one of them. */
+/** The components that all views of one client share. Only the timeout in {@code caller} differs between views. */
 record Parts(
         Caller caller,
         KeepAliver keepAliver,
@@ -18,7 +18,9 @@ record Parts(
         Gates gates,
         Marks marks,
         Additions additions) {
-    /** @param leaseTtl of the managed lease */
+    /**
+     * @param leaseTtl the TTL of the lease that the client manages
+     */
     static Parts of(Caller caller, Duration leaseTtl) {
         KeepAliver keepAliver = new KeepAliver(caller.channels());
         return new Parts(

@@ -31,14 +31,15 @@ public final class RawCalls {
         return caller.outer(caller.range(request));
     }
 
-    /** Reads keys at this member. The call is tried once. */
+    /** Reads keys from this member only. The call is tried once. */
     public CompletableFuture<RangeResponse> range(Endpoint member, RangeRequest request) {
         return caller.outer(caller.range(member, request));
     }
 
     /**
-     * Reads a range of any length in chunks, as {@link Keyspace#scan(String, GetOptions, Consumer)} does, and blocks until it ends. There is
-     * at least one chunk. Each has the header, the count and {@code more} of the whole answer, and the next of its keys.
+     * Reads a range of any length in chunks, as {@link Keyspace#scan(String, GetOptions, Consumer)} does, and blocks
+     * until the range ends. There is at least one chunk. Each chunk has the next keys, and the header, {@code count}
+     * and {@code more} of the whole response.
      */
     public void scan(RangeRequest request, Consumer<RangeResponse> chunks) {
         RangeScan.run(caller, caller::range, request, chunks);
@@ -60,9 +61,10 @@ public final class RawCalls {
     }
 
     /**
-     * Starts a watch, and waits for it as {@link Keyspace#watch(String, Consumer)} does. The client sets the watch id and the fragments itself.
+     * Starts a watch, and waits for it as {@link Keyspace#watch(String, Consumer)} does. The client sets the watch id
+     * and handles fragments itself.
      *
-     * @param request with the first revision to be notified of; 0: the next write
+     * @param request the keys and the start revision; revision 0 starts with the next write
      */
     public Watch watch(WatchCreateRequest request, WatchListener listener) {
         return new Watch(WatchStream.start(caller, request, listener).awaitStart());

@@ -1,8 +1,8 @@
 package io.lockstep.client;
 
-/** A listener that was added. Keep this only if you want to remove the listener before its source is closed. */
+/** The handle of a registered listener. Keep it only if you want to remove the listener early. */
 public interface Registration extends AutoCloseable {
-    /** Removes the listener, without blocking. A notification that is running continues. */
+    /** Removes the listener, without blocking. A notification that is already running is not interrupted. */
     @Override
     void close();
 }

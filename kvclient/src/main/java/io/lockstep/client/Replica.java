@@ -41,15 +41,15 @@ public final class Replica implements AutoCloseable {
     }
 
     /**
-     * Adds a listener for the changes that the copy applies from now on. It gets each change once and in order, with the
-     * {@linkplain WatchEvent#previous previous value}. The copy already contains the change then, and perhaps later ones. To miss nothing,
-     * add the listener first and read the copy afterwards.
+     * Adds a listener for the changes that the copy applies from now on. It gets each change once and in order, with
+     * the {@linkplain WatchEvent#previous previous value}. By then the copy contains the change, and perhaps later
+     * changes. To miss nothing, add the listener first and read the copy afterwards.
      *
-     * <p>When the copy is loaded, for the first time or again after a compaction or a restore, the listener gets the differences: one event
-     * for each key that is new, changed or gone.
+     * <p>When the copy is loaded, for the first time or again after a compaction or a restore, the listener gets the
+     * differences: one event for each key that is new, changed or gone.
      *
-     * <p>The listeners of a replica share one thread, which they may block. If they fall 4 MiB behind, the copy waits for them, and its
-     * {@link #age} grows. What a listener throws goes to the thread's uncaught exception handler.
+     * <p>The listeners of a replica share one thread, which they may block. If they fall 4 MiB behind, the copy waits
+     * for them, and its {@link #age} grows. A listener's exceptions go to the thread's uncaught exception handler.
      */
     public Registration onChange(Consumer<WatchEvent> listener) {
         return feed.onChange(listener);

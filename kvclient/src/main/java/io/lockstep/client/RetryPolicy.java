@@ -3,19 +3,19 @@ package io.lockstep.client;
 import java.time.Duration;
 
 /**
- * How often and how fast a call is repeated after a definite failure.
+ * How often and how soon a call is retried after a definite failure.
  *
- * @param maxAttempts all attempts of one call, the first included
- * @param maxUnreached attempts in a row that reached no server, after which the call gives up: low for a person, who
- *     may have mistyped an address, and high for a service, which should wait
- * @param firstBackoff the mean of the first wait; each further one is twice as long. A wait is drawn at random
- *     between half and one and a half times its mean, so that clients that failed together do not return together
- * @param maxBackoff the limit for the mean of a wait
+ * @param maxAttempts the most attempts of one call, including the first
+ * @param maxUnreached the call gives up after this many consecutive attempts that reach no server. Choose a low number
+ *     for an interactive tool, where the address may be mistyped, and a high number for a service
+ * @param firstBackoff the mean of the first pause; the mean doubles with each attempt. Each pause is drawn at random
+ *     between 0.5 and 1.5 times its mean, so that clients that failed together do not retry together
+ * @param maxBackoff the upper limit for the mean of a pause
  */
 public record RetryPolicy(int maxAttempts, int maxUnreached, Duration firstBackoff, Duration maxBackoff) {
     /** Up to 20 attempts, with pauses from 25 ms to half a second. */
     public static final RetryPolicy DEFAULT = new RetryPolicy(20, 20, Duration.ofMillis(25), Duration.ofMillis(500));
-    /** One attempt. */
+    /** A single attempt, without retries. */
     public static final RetryPolicy NONE = new RetryPolicy(1, 1, Duration.ofMillis(25), Duration.ofMillis(25));
 
     public RetryPolicy {

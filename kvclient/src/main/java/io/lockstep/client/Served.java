@@ -8,28 +8,28 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * How a read was served, and how stale it may be at most. {@link Found#served} returns it, and {@code Served.of} converts
+ * How a read was served, and how stale it may be. {@link Found#served} returns it, and {@code Served.of} converts
  * etcd's messages.
  *
- * @param path which rule the answer was given by
- * @param staleness the answer contains every write that was acknowledged at least so long before the request was sent;
- *     zero: every one acknowledged before it; empty: the member has proven nothing, which it does not until its first
- *     round with the leader, and never if it is an etcd
- * @param member the id of the member that answered, as an unsigned number
- * @param revision of the state that was read
+ * @param path how the member answered the read
+ * @param staleness the result contains every write that was acknowledged at least this long before the request was
+ *     sent. It is empty if the member has proven no bound: an etcd never does, and a Lockstep member only after its
+ *     first exchange with the leader
+ * @param member the id (unsigned) of the member that answered
+ * @param revision the revision of the state that was read
  */
 public record Served(Path path, Optional<Duration> staleness, long member, long revision) {
-    /** The rule by which a read was answered. */
+    /** The ways in which a member answers a read. */
     public enum Path {
-        /** The server does not say: it is an etcd. */
+        /** The server did not report the path, as is the case with etcd. */
         UNKNOWN,
-        /** The member asked a majority. */
+        /** A majority confirmed that the member's state was up to date. */
         LINEARIZABLE,
         /** The member answered from its own state, however old. */
         STALE,
         /** The member answered from its own state, which it proved to be fresh enough. */
         BOUNDED,
-        /** The member answered from its own state, once that had reached the revision. */
+        /** The member answered from its own state, once it had applied the requested revision. */
         REVISION
     }
 
@@ -58,7 +58,7 @@ public record Served(Path path, Optional<Duration> staleness, long member, long 
         return new Served(path, staleness, header.getMemberId(), header.getRevision());
     }
 
-    /** Returns a text for people: {@code at most 87 ms stale (bounded, member 8e9e05c52164694d, revision 42)}. */
+    /** Returns a readable summary, like {@code at most 87 ms stale (bounded, member 8e9e05c52164694d, revision 42)}. */
     @Override
     public String toString() {
         String bound = staleness

@@ -9,14 +9,13 @@ import io.lockstep.client.internal.keys.SessionPort;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Calls of one user that belong together: each read sees the session's own writes and never less than a read before it,
- * whichever member answers, without asking the leader. A member that is behind makes the read wait until it has caught
- * up.
+ * A sequence of calls with read-your-writes and monotonic reads. Any member answers these reads without asking the
+ * leader; a member that is behind waits until it has caught up.
  *
- * <p>The session remembers the cluster and the highest revision that it has seen. A cluster that was restored from a
- * backup is another one, with revisions of its own: the session notices that and restarts there. Sites that follow each
- * other have the same revisions, so a session continues at either. Only after a promotion it may miss what it had seen,
- * as those changes are lost. Thread safe.
+ * <p>The session remembers the cluster id and the highest revision that it has seen. A cluster that was restored from a
+ * backup has a new id and its own revisions; the session notices this and starts over. Sites that follow each other
+ * have the same revisions, so a session continues at either site. Only after a promotion may it miss changes that it
+ * had seen, because those changes are lost. Thread safe.
  *
  * <pre>{@code
  * Session session = client.session();
@@ -31,7 +30,7 @@ public final class Session {
     /**
      * The newest revision that a session has seen. Pass it to another session or process to continue there.
      *
-     * @param clusterId 0: nothing was seen yet
+     * @param clusterId the cluster of the revision, or 0 if the session has seen nothing yet
      */
     public record Token(long clusterId, long revision) {
         /**
@@ -47,7 +46,7 @@ public final class Session {
                     return new Token(Long.parseUnsignedLong(text.substring(0, colon), 16), revision);
                 }
             } catch (NumberFormatException notANumber) {
-                // Said below.
+                // Reported below.
             }
             throw new IllegalArgumentException("\"" + text + "\" is no session token: one looks like cafe:42");
         }
@@ -64,7 +63,10 @@ public final class Session {
         this.port = new SessionPort(parts.caller());
     }
 
-    /** Returns the keys as this session sees them. After a lock or an event of a watch, its reads also see what came before that. */
+    /**
+     * Returns the keys as this session sees them. After the session has acquired a lock or received a watch event, its
+     * reads also see all earlier writes.
+     */
     public Keyspace keys() {
         return new Keyspace(parts, port);
     }

@@ -7,8 +7,8 @@ import java.util.List;
 /**
  * A whole cluster, as other sites know it.
  *
- * @param clusterId 0: not known yet
- * @param endpoints the client ports of its members
+ * @param clusterId the id of the cluster, or 0 if it is not known yet
+ * @param endpoints the client addresses of its members
  */
 public record Site(long clusterId, List<Endpoint> endpoints) {
     public Site {

@@ -13,24 +13,24 @@ import java.util.stream.Stream;
 /**
  * The role of a site and its relation to other sites, as one of its members knows them.
  *
- * @param clusterId of this site
- * @param member the id of the member that answered, as an unsigned number
- * @param revision the newest one that this member has
+ * @param clusterId the id of this site's cluster
+ * @param member the id (unsigned) of the member that answered
+ * @param revision the newest revision of that member
  * @param role whether the site leads
- * @param epoch grows with each change of the site that leads: of two sites that lead, the one with the higher epoch is
- *     right. 0: there has been no change yet
- * @param source the site that this one follows, or that has taken over from it; empty: this one leads
- * @param standbys the sites that follow this one
- * @param sharedRevision the last revision that came from the site that the newest promotion replaced; 0: none is known
- * @param copiedRevision the revision of the source that is being copied, because this site was too far behind to follow.
- *     Until the copy is complete, reads see the state before it. 0: there is no copy in progress
- * @param link what the member knows about the source; empty: the site does not follow one
- * @param problem for a site that is no standby, one line that says why somebody has to act, and how; empty: nothing
- *     is wrong, as far as is known
- * @param others further sites with the same history, such as a lost one that may return
- * @param timeline the id of the newest timeline, as an unsigned number; 0: the site keeps no timelines
+ * @param epoch grows whenever another site takes the lead, starting from 0. If two sites claim to lead, the higher
+ *     epoch wins
+ * @param source the site that this site follows, or that has superseded it; empty if this site leads
+ * @param standbys the sites that follow this site
+ * @param sharedRevision the last revision that came from the site that the newest promotion replaced; 0 if unknown
+ * @param copiedRevision the source's revision that is being copied in full, because this site was too far behind to
+ *     follow; 0 if no copy is in progress. Until the copy is complete, reads see the state before it
+ * @param link what the member knows about the source; empty if this site follows none
+ * @param problem for a site that is not a standby, one line that says why and how the operator must act; empty if no
+ *     problem is known
+ * @param others further sites with the same history, such as a lost site that may return
+ * @param timeline the id (unsigned) of the newest timeline; 0 if the site keeps no timelines
  * @param detached whether the site leads because it was detached from its source
- * @param warnings what the operator should know before the next switch or promotion, a line each
+ * @param warnings what the operator should know before the next switch or promotion, one line each
  */
 public record SiteStatus(
         long clusterId,
@@ -105,29 +105,29 @@ public record SiteStatus(
                 Optional.empty());
     }
 
-    /** What a site does with writes. */
+    /** Whether a site accepts writes. */
     public enum Role {
-        /** Accepts them. So does every cluster that knows no other site. */
+        /** The site accepts writes. A cluster that knows no other site has this role too. */
         LEADS,
-        /** Refuses them, and copies those of its source. */
+        /** The site is a standby: it refuses writes, and replicates the writes of its source. */
         FOLLOWS,
-        /** Refuses them: another site was promoted while this one was away. */
+        /** The site refuses writes, because another site was promoted while it was unreachable. */
         SUPERSEDED
     }
 
     /**
-     * What one member knows about the site that its own site follows.
+     * What one member knows about the source, which is the site that its own site follows.
      *
-     * @param copies whether this member copies the changes for its site. One member at a time does
+     * @param copies whether this member replicates the source's changes for its site. Only one member at a time does
      * @param connected whether the source answers this member
      * @param etcd whether the source is a plain etcd
-     * @param newestRevision the newest revision that the source has reported; 0: none since this member started
-     * @param heardAgo how long ago that was; empty: never since this member started
-     * @param problem one line that says why no changes arrive; empty: nothing is wrong
+     * @param newestRevision the newest revision that the source has reported since this member started, or 0
+     * @param heardAgo the time since that report; empty if there was none
+     * @param problem one line that says why no changes arrive; empty if nothing is wrong
      * @param fullCopies how often this member had to copy all keys, because the site was too far behind to follow
      * @param receivedBytes how much this member has received from the source since it started
-     * @param unregistered why the source does not let this site register, and so won't find out that this one was
-     *     promoted; empty: it does, or was not asked by this member
+     * @param unregistered why the source refuses to register this site, and so won't learn of its promotion; empty if
+     *     the site is registered, or this member has not tried
      */
     public record Link(
             boolean copies,
@@ -196,7 +196,7 @@ public record SiteStatus(
                 switch (record.getRole()) {
                     case LEADS -> Role.LEADS;
                     case FOLLOWS -> Role.FOLLOWS;
-                    // A role of a later release takes no writes that this one knows of.
+                    // A role from a later release is assumed to refuse writes.
                     case SUPERSEDED, UNRECOGNIZED -> Role.SUPERSEDED;
                 },
                 record.getEpoch(),

@@ -24,9 +24,9 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Sites: whole clusters, of which one accepts writes and the others follow it revision by revision. "This site" is the
- * one whose endpoints the client has. Everything but {@link #status} needs a client of one site only, and the role root
- * where auth is on. Thread safe; nothing blocks.
+ * Manages sites. A site is a whole cluster; one site accepts writes, and the others follow it revision by revision.
+ * "This site" is the site that the client's endpoints belong to. All methods except {@link #status} need a client whose
+ * endpoints are all of one site, and the role root if auth is on. Thread safe; nothing blocks.
  */
 public final class Sites {
     private final Caller caller;
@@ -34,29 +34,31 @@ public final class Sites {
 
     /** How a site begins to follow another one. */
     public enum FollowOption {
-        /** Follow although this site has changes that the source lacks. They are deleted: save them first. */
+        /**
+         * Follow even if this site has changes that the source lacks. Those changes are deleted, so save them first.
+         */
         FORCE,
         /**
          * Don't follow yet, but check that {@link #FORCE} would work. If it would delete changes, this site stops
          * accepting writes, so that they can be saved. Release 0.2.0 ignores this option.
          */
         KEEP_CHANGES,
-        /** Take users and roles from the source, from now on. They replace this site's own. */
+        /** Replicate the source's users and roles from now on. They replace this site's own. */
         WITH_USERS,
-        /** Stop taking users and roles from the source. This site keeps those that it has. */
+        /** Stop replicating the source's users and roles. This site keeps the users and roles that it has. */
         OWN_USERS
     }
 
     /**
-     * How the history of this site relates to that of another one.
+     * How the history of this site relates to the history of another site.
      *
-     * @param kind whether either site has changes that the other one lacks
-     * @param sharedRevision the newest revision up to which both have the same changes; 0: none is known
-     * @param proven false if the sites have no timeline in common, and {@code sharedRevision} only comes from the other
-     *     site's record of its promotion
+     * @param kind whether either site has changes that the other lacks
+     * @param sharedRevision the newest revision up to which both sites have the same changes; 0 if unknown
+     * @param proven false if the sites have no timeline in common, so that {@code sharedRevision} comes only from the
+     *     other site's record of its promotion
      */
     public record Comparison(Comparison.Kind kind, long sharedRevision, boolean proven) {
-        /** This site, as compared with the other one. */
+        /** The position of this site relative to the other site. */
         public enum Kind {
             /** The other site has every change of this one, and perhaps more. */
             BEHIND,
@@ -66,7 +68,7 @@ public final class Sites {
             PARTED,
             /** The sites have no history in common. */
             UNRELATED,
-            /** A site keeps no timelines, or has begun to keep them too late to tell. */
+            /** The relation is unknown, because a site keeps no timelines or began to keep them too late. */
             UNKNOWN
         }
 
@@ -81,24 +83,23 @@ public final class Sites {
     }
 
     /**
-     * A planned switch that has succeeded.
+     * The result of a planned switch.
      *
-     * @param revision the newest one of the former source: the next write here gets a higher one
-     * @param withoutWrites how long no site accepted writes, at most; empty: the former source had stopped before this
-     *     call
+     * @param revision the last revision of the former source; the next write at this site gets a higher revision
+     * @param withoutWrites an upper bound for the time in which neither site accepted writes; empty if the former
+     *     source had stopped accepting them before this call
      */
     public record Switched(long revision, Optional<Duration> withoutWrites) {}
 
     /**
-     * A promotion.
+     * The result of a promotion.
      *
-     * @param revision the newest one here. Up to it, numbers are skipped that the lost site may have used for changes
-     *     that never arrived here
-     * @param epoch of this site from now on
+     * @param revision this site's revision after the promotion. It skips the revisions that the lost site may have used
+     *     for changes that never arrived here
+     * @param epoch this site's new epoch
      * @param sharedRevision the newest revision that came from the lost site
-     * @param sourceRevision the newest revision that the lost site is known to have had; it may have had more. 0: not
-     *     known
-     * @param heardAgo how long before the promotion the lost site reported that revision; empty: not known
+     * @param sourceRevision the newest revision that the lost site has reported, or 0 if unknown. It may have had more
+     * @param heardAgo how long before the promotion the lost site reported that revision; empty if unknown
      */
     public record Promoted(
             long revision, long epoch, long sharedRevision, long sourceRevision, Optional<Duration> heardAgo) {
@@ -139,7 +140,7 @@ public final class Sites {
      * @param other a client of the other site, which must not be an etcd
      */
     public CompletableFuture<Comparison> compare(KvClient other) {
-        // In this order, a standby that follows meanwhile does not seem to be ahead of its source.
+        // Ask this site first, so that a standby that advances meanwhile does not seem ahead of its source.
         return caller.outer(calls.current()
                 .thenCompose(here -> other.sites().calls.current().thenApply(there -> Comparison.of(here, there))));
     }
@@ -157,8 +158,8 @@ public final class Sites {
     /**
      * Makes this site a standby, which refuses writes. Its source may be a plain etcd.
      *
-     * @param source the client ports of its members, as this site's members reach them
-     * @param force follow although this site has keys of its own: those that the source lacks are deleted
+     * @param source the client addresses of the source's members, as this site's members reach them
+     * @param force follow even if this site has its own keys; keys that the source lacks are deleted
      */
     public CompletableFuture<SiteStatus> follow(List<Endpoint> source, boolean force) {
         return caller.outer(followInner(source, force));
@@ -193,13 +194,15 @@ public final class Sites {
     }
 
     /**
-     * Switches to this site, without losing anything: the other site stops accepting writes and follows this one, which
-     * applies what is missing and then accepts writes. Repeat the call after any failure: it continues a switch that was
-     * begun. If this site follows a plain etcd, stop its writers first.
+     * Makes this standby the leading site, without losing a write. The other site stops accepting writes and becomes a
+     * standby; this site applies the remaining changes and then accepts writes. Repeat the call after any failure: it
+     * resumes an unfinished switch. If this site follows a plain etcd, stop the etcd's writers first.
      *
-     * @param from a client of the site that this one follows
-     * @param timeout how long to wait. Once the other site has stopped, this one takes over even if nobody waits
-     * @return fails with a {@link DefiniteFailure} if the other site still accepts writes, else with an {@link UnknownOutcome}
+     * @param from a client of the site that this site follows
+     * @param timeout how long to wait. Once the other site has stopped accepting writes, this site takes over even
+     *     after the timeout
+     * @return a future that fails with a {@link DefiniteFailure} if the other site still accepts writes, and otherwise
+     *     with an {@link UnknownOutcome}
      */
     public CompletableFuture<Switched> takeOver(KvClient from, Duration timeout) {
         return caller.outer(takeOverInner(from, timeout));
@@ -210,7 +213,7 @@ public final class Sites {
     }
 
     /**
-     * Takes back an unfinished switch between this site and the other one: the site that has yielded leads again, and
+     * Aborts an unfinished switch between this site and the other site. The site that has yielded leads again, and
      * nothing is lost. Repeat the call after any failure.
      *
      * @param other a client of the other site of the switch
@@ -239,11 +242,12 @@ public final class Sites {
     }
 
     /**
-     * Makes this standby the leading site, because its source is lost. What never arrived here is missing, see
-     * {@link Promoted}. Refused while the other site still answers. If that site has {@code --site-lease}, the call
-     * waits until the lease has ended.
+     * Makes this standby the leading site, because its source is lost. Changes that never arrived here are missing; see
+     * {@link Promoted}. The call is refused while the source still answers. If the source runs with
+     * {@code --site-lease}, the call waits until that lease has ended.
      *
-     * @param force promote even then, or if this site has received nothing, or while a copy of the other site is incomplete: the copy is undone first
+     * @param force promote even if the source answers, this site has received nothing, or a full copy is incomplete. An
+     *     incomplete copy is undone first
      */
     public CompletableFuture<Promoted> promote(boolean force) {
         return caller.outer(promoteInner(force));
@@ -252,7 +256,7 @@ public final class Sites {
     CompletableFuture<Promoted> promoteInner(boolean force) {
         LeadSiteRequest request =
                 LeadSiteRequest.newBuilder().setPromote(true).setForce(force).build();
-        // The server holds each call for as long as it can, and the lease has a limit, so this ends.
+        // The retries end, since the site lease is finite. They don't spin, since the server holds each call.
         return calls.lead(request)
                 .thenApply(Promoted::of)
                 .exceptionallyCompose(failure -> Futures.cause(failure) instanceof ClientException known
@@ -262,10 +266,10 @@ public final class Sites {
     }
 
     /**
-     * Removes a site that is gone for good from those that this site knows and asks. One that still follows
+     * Removes a permanently lost site from the sites that this site knows and contacts. A standby that is still running
      * registers again.
      *
-     * @param clusterId of that site
+     * @param clusterId the cluster id of the site to remove
      */
     public CompletableFuture<SiteStatus> forget(long clusterId) {
         RegisterSiteRequest request = RegisterSiteRequest.newBuilder()

@@ -26,9 +26,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The blocking calls of releases 0.1.0 and 0.2.0. They fail as those of a {@link Keyspace}.
+ * The blocking calls of releases 0.1.0 and 0.2.0. They fail in the same way as the calls of a {@link Keyspace}.
  *
- * @deprecated use {@link KvClient#keys}. For etcd's messages and an operator's calls, use the other parts of {@link KvClient}
+ * @deprecated use {@link KvClient#keys}. For etcd's messages and an operator's calls, use the other parts of
+ *     {@link KvClient}
  */
 @Deprecated(since = "0.3.0")
 public final class SyncKvClient {
@@ -38,32 +39,32 @@ public final class SyncKvClient {
         this.client = client;
     }
 
-    /** A linearizable read of one key. */
+    /** Reads one key, linearizably. */
     public RangeResponse get(String key) {
         return get(ByteString.copyFromUtf8(key), GetOptions.DEFAULT);
     }
 
-    /** A read of one key; {@link Served#of(RangeResponse)} tells how stale it may be. */
+    /** Reads one key. {@link Served#of(RangeResponse)} says how stale the response may be. */
     public RangeResponse get(String key, Consistency consistency) {
         return get(ByteString.copyFromUtf8(key), GetOptions.DEFAULT.consistency(consistency));
     }
 
-    /** A read of what the options make of the key. */
+    /** Reads the key, or the range that the options select. */
     public RangeResponse get(ByteString key, GetOptions options) {
         return range(options.toRequest(key));
     }
 
-    /** The value as text; empty: the key does not exist. */
+    /** See {@link Keyspace#get(String)}. */
     public Optional<String> getString(String key) {
         return client.keys().get(key);
     }
 
-    /** Reads one key, linearizably; empty: it does not exist. */
+    /** Reads one key, linearizably. The result is empty if the key does not exist. */
     public Optional<io.lockstep.client.KeyValue> find(String key) {
         return client.keys().read(key).first();
     }
 
-    /** Reads the value of one key, linearizably; empty: the key does not exist. */
+    /** See {@link Keyspace#get(String, Codec)}. */
     public <V> Optional<V> find(String key, Codec<V> codec) {
         return client.keys().get(key, codec);
     }
@@ -73,22 +74,22 @@ public final class SyncKvClient {
         return client.keys().list(prefix);
     }
 
-    /** Reads one key; the answer says how stale it may be. */
+    /** See {@link Keyspace#read(String, Consistency)}. */
     public Found read(String key, Consistency consistency) {
         return client.keys().read(key, consistency);
     }
 
-    /** Reads the key, or what the options select; the answer says how stale it may be. */
+    /** See {@link Keyspace#read(String, GetOptions)}. */
     public Found read(String key, GetOptions options) {
         return client.keys().read(key, options);
     }
 
-    /** The request as it goes over the wire. */
+    /** See {@link RawCalls#range(RangeRequest)}. */
     public RangeResponse range(RangeRequest request) {
         return Blocking.await(() -> client.caller().range(request));
     }
 
-    /** A read that this member must answer itself. Tried once. */
+    /** See {@link RawCalls#range(Endpoint, RangeRequest)}. */
     public RangeResponse range(Endpoint member, RangeRequest request) {
         return Blocking.await(() -> client.caller().range(member, request));
     }
@@ -103,17 +104,17 @@ public final class SyncKvClient {
         return client.keys().put(key, value, codec);
     }
 
-    /** Writes the key; {@link Acked#of(PutResponse)} tells what that has reached. */
+    /** Writes the key with these options. {@link Acked#of(PutResponse)} converts the response. */
     public PutResponse put(ByteString key, ByteString value, PutOptions options) {
         return put(options.toRequest(key, value));
     }
 
-    /** The request as it goes over the wire. */
+    /** See {@link RawCalls#put}. */
     public PutResponse put(PutRequest request) {
         return Blocking.await(() -> client.caller().put(request));
     }
 
-    /** Deletes one key; one that is not there is no failure. */
+    /** Deletes the key, if it exists. */
     public DeleteRangeResponse delete(String key) {
         return delete(KeyRange.single(ByteString.copyFromUtf8(key)));
     }
@@ -126,17 +127,17 @@ public final class SyncKvClient {
                 .build());
     }
 
-    /** The request as it goes over the wire. */
+    /** See {@link RawCalls#delete}. */
     public DeleteRangeResponse delete(DeleteRangeRequest request) {
         return Blocking.await(() -> client.caller().delete(request));
     }
 
-    /** Runs the transaction; whether its conditions held is in the answer. */
+    /** Runs the transaction. The response says whether its conditions held. */
     public TxnResponse commit(Txn txn) {
         return txn(txn.toRequest());
     }
 
-    /** The request as it goes over the wire. */
+    /** See {@link RawCalls#txn}. */
     public TxnResponse txn(TxnRequest request) {
         return Blocking.await(() -> client.caller().txn(request));
     }

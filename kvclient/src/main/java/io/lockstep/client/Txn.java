@@ -19,7 +19,7 @@ public final class Txn {
     private final List<Op> success;
     private final List<Op> failure;
 
-    /** The consistency and the acknowledgement. */
+    /** A request that holds only the consistency and the acknowledgement level. */
     private final TxnRequest settings;
 
     private Txn(List<Compare> conditions, List<Op> success, List<Op> failure, TxnRequest settings) {
@@ -53,7 +53,7 @@ public final class Txn {
         return Stream.concat(first.stream(), List.of(more).stream()).toList();
     }
 
-    /** Sets the consistency of a transaction that only reads. One that may write allows only the default. */
+    /** Sets the consistency of a read-only transaction. A transaction that may write allows only the default. */
     public Txn consistency(Consistency consistency) {
         RangeRequest.Builder setting = RangeRequest.newBuilder();
         consistency.applyTo(setting);
@@ -86,7 +86,7 @@ public final class Txn {
         return request.build();
     }
 
-    /** Returns the transaction with this prefix added to its keys. No keyspace adds another one. */
+    /** Returns the transaction with this prefix added to its keys. No keyspace adds a further prefix. */
     Txn in(Prefix prefix) {
         return new Txn(
                 conditions.stream().map(condition -> condition.in(prefix)).toList(),

@@ -8,9 +8,9 @@ import java.util.stream.Stream;
 /**
  * The outcome of a transaction.
  *
- * @param succeeded whether its conditions held, so that the steps of {@link Txn#then} ran
- * @param reads what each {@link Op#get(String)} among the steps that ran has found, in their order
- * @param acked the revision of its writes, if it changed something
+ * @param succeeded whether the conditions held, so that the steps of {@link Txn#then} ran
+ * @param reads the results of the {@link Op#get(String)} steps that ran, in their order
+ * @param acked the revision of the transaction's writes, if it changed something
  */
 public record TxnResult(boolean succeeded, List<Found> reads, Acked acked) {
     public TxnResult {

@@ -14,9 +14,10 @@ public final class Watch implements AutoCloseable {
     }
 
     /**
-     * Returns whether the watch has started: it sees every write that begins from then on. That is so when a blocking call returns it,
-     * unless the cluster did not answer within the client's timeout, the thread was interrupted, or the call was made on the client's
-     * event loop. The watch then keeps trying, and misses the writes before its start. If the server refuses it, it never starts.
+     * Returns whether the watch has started, and so sees every write that begins from now on. A watch that a blocking
+     * call returns has started, unless the cluster did not answer within the client's timeout, the thread was
+     * interrupted, or the call was made on the client's event loop. In those cases the watch keeps trying, and misses
+     * the writes before its start. If the server refuses the watch, it never starts.
      */
     public boolean isStarted() {
         return stream.isStarted();
@@ -30,7 +31,7 @@ public final class Watch implements AutoCloseable {
         stream.askProgress();
     }
 
-    /** Stops the notifications. One that is running continues. */
+    /** Stops the watch, without blocking. A notification that is already running is not interrupted. */
     @Override
     public void close() {
         stream.close();

@@ -4,12 +4,12 @@ import io.lockstep.api.mvcc.Event;
 import java.util.Optional;
 
 /**
- * A change of one key that a watch has seen.
+ * A change of one key, as a watch reports it.
  *
- * @param keyValue the key as the change left it; a deleted one has no value
- * @param deleted whether the change deleted the key, or it ended with its lease
- * @param previous the key before the change, for a {@link Replica} and with {@link WatchOptions#previous}. It is empty if the key did not
- *     exist, or if that revision is compacted
+ * @param keyValue the key after the change; a deleted key has an empty value
+ * @param deleted whether the key was deleted, explicitly or because its lease ended
+ * @param previous the key before the change, set for a {@link Replica} and with {@link WatchOptions#previous}. It is
+ *     empty if the key did not exist, or if that revision is compacted
  */
 public record WatchEvent(KeyValue keyValue, boolean deleted, Optional<KeyValue> previous) {
     /** Converts etcd's message. */
@@ -20,17 +20,17 @@ public record WatchEvent(KeyValue keyValue, boolean deleted, Optional<KeyValue> 
                 event.hasPrevKv() ? Optional.of(KeyValue.of(event.getPrevKv())) : Optional.empty());
     }
 
-    /** The key as text. */
+    /** Returns the key as text. */
     public String key() {
         return keyValue.key();
     }
 
-    /** The new value as text; empty for a deleted key. */
+    /** Returns the new value as text. It is empty for a deleted key. */
     public String value() {
         return keyValue.value();
     }
 
-    /** The revision of the change. All changes of one transaction have the same. */
+    /** Returns the revision of the change. All changes of one transaction have the same revision. */
     public long revision() {
         return keyValue.modRevision();
     }

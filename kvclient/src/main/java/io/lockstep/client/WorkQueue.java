@@ -98,7 +98,10 @@ public final class WorkQueue {
             return taken.failure();
         }
 
-        /** Returns a condition that is true as long as this consumer has the item. It works in the transactions of every keyspace. */
+        /**
+         * Returns a condition that is true as long as this consumer holds the item. It works in the transactions of
+         * every keyspace.
+         */
         public Compare held() {
             return hold.isHeld().whole();
         }
@@ -113,11 +116,12 @@ public final class WorkQueue {
         }
 
         /**
-         * Runs a transaction and removes the item from the queue, both or neither. It happens exactly once, even if a member dies meanwhile.
+         * Runs a transaction and removes the item from the queue, atomically. This happens exactly once, even if a
+         * member dies meanwhile.
          *
-         * @return false if a condition of the transaction did not hold. Then its {@code otherwise} has run, and this consumer still has the
-         *     item
-         * @throws DefiniteFailure if this consumer no longer has the item
+         * @return false if a condition of the transaction did not hold. Then its {@code otherwise} steps have run, and
+         *     this consumer still holds the item
+         * @throws DefiniteFailure if this consumer no longer holds the item
          */
         public boolean done(Txn own) {
             taken.noteUnfinished("item.done(txn) failed, and the handler returned all the same");
@@ -169,10 +173,10 @@ public final class WorkQueue {
     }
 
     /**
-     * Adds an item behind all that were added before this call. It is added exactly once, even if a member dies meanwhile.
+     * Adds an item at the end of the queue. It is added exactly once, even if a member dies meanwhile.
      *
-     * @throws DefiniteFailure if it was not added
-     * @throws UnknownOutcome if the cluster could not be reached for minutes, and may have received the item before that
+     * @throws DefiniteFailure if the item was not added
+     * @throws UnknownOutcome if the cluster may have received the item, and was then unreachable for minutes
      */
     public void add(ByteString value) {
         add(value, Duration.ZERO);
@@ -255,7 +259,10 @@ public final class WorkQueue {
         return outcome;
     }
 
-    /** Returns a worker that passes each item to the handler, once it is {@linkplain QueueWorker#start started}. This makes no call. */
+    /**
+     * Returns a worker that passes each item to the handler, once it is {@linkplain QueueWorker#start started}. This
+     * sends no request.
+     */
     public QueueWorker worker(WorkerOptions options, QueueWorker.Handler handler) {
         Objects.requireNonNull(handler, "handler");
         Worker.Job job =
@@ -274,7 +281,10 @@ public final class WorkQueue {
         return Blocking.await(() -> Taking.start(source, lease.kept(), timeout)).map(Item::new);
     }
 
-    /** Returns the queue of the items that have failed their last attempt; see {@link Item#failure}. This makes no call. */
+    /**
+     * Returns the queue of the items that have failed their last attempt; see {@link Item#failure}. This sends no
+     * request.
+     */
     public WorkQueue deadLetters() {
         return new WorkQueue(parts, port, keys.deadLetters());
     }
@@ -286,7 +296,7 @@ public final class WorkQueue {
     public long retryDeadLetters() {
         WorkQueue dead = deadLetters();
         long moved = 0;
-        // A lease of its own, so that an item does not stay taken after a failure.
+        // Use a separate lease, so that a failure releases the item that is being moved.
         try (Lease lease = new Keyspace(parts, port).openLease(Duration.ofSeconds(30))) {
             for (long length = dead.length(); moved < length; moved++) {
                 Optional<Item> item = dead.take(lease, Duration.ZERO);

@@ -12,7 +12,7 @@ import tools.jackson.databind.ObjectWriter;
  *
  * <pre>{@code
  * Codec<Job> codec = JsonCodec.of(mapper, Job.class);
- * client.sync().put("jobs/1", new Job("sweep"), codec);
+ * client.keys().put("jobs/1", new Job("sweep"), codec);
  * }</pre>
  *
  * @param <V> the application's type
@@ -26,12 +26,12 @@ public final class JsonCodec<V> implements Codec<V> {
         this.reader = reader;
     }
 
-    /** Values of this class. */
+    /** Returns a codec for values of this class. */
     public static <V> JsonCodec<V> of(ObjectMapper mapper, Class<V> type) {
         return new JsonCodec<>(mapper.writerFor(type), mapper.readerFor(type));
     }
 
-    /** Values of a type with parameters: {@code new TypeReference<List<Job>>() {}}. */
+    /** Returns a codec for a generic type, such as {@code new TypeReference<List<Job>>() {}}. */
     public static <V> JsonCodec<V> of(ObjectMapper mapper, TypeReference<V> type) {
         return new JsonCodec<>(mapper.writerFor(type), mapper.readerFor(type));
     }

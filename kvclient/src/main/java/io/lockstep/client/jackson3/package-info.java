@@ -1,4 +1,4 @@
-/** Values as JSON, for applications with Jackson 3, which they bring themselves. Any thread. */
+/** A JSON codec for Jackson 3, which the application must provide. Any thread may use it. */
 @NullMarked
 package io.lockstep.client.jackson3;
 

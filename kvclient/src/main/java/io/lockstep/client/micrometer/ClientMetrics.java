@@ -32,12 +32,14 @@ public final class ClientMetrics implements CallListener {
     private final Timer staleness;
     private final AtomicInteger active = new AtomicInteger();
 
-    /** For the only client of the application. */
+    /** Creates meters without extra tags, for an application with a single client. */
     public ClientMetrics(MeterRegistry registry) {
         this(registry, Tags.empty());
     }
 
-    /** @param tags of all meters; they must differ between clients with the same registry */
+    /**
+     * @param tags are added to all meters; clients that share a registry need different tags
+     */
     public ClientMetrics(MeterRegistry registry, Iterable<Tag> tags) {
         this.calls = Timer.builder("lockstep.client.calls")
                 .description("Calls that have ended, with all attempts and waits")

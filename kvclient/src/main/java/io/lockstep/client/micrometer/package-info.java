@@ -1,4 +1,4 @@
-/** The client's metrics for applications with Micrometer, which they bring themselves. Any thread. */
+/** The client's metrics for Micrometer, which the application must provide. Any thread may use them. */
 @NullMarked
 package io.lockstep.client.micrometer;
 

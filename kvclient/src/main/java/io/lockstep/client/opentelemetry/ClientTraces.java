@@ -16,17 +16,21 @@ import io.opentelemetry.context.propagation.TextMapPropagator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes a span of each call: {@code KvClient.builder().listener(new ClientTraces(openTelemetry))}. It includes all attempts and
- * waits, and its parent is the span of the caller. Each attempt takes the context along, in the headers that your propagators use.
+ * Creates a span for each call: {@code KvClient.builder().listener(new ClientTraces(openTelemetry))}. The span covers
+ * all attempts and waits, and its parent is the caller's span. Each attempt sends the context in the headers that your
+ * propagators use.
  *
- * <p>The attributes are those of OpenTelemetry's conventions for calls and databases, and {@code lockstep.attempts}, if there was more
- * than one, {@code lockstep.outcome} and {@code lockstep.staleness_ms}. Keys and values are not recorded.
+ * <p>The attributes follow OpenTelemetry's conventions for RPCs and databases. In addition there are
+ * {@code lockstep.outcome}, {@code lockstep.staleness_ms} and, after a retry, {@code lockstep.attempts}. Keys and
+ * values are not recorded.
  */
 public final class ClientTraces implements CallListener {
     private final Tracer tracer;
     private final TextMapPropagator propagator;
 
-    /** @param openTelemetry of the application, such as {@code GlobalOpenTelemetry.get()} */
+    /**
+     * @param openTelemetry the application's instance, such as {@code GlobalOpenTelemetry.get()}
+     */
     public ClientTraces(OpenTelemetry openTelemetry) {
         this.tracer = openTelemetry.getTracer("io.lockstep.client");
         this.propagator = openTelemetry.getPropagators().getTextMapPropagator();

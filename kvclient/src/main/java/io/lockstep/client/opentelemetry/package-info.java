@@ -1,4 +1,4 @@
-/** The client's traces for applications with OpenTelemetry, which they bring themselves. Any thread. */
+/** The client's traces for OpenTelemetry, which the application must provide. Any thread may use them. */
 @NullMarked
 package io.lockstep.client.opentelemetry;
 

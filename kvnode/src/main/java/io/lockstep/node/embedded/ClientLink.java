@@ -19,7 +19,7 @@ public final class ClientLink {
         }
     }
 
-    /** One endpoint for each node, in the order of the nodes, like {@code http://127.0.0.1:34567}. */
+    /** Returns one endpoint for each node, in the order of the nodes, like {@code http://127.0.0.1:34567}. */
     public List<String> endpoints() {
         return relays.stream().map(Relay::url).toList();
     }
@@ -32,7 +32,10 @@ public final class ClientLink {
         relays.forEach(Relay::cut);
     }
 
-    /** Ends the cut. {@link EmbeddedCluster#heal} and {@link EmbeddedCluster#recover} do that for all links. */
+    /**
+     * Restores the connections of this link. {@link EmbeddedCluster#heal} and {@link EmbeddedCluster#recover} heal all
+     * links.
+     */
     public void heal() {
         relays.forEach(Relay::heal);
     }

@@ -19,11 +19,11 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The ports and the token of a cluster, kept in its directory, since they are its members' identities: whoever opens the
- * directory again finds the same cluster.
+ * The ports and the token of a cluster. They determine the members' identities, so they are stored in the cluster's
+ * directory: opening that directory again yields the same cluster.
  *
- * <p>Ports come from below the range from which the kernel takes those of outgoing connections: else a client that tries
- * a stopped node again and again may be given the node's own port, and connect to itself.
+ * <p>The ports lie below the kernel's ephemeral range. Otherwise a client that keeps dialing a stopped node might be
+ * assigned the node's port as its source port, and connect to itself.
  */
 record ClusterPlan(String token, List<Integer> peerPorts, List<Integer> clientPorts) {
     private static final String FILE = "cluster.properties";
@@ -31,7 +31,7 @@ record ClusterPlan(String token, List<Integer> peerPorts, List<Integer> clientPo
     private static final int PORTS = 9_000;
     private static final int MAX_TRIES = 1_000;
 
-    /** The directory's, or a new one. */
+    /** Reads the plan that is stored in the directory, or creates and stores a new plan. */
     static ClusterPlan in(Path directory, int nodes) {
         Path file = directory.resolve(FILE);
         try {

@@ -1,6 +1,6 @@
 package io.lockstep.node.embedded;
 
-/** A cluster did not come up, or not in time. The message is one line for a person: what is wrong, and what to do. */
+/** A cluster did not start or become ready in time. The message says in one line what is wrong. */
 public final class ClusterStartException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

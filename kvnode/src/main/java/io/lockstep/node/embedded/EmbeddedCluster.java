@@ -17,8 +17,8 @@ import java.util.Set;
 import java.util.stream.IntStream;
 
 /**
- * One, three or five nodes in this JVM that are a real cluster: real ports on 127.0.0.1, real data on disk, and faults on
- * demand. Nodes are numbered from 0.
+ * A real cluster of one, three or five nodes in this JVM. It listens on 127.0.0.1, keeps its data on disk, and injects
+ * faults on demand. Nodes are numbered from 0; any other number causes an {@link IllegalArgumentException}.
  *
  * <pre>{@code
  * try (EmbeddedCluster cluster = EmbeddedCluster.start(3)) {
@@ -30,11 +30,11 @@ import java.util.stream.IntStream;
  * }
  * }</pre>
  *
- * <p>Any thread; one call at a time goes on. Calls block until what they name is done, but not until the cluster has
- * adapted to it: that is what {@link #awaitReady} and {@link #awaitLeader} are for.
+ * <p>Thread safe: concurrent faults are applied one at a time. A method blocks until its fault is in effect, but does
+ * not wait for the cluster to react. Use {@link #awaitReady} or {@link #awaitLeader} to wait for that.
  *
- * <p>With Logback, the nodes of this JVM log only real faults once a cluster has started. To see more, set a level for
- * {@code io.lockstep} or {@code com.alipay.sofa.jraft}.
+ * <p>If Logback is in use, the nodes of this JVM log only real problems once a cluster has started. To see more, set a
+ * level for {@code io.lockstep} or {@code com.alipay.sofa.jraft}.
  */
 public final class EmbeddedCluster implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
@@ -45,10 +45,10 @@ public final class EmbeddedCluster implements AutoCloseable {
     private final Readiness readiness;
     private final Duration startupTime;
 
-    /** Guarded by this: by node, the nodes that it can't reach. */
+    /** For each node, the nodes that it can't reach. Guarded by this. */
     private final List<Set<Integer>> unreachable = new ArrayList<>();
 
-    /** Guarded by this, like the flag. */
+    /** The client links by name. Guarded by this, as is {@code closed}. */
     private final Map<String, ClientLink> links = new HashMap<>();
 
     private boolean closed;
@@ -69,9 +69,10 @@ public final class EmbeddedCluster implements AutoCloseable {
     }
 
     /**
-     * Starts a cluster with its data in a temporary directory, and waits until every node answers.
+     * Starts a cluster with its data in a temporary directory, and blocks until every node answers.
      *
-     * @throws ClusterStartException if it does not come up within 30 s
+     * @param nodes 1, 3 or 5
+     * @throws ClusterStartException if the cluster is not ready within 30 s
      */
     public static EmbeddedCluster start(int nodes) {
         return builder(nodes).start();
@@ -85,7 +86,7 @@ public final class EmbeddedCluster implements AutoCloseable {
         return slots.size();
     }
 
-    /** The client ports of all nodes, those that are stopped too, like {@code http://127.0.0.1:23456}. */
+    /** Returns the client URLs of all nodes, including stopped nodes, like {@code http://127.0.0.1:23456}. */
     public List<String> endpoints() {
         return slots.stream().map(NodeSlot::clientUrl).toList();
     }
@@ -108,79 +109,92 @@ public final class EmbeddedCluster implements AutoCloseable {
         return links.computeIfAbsent(name, unused -> new ClientLink(slots));
     }
 
-    /** The services of this node without TCP; while it is stopped, calls fail as UNAVAILABLE. Outlives restarts. */
+    /**
+     * Returns an in-process gRPC channel to the node. The channel stays valid across restarts. While the node is
+     * stopped, calls fail with {@code UNAVAILABLE}.
+     */
     public Channel channel(int node) {
         return slot(node).channel();
     }
 
-    /** The node that runs in this place, or ran there last. */
+    /** Returns the running node with this number, or its last instance if it is stopped. */
     public KvNode node(int node) {
         return slot(node).node();
     }
 
-    /** How long it took from the call of {@code start} until every node answered. */
+    /** Returns the time from the call of {@code start} until every node answered. */
     public Duration startupTime() {
         return startupTime;
     }
 
-    /** Where the nodes' data is. */
+    /** Returns the directory that holds the data of all nodes. */
     public Path directory() {
         return directory;
     }
 
     /**
-     * Waits until every node that runs, is not paused and reaches a majority knows the same leader, has had a write without
-     * effect acknowledged and has answered a linearizable read.
+     * Blocks until the cluster serves requests: the nodes agree on a leader, a no-op write is acknowledged, and each
+     * node answers a linearizable read. Nodes that are stopped, paused or cut off from the majority are ignored.
      *
-     * @throws ClusterStartException if that takes longer: names the first node that is not ready, and why
+     * @throws ClusterStartException after the timeout, or at once if no node reaches a majority
      */
     public void awaitReady(Duration timeout) {
         readiness.await(inMajority(), timeout);
     }
 
-    /** The node that leads; empty: none does, or it is not known yet. An old leader that is cut off does not count. */
+    /**
+     * Returns the number of the leader, without waiting. It is empty if there is no leader yet. A former leader that is
+     * cut off from the majority does not count.
+     */
     public OptionalInt leader() {
         return readiness.leader(inMajority());
     }
 
-    /** Waits until a node leads that reaches a majority. At most 30 s. */
+    /**
+     * Blocks until a node that reaches a majority is the leader, and returns its number.
+     *
+     * @throws ClusterStartException if there is no leader within 30 s
+     */
     public int awaitLeader() {
         return readiness.awaitLeader(this::inMajority, PATIENCE);
     }
 
     /**
-     * Ends a node as a crash would: no leadership handed over, no call answered, no flush. Unlike after {@code kill -9} its
-     * connections end with a word instead of silence, and its files are complete.
+     * Simulates a crash of the node: it does not hand over leadership, answer open calls or flush its state. Unlike
+     * after {@code kill -9}, its connections are shut down explicitly, and no file is left half written.
      */
     public synchronized void kill(int node) {
         slot(node).crash();
     }
 
-    /** Ends a node in good order: leadership is handed over, open calls are answered, the state is flushed. */
+    /** Stops the node gracefully: it hands over leadership, answers open calls and flushes its state. */
     public synchronized void stop(int node) {
         slot(node).close();
     }
 
-    /** Starts a node that was killed or stopped, with its old data on its old ports; one that runs is stopped first. */
+    /** Starts the node again, with the same data and ports. If it is running, it is stopped gracefully first. */
     public synchronized void restart(int node) {
         slot(node).close();
         slot(node).start();
         applyCut(node);
     }
 
-    /** Stops a node without ending it: it hears, says, answers and applies nothing; what was sent to it waits. */
+    /**
+     * Freezes the node until {@link #resume}: it sends, answers and applies nothing. Messages that are sent to it wait.
+     */
     public synchronized void pause(int node) {
         slot(node).pause();
     }
 
-    /** The node goes on where it was. */
+    /** Lets a paused node continue. */
     public synchronized void resume(int node) {
         slot(node).resume();
     }
 
     /**
-     * Nodes reach only those of their own set from now on; a node that is in none reaches nobody. What is sent across is
-     * lost, as in a network that is cut. Clients reach every node all the while. Replaces an earlier partition.
+     * Partitions the network: each node reaches only the nodes of its own set, and a node that is in no set reaches no
+     * other node. Messages between the sets are dropped. Clients still reach every node. This replaces any earlier
+     * partition.
      */
     @SafeVarargs
     public final synchronized void partition(Set<Integer>... sets) {
@@ -205,13 +219,18 @@ public final class EmbeddedCluster implements AutoCloseable {
         partition(Set.of(node), others);
     }
 
-    /** Ends every partition, and the cut of every {@linkplain #link link}. */
+    /** Ends any partition between the nodes, and heals every {@linkplain #link client link}. */
     public synchronized void heal() {
         partition(everybody());
         links.values().forEach(ClientLink::heal);
     }
 
-    /** Undoes every fault: heals, resumes, restarts; then waits until every node answers. At most 30 s. */
+    /**
+     * Undoes all faults: heals the network, resumes paused nodes and restarts stopped nodes. Then blocks until every
+     * node answers.
+     *
+     * @throws ClusterStartException if the cluster is not ready within 30 s
+     */
     public void recover() {
         synchronized (this) {
             heal();
@@ -249,14 +268,14 @@ public final class EmbeddedCluster implements AutoCloseable {
     }
 
     private NodeSlot slot(int node) {
-        QuietLog.install(); // every fault passes here, and the test may have set up its logging since the start
+        QuietLog.install(); // Every fault calls this method, and the test may have reset its logging since the cluster started.
         if (node < 0 || node >= slots.size()) {
             throw new IllegalArgumentException("there is no node " + node + ": they are 0 to " + (slots.size() - 1));
         }
         return slots.get(node);
     }
 
-    /** Stops every node; a temporary directory is deleted. */
+    /** Stops every node, and deletes the cluster's directory if it is a temporary one. */
     @Override
     public synchronized void close() {
         closed = true;

@@ -14,11 +14,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** How an {@link EmbeddedCluster} is made. Not thread-safe. */
+/** The settings of an {@link EmbeddedCluster}. Not thread safe. */
 public final class EmbeddedClusterBuilder {
     private static final int MAX_NODES = 5;
 
-    /** Somebody else may take a free port before a node does. */
+    /** The start is retried, since another process may bind a free port before the node does. */
     private static final int TRIES = 3;
 
     private final int nodes;
@@ -37,15 +37,18 @@ public final class EmbeddedClusterBuilder {
         this.nodes = nodes;
     }
 
-    /** Where the data is kept, also after the close; a cluster that was there before goes on. */
+    /**
+     * Sets the data directory, which is kept after the cluster is closed. If it already holds a cluster, that cluster
+     * is restarted. The default is a temporary directory.
+     */
     public EmbeddedClusterBuilder directory(Path directory) {
         this.directory = directory;
         return this;
     }
 
     /**
-     * How often a leader shows itself, and after which silence another is elected; 50 and 500 ms unless set. Less makes
-     * tests with lost leaders quicker, and elections in vain more likely on a busy machine.
+     * Sets Raft's heartbeat interval and election timeout. The defaults are 50 ms and 500 ms. Lower values speed up
+     * tests that lose a leader, but cause more spurious elections on a busy machine.
      */
     public EmbeddedClusterBuilder timing(Duration heartbeatInterval, Duration electionTimeout) {
         this.heartbeatInterval = heartbeatInterval;
@@ -58,28 +61,28 @@ public final class EmbeddedClusterBuilder {
         return this;
     }
 
-    /** The bounds and habits of each node's state. */
+    /** Sets how each node maintains its store, such as its quota and automatic compaction. */
     public EmbeddedClusterBuilder upkeep(Upkeep upkeep) {
         this.upkeep = upkeep;
         return this;
     }
 
-    /** How clients prove who they are, once auth is on. */
+    /** Sets how the nodes authenticate clients once auth is enabled. */
     public EmbeddedClusterBuilder auth(AuthSettings auth) {
         this.auth = auth;
         return this;
     }
 
-    /** How the nodes prove to the site that they follow who they are. */
+    /** Sets the credentials with which the nodes connect to another site, such as the site that they follow. */
     public EmbeddedClusterBuilder site(SiteAccess access) {
         this.site = access;
         return this;
     }
 
     /**
-     * Starts all nodes at once and waits until each answers.
+     * Starts all nodes in parallel, and blocks until every node answers.
      *
-     * @throws ClusterStartException if it does not come up within 30 s
+     * @throws ClusterStartException if a node fails to start, or the cluster is not ready within 30 s
      */
     public EmbeddedCluster start() {
         QuietLog.install();

@@ -7,7 +7,7 @@ import io.grpc.MethodDescriptor;
 import io.lockstep.node.KvNode;
 import java.util.function.Supplier;
 
-/** The way in process to one place of the cluster, whichever node runs there: a restart gives it another. */
+/** An in-process channel that always reaches the current node of a {@link NodeSlot}, also after a restart. */
 final class NodeChannel extends Channel {
     private final Supplier<KvNode> node;
 
@@ -17,7 +17,7 @@ final class NodeChannel extends Channel {
 
     @Override
     public <Q, R> ClientCall<Q, R> newCall(MethodDescriptor<Q, R> method, CallOptions options) {
-        // While none runs it is the last one's, which is shut down: UNAVAILABLE.
+        // A stopped node's channel is shut down, so the call fails with UNAVAILABLE.
         return node.get().channel().newCall(method, options);
     }
 

@@ -11,13 +11,16 @@ import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A place in the cluster: its data and ports stay, its node comes and goes. Guarded by the cluster, but for reading. */
+/**
+ * The position of one node in the cluster. It keeps the same data and ports while the node is stopped and restarted.
+ * Changes need the cluster's lock; reads do not.
+ */
 final class NodeSlot {
     private final int number;
     private final NodeConfig config;
     private final Channel channel = new NodeChannel(this::node);
 
-    /** Written by tests, read by callers of the channel. */
+    /** Written by the test's thread, read by the threads that call the channel. */
     private volatile @Nullable KvNode node;
 
     private volatile boolean running;
@@ -52,7 +55,7 @@ final class NodeSlot {
         return running;
     }
 
-    /** Runs, and is not paused. */
+    /** Whether the node is running and not paused. */
     boolean isUp() {
         return running && !paused;
     }
@@ -71,7 +74,7 @@ final class NodeSlot {
         end(known -> known.faults().crash());
     }
 
-    /** Closes in good order but hands no leadership over: the others end too. */
+    /** Stops the node gracefully without handing over leadership, since the other nodes are stopping too. */
     void leave() {
         end(KvNode::leave);
     }
@@ -98,7 +101,7 @@ final class NodeSlot {
         }
     }
 
-    /** Does it to all of them at once, each on a thread of its own; throws the first failure once all are done. */
+    /** Runs the action on all slots in parallel, and waits for all of them. If any has failed, throws one failure. */
     static void all(List<NodeSlot> slots, Consumer<NodeSlot> what) {
         List<CompletableFuture<Void>> each = new ArrayList<>();
         for (NodeSlot slot : slots) {

@@ -4,16 +4,18 @@ import java.util.logging.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps what is normal for a cluster under test out of the JVM's log. The filters stay after the cluster has closed,
- * because timers that JRaft shares in a JVM may still report on it.
+ * Keeps the routine log lines of a test cluster out of the JVM's log. The filters stay after the cluster has closed,
+ * because JRaft's JVM-wide timers may still log about it.
  */
 final class QuietLog {
-    /** gRPC uses the JDK's logging, which forgets a logger and its filter unless somebody holds it. */
+    /** Held strongly, because {@code java.util.logging} discards an unreferenced logger together with its filter. */
     private static final Logger GRPC_SERVER = Logger.getLogger("io.grpc.netty.NettyServerHandler");
 
     private QuietLog() {}
 
-    /** May be called again and again, which is needed: Spring Boot removes Logback's filters when it starts. */
+    /**
+     * Installs the filters if they are missing. Call it often: Spring Boot removes Logback's filters when it starts.
+     */
     static synchronized void install() {
         if (GRPC_SERVER.getFilter() == null) {
             // This warning only means that the other side has disconnected.

@@ -17,12 +17,12 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Whether nodes agree on a leader and answer. Blocks and polls: only for tests. */
+/** Waits until the nodes agree on a leader and answer calls. It blocks and polls, which is good enough for tests. */
 final class Readiness {
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
     private static final long MAX_CALL_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    /** Deleted, never put: so that a write goes all the way and changes nothing, not even the revision. */
+    /** A key that never exists. Deleting it takes the whole write path and changes nothing, not even the revision. */
     private static final ByteString NO_KEY = ByteString.copyFromUtf8("\0lockstep/ready");
 
     private final List<NodeSlot> slots;
@@ -87,8 +87,9 @@ final class Readiness {
     }
 
     /**
-     * Where auth is on, a linearizable read is judged once the node has caught up, which is all that we want to know. A standby takes no
-     * writes, and without its source it answers no linearizable read.
+     * Whether a node that refuses a call in this way is ready nonetheless. With auth enabled, a node checks permissions
+     * only after it has caught up. A standby refuses all writes, and also linearizable reads while its source is
+     * unreachable.
      */
     private static boolean isReadyAnyway(StatusRuntimeException refusal) {
         String text = String.valueOf(refusal.getStatus().getDescription());

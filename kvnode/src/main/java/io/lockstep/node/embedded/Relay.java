@@ -17,7 +17,7 @@ import java.util.Set;
  * it holds everything back, including the end of a connection.
  */
 final class Relay {
-    /** Further connections are closed at once. */
+    /** Connections beyond this limit are closed at once. */
     static final int MAX_CONNECTIONS = 64;
 
     private static final int BUFFER_BYTES = 16 * 1024;
@@ -25,7 +25,7 @@ final class Relay {
     private final ServerSocket port;
     private final InetSocketAddress node;
 
-    /** The clients' sockets. Guarded by this, like the flag: tests and the threads of connections use both. */
+    /** The clients' sockets. Guarded by this, as is {@code cut}: the test and the forwarding threads use both. */
     private final Set<Socket> clients = new HashSet<>();
 
     private boolean cut;
@@ -72,7 +72,7 @@ final class Relay {
                 admit(port.accept());
             }
         } catch (IOException e) {
-            close(); // usually it is closed already; otherwise clients are refused instead of ignored
+            close(); // If the port is still open, closing it refuses clients instead of leaving them waiting.
         }
     }
 

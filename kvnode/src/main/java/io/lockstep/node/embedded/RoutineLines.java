@@ -11,16 +11,18 @@ import org.slf4j.ILoggerFactory;
 import org.slf4j.Marker;
 
 /**
- * Drops the lines that nodes and their libraries log when all is well, or when a test takes a member away on purpose.
- * Lockstep's own warnings and errors pass, and so do JRaft's errors about anything but an unreachable peer.
+ * Drops the lines that nodes and their libraries log when all is well, or when a test stops a member on purpose. It
+ * keeps Lockstep's own warnings and errors, and JRaft's errors except those about an unreachable peer.
  *
- * <p>A logger for which the application has set a level, other than by the root logger, is left alone.
+ * <p>A logger is not filtered if the application has set a level for it, or for an ancestor other than the root logger.
  */
 final class RoutineLines extends TurboFilter {
     private static final String JRAFT = "com.alipay.sofa.jraft.";
     private static final List<String> OTHERS = List.of("io.lockstep.node.", "io.grpc.", "io.netty.");
 
-    /** Prefixes of warnings and errors. JRaft logs the first ones several times a second while a peer is down. */
+    /**
+     * Prefixes of harmless warnings and errors. JRaft logs most of them several times a second while a peer is down.
+     */
     private static final List<String> HARMLESS = List.of(
             "Fail to connect ",
             "Fail to init sending channel to ",
@@ -60,7 +62,7 @@ final class RoutineLines extends TurboFilter {
         if (!jraft && OTHERS.stream().noneMatch(logger::startsWith)) {
             return false;
         }
-        // JRaft warns of ordinary steps of the consensus, such as a vote that comes after the election is won.
+        // JRaft warns about ordinary Raft events, such as a vote that arrives after the election is won.
         return !level.isGreaterOrEqual(jraft ? Level.ERROR : Level.WARN)
                 || (format != null && HARMLESS.stream().anyMatch(format::startsWith));
     }

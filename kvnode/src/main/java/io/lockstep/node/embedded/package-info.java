@@ -1,6 +1,6 @@
 /**
- * A whole cluster in this JVM, for tests and demonstrations: starts, stops, pauses and partitions real nodes. It owns no data but their
- * directory. Tests call it from any thread, one call at a time.
+ * A whole cluster in this JVM, for tests and demonstrations. It starts, stops, pauses and partitions real nodes, and
+ * owns their directory. Tests may call it from any thread.
  */
 @NullMarked
 package io.lockstep.node.embedded;

@@ -14,11 +14,17 @@ import org.jspecify.annotations.Nullable;
  * how it ended. It ends on the event loop, or on the thread that starts it if a channel or an interceptor throws.
  */
 public final class Attempt<Q, A> extends ClientCall.Listener<A> {
-    /** Has a member without a leader refuse a request at once, as etcd does, or end a stream when it loses its leader. */
+    /**
+     * The header that makes a member without a leader refuse a request at once, or end a stream when it loses its
+     * leader, as in etcd.
+     */
     public static final Metadata.Key<String> HAS_LEADER =
             Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
 
-    /** An answer above a limit of ours would look like a failed write. Channels of the user's own have a limit. */
+    /**
+     * Lifts the limit on a response's size, which a user's channel may have: an oversized response would make a
+     * successful write look failed.
+     */
     private static final CallOptions OPTIONS = CallOptions.DEFAULT.withMaxInboundMessageSize(Integer.MAX_VALUE);
 
     private final Call<Q, A> call;
@@ -28,10 +34,12 @@ public final class Attempt<Q, A> extends ClientCall.Listener<A> {
     private @Nullable String token;
     private @Nullable A answer;
 
-    /** Written by the thread that sends, read by the one that cancels. */
+    /** The gRPC call, once it is sent. Written by the sending thread, read by the cancelling thread. */
     private volatile @Nullable ClientCall<Q, A> sent;
 
-    /** @param number 1: the first attempt of the call */
+    /**
+     * @param number counts the attempts of the call from 1
+     */
     Attempt(Call<Q, A> call, Slot slot, int number) {
         this.call = call;
         this.slot = slot;
@@ -57,12 +65,15 @@ public final class Attempt<Q, A> extends ClientCall.Listener<A> {
                 logIn(user);
             }
         } catch (RuntimeException mistake) {
-            // Of an interceptor or a channel. A call that nobody ends would wait for ever.
+            // An interceptor or a channel has thrown. Fail the attempt, or the call would never end.
             failed(Status.UNAVAILABLE.withDescription(Failure.NOT_SENT).withCause(mistake), mark.isSet());
         }
     }
 
-    /** Ends with this attempt's time: another call may have started the log-in, and have more time. */
+    /**
+     * Logs in, and then restarts this attempt. The wait has its own timer, since another call with a later deadline may
+     * have started the log-in.
+     */
     private void logIn(LogIn user) {
         CompletableFuture<Status> ended = new CompletableFuture<>();
         ScheduledFuture<?> timer = call.channels()
@@ -98,12 +109,15 @@ public final class Attempt<Q, A> extends ClientCall.Listener<A> {
         own.request(2);
         own.sendMessage(call.order().request());
         own.halfClose();
-        // Only now: grpc throws if one thread sends on a call that another one has cancelled.
+        // Publish the call only now: gRPC throws if one thread sends on a call that another has cancelled.
         sent = own;
         call.cancelIfUnwanted(this);
     }
 
-    /** Has no effect before the request is sent; {@link Call#cancelIfUnwanted} follows then. */
+    /**
+     * Cancels the gRPC call. Before the request is sent this does nothing, and {@link Call#cancelIfUnwanted} cancels it
+     * afterwards.
+     */
     void cancel(String why) {
         ClientCall<Q, A> own = sent;
         if (own != null) {

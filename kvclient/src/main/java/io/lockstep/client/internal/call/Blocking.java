@@ -12,15 +12,19 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Makes a blocking call out of an asynchronous one. While it waits, the caller's thread runs the tasks of the call's {@link Delivery}.
- * So codecs and functions of the user's run on that thread, and a caller on a callback thread does not wait for its own pool.
+ * Turns an asynchronous call into a blocking call. While it waits, the caller's thread runs the tasks of the call's
+ * {@link Delivery}. So the user's codecs and functions run on that thread, and a caller on a callback thread does not
+ * wait for its own pool.
  *
  * <p>An interrupt cancels the call, keeps the thread's flag and throws {@link CancellationException}.
  */
 public final class Blocking {
     private static final long FAREWELL_SECONDS = 5;
 
-    /** Filled by the event loop, emptied by the caller. A call has one task at a time, and one more that announces its end. */
+    /**
+     * Filled by the event loop, emptied by the caller. It holds at most two tasks: the call's current task, and the
+     * task that signals the call's end.
+     */
     private final BlockingQueue<Runnable> tasks = new LinkedBlockingQueue<>();
 
     /** Set by the caller when it stops waiting, read by the event loop. */
@@ -38,23 +42,26 @@ public final class Blocking {
         return caller.runUntil(start.apply(new Delivery(caller::add, caller::add)));
     }
 
-    /** Waits for a future of the event loop. */
+    /** Starts a call whose future completes on the event loop, and returns its result or throws its failure. */
     public static <A> A await(Supplier<CompletableFuture<A>> start) {
         return call(delivery -> start.get());
     }
 
-    /** Returns when a release is done, has failed, or takes too long. What was closed ends with its lease in any case. */
+    /**
+     * Waits a few seconds at most for the release of a lock or lease, and ignores a failure: whatever was not released
+     * ends with its lease.
+     */
     public static void farewell(CompletableFuture<?> done) {
         try {
             var unused = done.get(EventLoop.isCurrentThread() ? 0 : FAREWELL_SECONDS, TimeUnit.SECONDS);
         } catch (ExecutionException | TimeoutException endsWithItsLease) {
-            // Nobody renews it any more.
+            // The key or lease is no longer renewed, so it will expire.
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         }
     }
 
-    /** For calls that block in another way. */
+    /** Throws if this thread is the event loop, which must never block. */
     public static void refuseEventLoop() {
         if (EventLoop.isCurrentThread()) {
             throw new IllegalStateException("a blocking call on the client's event loop would stop all calls:"
@@ -83,7 +90,7 @@ public final class Blocking {
             }
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
-            drain(); // the answer may have come, and may be a lock that nobody else would release
+            drain(); // The result may have arrived, and may be a lock that only the caller can release.
             if (result.cancel(false)) {
                 throw new CancellationException("interrupted; a write may still happen");
             }

@@ -21,8 +21,8 @@ import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One call of the user: waits for its turn ({@link Turnstile}), then makes one {@link Attempt} after the other until
- * there is an answer or its {@link RetryPlan} gives up.
+ * One call of the user. It waits for admission by the {@link Turnstile}, then makes one {@link Attempt} after another
+ * until there is an answer or its {@link RetryPlan} gives up.
  *
  * <p>The first attempt may start on the caller's thread; everything after that happens on the event loop. Only one
  * attempt is in flight at a time, so the plan needs no lock.
@@ -37,16 +37,16 @@ public final class Call<Q, A> {
     private final long startNanos = System.nanoTime();
     private final CompletableFuture<A> result = new CompletableFuture<>();
 
-    /** Those of the listener, which writes them before the first attempt. */
+    /** The headers that the {@link CallListener} adds before the first attempt. */
     private final Metadata headers = new Metadata();
 
-    /** Set before the call may end. */
+    /** The listener for the end of this call. It is set before the call can end. */
     private CallListener.@Nullable OfOneCall follower;
 
-    /** Written by the thread that starts an attempt, read by the one that ends or cancels the call. */
+    /** Written by the thread that starts an attempt, read by the thread that ends or cancels the call. */
     private volatile @Nullable Attempt<Q, A> latest;
 
-    /** What to call, and how long that may take. */
+    /** The method, the request and the timeout of a call. */
     record Order<Q, A>(MethodDescriptor<Q, A> method, Q request, Kind kind, long timeoutNanos) {}
 
     /** Decides where a call goes and whether it may be repeated. */
@@ -56,7 +56,7 @@ public final class Call<Q, A> {
         READ,
         /** A read that each member answers by itself. */
         LOCAL_READ,
-        /** The same, and it goes to the nearest member. */
+        /** A read that each member answers by itself, and that is sent to the nearest member. */
         NEAR_READ;
 
         boolean needsLeader() {
@@ -68,12 +68,14 @@ public final class Call<Q, A> {
     public record Setting(
             Channels channels, RetryPolicy policy, @Nullable CallListener listener) {}
 
-    /** A call that any endpoint may answer. */
+    /** Creates a call that any endpoint may answer. */
     Call(Setting setting, Order<Q, A> order) {
         this(setting, null, order);
     }
 
-    /** @param only the member whose own answer is wanted: it is asked once; null: any endpoint may answer */
+    /**
+     * @param only the one member to ask, without retries; null if any endpoint may answer
+     */
     Call(Setting setting, @Nullable Slot only, Order<Q, A> order) {
         this.channels = setting.channels();
         this.listener = setting.listener();
@@ -84,7 +86,10 @@ public final class Call<Q, A> {
         this.bytes = order.request() instanceof MessageLite message ? message.getSerializedSize() : 0;
     }
 
-    /** Completed on the event loop: dependents must not block. Cancelling it cancels the attempt. */
+    /**
+     * Starts the call. The future completes on the event loop, so its callbacks must not block. Cancelling it cancels
+     * the attempt in flight.
+     */
     CompletableFuture<A> start() {
         if (listener != null) {
             follower = started(listener, order.method().getFullMethodName(), headers);
@@ -94,7 +99,7 @@ public final class Call<Q, A> {
         return result;
     }
 
-    /** A listener that throws is not notified of the end. */
+    /** Notifies the listener of a call's start. If the listener throws, it is not notified of the end. */
     static CallListener.OfOneCall started(CallListener listener, String method, Metadata headers) {
         try {
             return listener.onCallStarted(method, headers);
@@ -132,7 +137,7 @@ public final class Call<Q, A> {
                 staleness);
     }
 
-    /** The endpoint of the latest attempt; before the first one, where it would go. */
+    /** Returns the endpoint of the latest attempt, or the endpoint that the first attempt would use. */
     private Endpoint lastAsked() {
         Attempt<Q, A> last = latest;
         Slot slot = last != null ? last.slot() : only != null ? only : channels.current();
@@ -147,12 +152,12 @@ public final class Call<Q, A> {
         return channels;
     }
 
-    /** What the listener has each attempt send. */
+    /** Returns the listener's headers, which each attempt sends. */
     Metadata headers() {
         return headers;
     }
 
-    /** The size of the request, which counts as long as the call is in flight. */
+    /** Returns the size of the request, which counts against the client's limit while the call is in flight. */
     long bytes() {
         return bytes;
     }
@@ -165,7 +170,7 @@ public final class Call<Q, A> {
         return order.timeoutNanos() - (System.nanoTime() - startNanos);
     }
 
-    /** How long the next attempt may take. */
+    /** Returns how long the next attempt may take. */
     long attemptNanos() {
         return plan.attemptNanos(leftNanos());
     }
@@ -196,7 +201,7 @@ public final class Call<Q, A> {
 
     void failed(Slot slot, RetryPlan.Failed attempt) {
         if (result.isDone()) {
-            return; // The caller has cancelled it, which says nothing about the member.
+            return; // The caller has cancelled the call, which says nothing about the member.
         }
         channels.failed(slot, attempt.failure(), order.kind());
         // A closed client makes no further attempt.
@@ -204,7 +209,7 @@ public final class Call<Q, A> {
         double jitter = ThreadLocalRandom.current().nextDouble(0.5, 1.5);
         RetryPlan.Next next = plan.failed(attempt, left, jitter);
         if (next instanceof RetryPlan.TryAgain again) {
-            // Even without a wait: another turn of the event loop keeps the stack flat.
+            // Schedule the retry even if the pause is zero, so that the stack does not grow.
             channels.attemptAfter(again.waitNanos(), this);
         } else if (next instanceof RetryPlan.GiveUp end) {
             fail(end.as().failure(), end.as().endpoint());
@@ -235,7 +240,7 @@ public final class Call<Q, A> {
         }
     }
 
-    /** Cancels an attempt that was sent while the call was cancelled or the client closed: neither could reach it then. */
+    /** Cancels an attempt that missed a cancellation or the closing of the client, because it was just being sent. */
     void cancelIfUnwanted(Attempt<Q, A> attempt) {
         if (result.isCancelled()) {
             attempt.cancel("cancelled by the caller");

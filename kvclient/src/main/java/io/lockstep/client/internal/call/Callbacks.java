@@ -10,12 +10,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The threads on which the user's futures complete. They may block, unlike the event loop, and end when idle. Listeners may block for
- * long, so they have threads of their own: otherwise a few of them would hold up all futures.
+ * The threads on which the user's futures complete. They may block, unlike the event loop, and end when idle. Listeners
+ * may block for a long time, so each has its own thread: otherwise a few of them would delay all futures.
  *
- * <p>The event loop never runs a completion unless the user's executor is a direct one, since user code that blocked there would stop all
- * calls and keep-alives. So the queue can't reject anything. It has one entry for each future that the user has asked for and that is
- * not complete yet, and only the user can limit those.
+ * <p>The queue of completions has no capacity, and is bounded by the user's calls instead: it has at most one entry for
+ * each future that the user has requested and that is not complete yet. With a capacity, the overflow would have to be
+ * dropped, so that a future never completes, or run on the event loop, where blocking user code would stop all calls
+ * and keep-alives. The event loop runs a completion only if the user's executor is a direct executor.
  */
 public final class Callbacks implements AutoCloseable {
     private static final int MAX_THREADS = 4;
@@ -47,7 +48,7 @@ public final class Callbacks implements AutoCloseable {
         this.delivery = new Delivery(users == null ? own : new Guarded(users), blocking);
     }
 
-    /** The client is closed, and somebody may still wait for a future. */
+    /** Runs a task that the closed pool has rejected, since a caller may still be waiting for its future. */
     private void runAfterClose(Runnable task, ThreadPoolExecutor closed) {
         if (EventLoop.isCurrentThread()) {
             new CallbackThread(this, task).start();
@@ -56,11 +57,14 @@ public final class Callbacks implements AutoCloseable {
         }
     }
 
-    /** The user's executor. What it rejects, or hands back to the event loop because it is full, runs on the client's own threads. */
+    /**
+     * Wraps the user's executor. A task that it rejects, or hands back to the event loop because it is full, runs on
+     * the client's own threads.
+     */
     private final class Guarded implements Executor {
         private final Executor users;
 
-        /** It is not a direct executor. Set by its threads, read by the event loop. */
+        /** Whether the executor is known to have its own threads. Set by those threads, read by the event loop. */
         private volatile boolean hasThreads;
 
         Guarded(Executor users) {
@@ -90,7 +94,7 @@ public final class Callbacks implements AutoCloseable {
         }
     }
 
-    /** Has one thread for each listener that runs and for each host name that is looked up. */
+    /** Returns an executor with one thread for each running listener and each host name lookup. */
     public Executor blocking() {
         return blocking;
     }

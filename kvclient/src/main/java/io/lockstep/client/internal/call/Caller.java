@@ -33,7 +33,7 @@ public record Caller(Call.Setting calls, Callbacks callbacks, Duration timeout) 
         return calls.channels();
     }
 
-    /** Returns a failure that the client has decided on itself: nothing was sent. */
+    /** Returns a failure that the client raises itself, without having sent a request. */
     public ClientException refusal(Status.Code code, String why) {
         String asked = channels().current().endpoint().toString();
         return Failure.ofClient(code, why)
@@ -72,7 +72,7 @@ public record Caller(Call.Setting calls, Callbacks callbacks, Duration timeout) 
         return call(KVGrpc.getTxnMethod(), request, mayWrite(request) ? Call.Kind.WRITE : read);
     }
 
-    /** Whether either branch, nested ones included, changes something. Such a transaction must not be repeated blindly. */
+    /** Whether either branch, including nested transactions, may write. Such a transaction is not safe to retry. */
     public static boolean mayWrite(TxnRequest txn) {
         return mayWrite(txn.getSuccessList()) || mayWrite(txn.getFailureList());
     }
@@ -95,7 +95,7 @@ public record Caller(Call.Setting calls, Callbacks callbacks, Duration timeout) 
         return call(method, request, Call.Kind.READ);
     }
 
-    /** Asks a question that any member answers from its own state. */
+    /** Sends a read that any member answers from its own state. */
     public <Q, A> CompletableFuture<A> localRead(MethodDescriptor<Q, A> method, Q request) {
         return call(method, request, Call.Kind.LOCAL_READ);
     }
@@ -108,7 +108,7 @@ public record Caller(Call.Setting calls, Callbacks callbacks, Duration timeout) 
         return new Call<>(calls, new Call.Order<>(method, request, kind, timeout.toNanos())).start();
     }
 
-    /** Asks this member, once. */
+    /** Sends a read to this member only, without retries. */
     public <Q, A> CompletableFuture<A> at(Endpoint member, MethodDescriptor<Q, A> method, Q request) {
         return at(member, method, request, Call.Kind.READ);
     }
@@ -118,7 +118,7 @@ public record Caller(Call.Setting calls, Callbacks callbacks, Duration timeout) 
         return new Call<>(calls, channels().of(member), order).start();
     }
 
-    /** Logs in for a stream that the caller starts. Completes within some seconds with the outcome. */
+    /** Logs in at this member, before the caller starts a stream there. Completes within a few seconds. */
     public CompletableFuture<Status> logIn(Endpoint member) {
         CompletableFuture<Status> done = new CompletableFuture<>();
         channels().whenLoggedIn(channels().of(member), done::complete);
@@ -129,7 +129,7 @@ public record Caller(Call.Setting calls, Callbacks callbacks, Duration timeout) 
         return channels().of(member).channel();
     }
 
-    /** Has a thread for each task, which may block. */
+    /** Returns the executor for listeners, which gives each task a thread that it may block. */
     public Executor listening() {
         return callbacks.blocking();
     }

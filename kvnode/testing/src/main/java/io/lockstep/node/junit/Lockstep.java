@@ -9,12 +9,12 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Gives a test class a cluster of its own, or a method. Parameters of its constructor and methods get the {@link
- * io.lockstep.node.embedded.EmbeddedCluster}, the endpoints ({@code List<String>} or {@code String[]}) or an {@code
- * io.grpc.Channel} to the first node, without TCP.
+ * Starts a cluster for the annotated test class or test method. Constructors and methods can declare parameters for the
+ * {@link io.lockstep.node.embedded.EmbeddedCluster}, for its endpoints ({@code List<String>} or {@code String[]}), or
+ * for an in-process {@code io.grpc.Channel} to the first node.
  *
- * <p>After each method every fault is undone: partitions heal, paused nodes go on, killed ones are started again. Keys stay,
- * unless each method has its own cluster.
+ * <p>After each test method, all faults are undone: partitions heal, paused nodes resume and stopped nodes restart. The
+ * keys are kept, unless each method has its own cluster.
  */
 @Documented
 @Inherited
@@ -22,9 +22,9 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Target({ElementType.TYPE, ElementType.METHOD})
 @ExtendWith(LockstepExtension.class)
 public @interface Lockstep {
-    /** 1, 3 or 5. */
+    /** The number of nodes: 1, 3 or 5. */
     int nodes() default 3;
 
-    /** On a class: whether each of its methods gets a new cluster, with nothing in it. */
+    /** Whether each method of the annotated class gets a new, empty cluster. Ignored on a method. */
     boolean perMethod() default false;
 }

@@ -26,15 +26,15 @@ import org.junit.jupiter.api.extension.TestInstancePreConstructCallback;
 import org.junit.platform.commons.support.AnnotationSupport;
 
 /**
- * Starts a cluster for tests that are marked with {@link Lockstep}, or that register this in a field:
+ * Starts a cluster for tests that are annotated with {@link Lockstep}, or that register this extension in a field:
  *
  * <pre>{@code
  * @RegisterExtension
  * static final LockstepExtension LOCKSTEP = LockstepExtension.ofThree();
  * }</pre>
  *
- * <p>A static field shares one cluster among the methods of its class, any other field gives each method its own. Methods
- * that share one must not run at the same time: faults are undone after each.
+ * <p>With a static field, all methods of the class share one cluster. With an instance field, each method gets its own.
+ * Methods that share a cluster must not run in parallel, because all faults are undone after each method.
  */
 public final class LockstepExtension
         implements TestInstancePreConstructCallback,
@@ -46,16 +46,16 @@ public final class LockstepExtension
     private static final Namespace NAMESPACE = Namespace.create(LockstepExtension.class);
     private static final String CLUSTER = "cluster";
 
-    /** Written by JUnit's thread of each class, and read by other extensions in any thread. */
+    /** The shared cluster of each test class. Written by the class's JUnit thread, read by other extensions. */
     private static final Map<Class<?>, EmbeddedCluster> SHARED = new ConcurrentHashMap<>();
 
-    /** Null: the annotation says. */
+    /** Null if the annotation configures the cluster. */
     private final @Nullable EmbeddedClusterBuilder builder;
 
-    /** Written and read by JUnit's thread of the test. */
+    /** The cluster of the running test. Written by JUnit's callbacks, read by the test's threads. */
     private volatile @Nullable EmbeddedCluster current;
 
-    /** For {@link Lockstep}. */
+    /** JUnit calls this constructor for tests that are annotated with {@link Lockstep}. */
     public LockstepExtension() {
         this(null);
     }
@@ -72,12 +72,16 @@ public final class LockstepExtension
         return of(EmbeddedCluster.builder(3));
     }
 
-    /** With other timing, limits, or a directory that is kept. */
+    /** Returns an extension whose clusters have the builder's settings, such as timing, limits or a directory. */
     public static LockstepExtension of(EmbeddedClusterBuilder builder) {
         return new LockstepExtension(builder);
     }
 
-    /** The cluster of the running test. */
+    /**
+     * Returns the cluster of the running test.
+     *
+     * @throws IllegalStateException if the extension is not registered, or no test is running
+     */
     public EmbeddedCluster cluster() {
         EmbeddedCluster running = current;
         if (running == null) {
@@ -88,8 +92,9 @@ public final class LockstepExtension
     }
 
     /**
-     * The cluster that the methods of a test class share, or those of the class around it. For other extensions, from
-     * before the first instance of the class is made until after all {@code afterAll}. Empty: there is none.
+     * Returns the cluster that the methods of a test class share, or else that of an enclosing class. It is empty if
+     * there is none. Other extensions can use it from before the first test instance is created until after the last
+     * {@code afterAll} callback.
      */
     public static Optional<EmbeddedCluster> sharedBy(Class<?> tests) {
         EmbeddedCluster cluster = null;
@@ -99,7 +104,7 @@ public final class LockstepExtension
         return Optional.ofNullable(cluster);
     }
 
-    /** An instance that all methods share is made before {@link #beforeAll}, and its constructor may want the cluster. */
+    /** Starts the cluster early for a per-class test instance, whose constructor runs before {@link #beforeAll}. */
     @Override
     public void preConstructTestInstance(TestInstanceFactoryContext instance, ExtensionContext context) {
         if (context.getTestInstanceLifecycle().equals(Optional.of(Lifecycle.PER_CLASS))) {
@@ -140,11 +145,11 @@ public final class LockstepExtension
     }
 
     /**
-     * JUnit closes it with the class or method that it was started for, after the last callback: so other extensions may
-     * still use it in theirs.
+     * A cluster in JUnit's store. JUnit closes it after the last callback of its class or method, so other extensions
+     * can still use the cluster in their callbacks.
      */
     @SuppressWarnings(
-            "deprecation") // Before 5.13, JUnit closes only a CloseableResource; since then it warns of one alone.
+            "deprecation") // JUnit before 5.13 needs CloseableResource; later ones warn without AutoCloseable.
     private record Running(EmbeddedCluster cluster, Optional<Class<?>> sharing)
             implements Store.CloseableResource, AutoCloseable {
         @Override
@@ -174,7 +179,7 @@ public final class LockstepExtension
         }
     }
 
-    /** @return whether this very class or method had a cluster of its own */
+    /** Switches back to the enclosing cluster if this class or method has its own, and returns whether it has. */
     private boolean leaveOwn(ExtensionContext context) {
         if (ownOf(context) == null) {
             return false;
@@ -208,7 +213,7 @@ public final class LockstepExtension
         return context.getStore(NAMESPACE);
     }
 
-    /** Annotated tests share one name; each registered extension has its own. */
+    /** Returns the key in JUnit's store. All annotations share one key; each registered extension has its own. */
     private Object key() {
         return builder == null ? CLUSTER : this;
     }

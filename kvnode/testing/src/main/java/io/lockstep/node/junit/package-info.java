@@ -1,6 +1,6 @@
 /**
- * The JUnit 5 extension: a real cluster for a test, with faults that are undone after each method. Called by JUnit; needs
- * junit-jupiter-api, which the test brings.
+ * The JUnit 5 extension that gives a test a real cluster, and undoes all faults after each test method. JUnit calls it.
+ * The application must provide junit-jupiter-api.
  */
 @NullMarked
 package io.lockstep.node.junit;
