@@ -19,10 +19,11 @@ import org.springframework.core.env.MutablePropertySources;
 import org.springframework.core.env.StandardEnvironment;
 
 /**
- * Adds the keys below {@code lockstep.config.prefix} to the environment.
+ * Adds the keys below {@code lockstep.config.prefix} to Spring's environment.
  *
- * <p>It does so after all initializers, one of which sets the endpoints of a test's cluster, and before configuration classes are read,
- * so that their conditions see the keys. No bean exists at that time, so the keys are read by a client of their own.
+ * <p>It does so after all initializers, because one of them sets the endpoints of a test's cluster, and before
+ * configuration classes are read, so that their conditions see the keys. No bean exists at that time, so a separate
+ * client reads the keys.
  */
 final class ConfigInitializer implements ApplicationContextInitializer<ConfigurableApplicationContext> {
     private static final String PREFIX = "lockstep.config.prefix";
@@ -58,7 +59,7 @@ final class ConfigInitializer implements ApplicationContextInitializer<Configura
             throw invalid(prefix, "there is no cluster to read it from: set lockstep.endpoints");
         }
         KvClient client = ConfiguredClient.builder(settings).build();
-        // Spring calls this also if the start fails.
+        // Spring closes the client even if the application fails to start.
         ((DefaultSingletonBeanRegistry) application.getBeanFactory())
                 .registerDisposableBean("lockstepConfigClient", client::close);
         Replica replica = load(client, settings, settings.prefix() + prefix);

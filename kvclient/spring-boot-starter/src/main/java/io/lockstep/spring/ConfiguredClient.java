@@ -9,7 +9,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
 
-/** Applies the settings to a client's builder. Its refusals are turned into failures that name the property. */
+/** Applies the properties to a client's builder. An invalid value causes a failure that names its property. */
 final class ConfiguredClient {
     private ConfiguredClient() {}
 

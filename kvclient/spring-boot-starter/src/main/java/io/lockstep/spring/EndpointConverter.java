@@ -3,7 +3,7 @@ package io.lockstep.spring;
 import io.lockstep.client.Endpoint;
 import org.springframework.core.convert.converter.Converter;
 
-/** Spring names the property whose text is no endpoint. */
+/** Parses endpoints during binding, so that Spring's error names the property with the invalid value. */
 final class EndpointConverter implements Converter<String, Endpoint> {
     @Override
     public Endpoint convert(String text) {

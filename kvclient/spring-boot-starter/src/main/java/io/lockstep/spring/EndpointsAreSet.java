@@ -3,7 +3,7 @@ package io.lockstep.spring;
 import org.springframework.boot.autoconfigure.condition.ConditionMessage;
 import org.springframework.boot.autoconfigure.condition.OnPropertyListCondition;
 
-/** An application that misses its client reads in Spring's report that this property is not set. */
+/** The condition that {@code lockstep.endpoints} is set. If it is not, Spring's condition report names the property. */
 final class EndpointsAreSet extends OnPropertyListCondition {
     EndpointsAreSet() {
         super("lockstep.endpoints", () -> ConditionMessage.forCondition("Lockstep"));

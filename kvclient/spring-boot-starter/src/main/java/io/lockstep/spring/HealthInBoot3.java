@@ -3,7 +3,7 @@ package io.lockstep.spring;
 import org.springframework.boot.actuate.health.AbstractHealthIndicator;
 import org.springframework.boot.actuate.health.Health;
 
-/** Shows {@link Reachability} by the classes of Spring Boot 3. */
+/** Reports {@link Reachability} through the health API of Spring Boot 3. */
 final class HealthInBoot3 extends AbstractHealthIndicator {
     private final Reachability cluster;
 

@@ -3,7 +3,7 @@ package io.lockstep.spring;
 import org.springframework.boot.health.contributor.AbstractHealthIndicator;
 import org.springframework.boot.health.contributor.Health;
 
-/** Shows {@link Reachability} by the classes of Spring Boot 4. */
+/** Reports {@link Reachability} through the health API of Spring Boot 4. */
 final class HealthInBoot4 extends AbstractHealthIndicator {
     private final Reachability cluster;
 

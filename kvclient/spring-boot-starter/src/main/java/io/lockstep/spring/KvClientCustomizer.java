@@ -2,9 +2,12 @@ package io.lockstep.spring;
 
 import io.lockstep.client.KvClientBuilder;
 
-/** A bean of this type changes the client before it is built: retries, limits, interceptors and what else has no setting. */
+/**
+ * A bean of this type customizes the client before it is built. Use it for options that have no property, such as
+ * retries, limits and interceptors.
+ */
 @FunctionalInterface
 public interface KvClientCustomizer {
-    /** Called after the settings have been applied, in the order of the beans. */
+    /** Called after the properties have been applied, in the order of the beans. */
     void customize(KvClientBuilder builder);
 }

@@ -10,13 +10,13 @@ import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.context.SmartLifecycle;
 
 /**
- * Starts and stops the application's beans of type {@link LeaderLatch} and {@link QueueWorker}. It is in the last phase, so they start
- * after everything that their work may need, and stop before it.
+ * Starts and stops the application's beans of type {@link LeaderLatch} and {@link QueueWorker}. It runs in the last
+ * lifecycle phase, so they start after everything that their work may need, and stop before it.
  */
 final class LatchesAndWorkers implements SmartLifecycle {
     private final ListableBeanFactory beans;
 
-    /** Written by the threads that start and stop, read by Spring's. */
+    /** Written by the threads that start and stop the application, read by other threads of Spring. */
     private volatile boolean running;
 
     LatchesAndWorkers(ListableBeanFactory beans) {
@@ -38,7 +38,7 @@ final class LatchesAndWorkers implements SmartLifecycle {
         running = false;
     }
 
-    /** Each may wait for some seconds, and those waits must not add up. */
+    /** Stops the beans in parallel, since each may block for several seconds. */
     private <T> void stopTogether(Class<T> type, Consumer<T> stop) {
         List<CompletableFuture<Void>> stopping = singletons(type).stream()
                 .map(bean -> CompletableFuture.runAsync(

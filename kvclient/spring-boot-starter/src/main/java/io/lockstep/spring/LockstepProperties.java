@@ -10,17 +10,18 @@ import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
- * The settings that begin with {@code lockstep}.
+ * The properties with the prefix {@code lockstep}.
  *
- * @param endpoints client ports of the members: host:port, or https://host:port for TLS; without them there is no client
- * @param user whom the client logs in as; without one it does not log in
+ * @param endpoints client addresses of the members: host:port, or https://host:port for TLS; without them there is no
+ *     client
+ * @param user the user that the client logs in as; without a user it does not log in
  * @param password the password of that user
- * @param tls files for endpoints with https
- * @param timeout how long a call takes at most, all its attempts together
- * @param keepAlive how often a connection with calls in flight is tested: at least 5s, or 0 for never
- * @param leaseTtl how long mutexes, latches and workers keep what they hold while the cluster does not hear from this client
+ * @param tls the PEM files for https endpoints
+ * @param timeout how long a call may take, including all its attempts
+ * @param keepAlive how often a connection with calls in flight is pinged: at least 5s, or 0 for never
+ * @param leaseTtl how long mutexes, latches and workers keep their locks and items after this client goes silent
  * @param prefix the prefix of all keys of the Keyspace bean, such as shop/
- * @param config keys that are properties of the application
+ * @param config the keys that become properties of the application
  */
 @ConfigurationProperties("lockstep")
 public record LockstepProperties(
@@ -49,27 +50,27 @@ public record LockstepProperties(
     }
 
     /**
-     * Keys as a property source.
+     * The settings for using keys as a property source.
      *
-     * @param prefix the keys with this prefix, below lockstep.prefix, are properties; without it none are
+     * @param prefix keys with this prefix, below lockstep.prefix, become properties; if it is not set, no keys do
      * @param optional whether the application starts without these properties if they can't be loaded
      */
     public record Config(
             @Nullable String prefix, @DefaultValue("false") boolean optional) {}
 
     /**
-     * PEM files for TLS.
+     * The PEM files for TLS.
      *
-     * @param ca who may have signed the servers' certificates; without it, the trust store of the JVM is used
+     * @param ca the authorities that may sign the servers' certificates; the default is the JVM's trust store
      * @param certificate the client's own certificate, with its chain
-     * @param key the key of the client's certificate: PKCS#8, not encrypted
+     * @param key the private key of the client's certificate, not encrypted
      */
     public record Tls(
             @Nullable Path ca,
             @Nullable Path certificate,
             @Nullable Path key) {}
 
-    /** Without the password. */
+    /** Omits the password. */
     @Override
     public String toString() {
         return "LockstepProperties[endpoints=" + endpoints + ", user=" + user + "]";

@@ -8,7 +8,10 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.annotation.Bean;
 
-/** Records the client's calls, if the application has Micrometer. Its registry is made elsewhere in Spring Boot 3 and 4. */
+/**
+ * Records the client's calls, if the application has Micrometer. It names two auto-configurations of the registry,
+ * because that class has moved between Spring Boot 3 and 4.
+ */
 @AutoConfiguration(
         before = LockstepAutoConfiguration.class,
         afterName = {

@@ -11,7 +11,9 @@ import org.springframework.boot.diagnostics.FailureAnalysis;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
 
-/** Says why an application has no client, before Spring's own analyzer advises to define one. */
+/**
+ * Explains why an application has no client. It runs before Spring's own analyzer, which would advise defining a bean.
+ */
 @Order(Ordered.HIGHEST_PRECEDENCE)
 final class MissingClientAnalyzer extends AbstractFailureAnalyzer<NoSuchBeanDefinitionException> {
     private static final Set<Class<?>> CLIENTS = Set.of(Keyspace.class, KvClient.class, SyncKvClient.class);

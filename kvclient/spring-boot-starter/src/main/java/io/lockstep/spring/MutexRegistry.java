@@ -5,8 +5,8 @@ import io.lockstep.client.Mutex;
 import org.springframework.integration.support.locks.LockRegistry;
 
 /**
- * Spring Integration's locks as mutexes below {@code locks/}. This is compiled with version 6, whose interface has no type parameter. For
- * version 7 it is a raw type with the same method.
+ * Provides Spring Integration's locks as mutexes below {@code locks/}. It is compiled against version 6, whose
+ * interface has no type parameter. Under version 7 it is a raw type with the same method.
  */
 final class MutexRegistry implements LockRegistry {
     private final Keyspace keys;

@@ -15,8 +15,8 @@ import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.context.event.ContextRefreshedEvent;
 
 /**
- * Publishes a {@link PropertiesChangedEvent} whenever the replica differs from what the application was last notified of. It starts once
- * the application's listeners exist, with the changes that were made while its beans were created.
+ * Publishes a {@link PropertiesChangedEvent} whenever the replica differs from the last published state. It starts once
+ * the application's listeners exist, and first reports the changes made while the beans were being created.
  */
 final class PropertyChanges implements ApplicationListener<ApplicationContextEvent> {
     private final Replica replica;
@@ -34,7 +34,7 @@ final class PropertyChanges implements ApplicationListener<ApplicationContextEve
     @Override
     public void onApplicationEvent(ApplicationContextEvent event) {
         if (!event.getApplicationContext().equals(application)) {
-            return; // a child's, such as that of the management port
+            return; // the event is from a child context, such as that of the management port
         }
         if (event instanceof ContextRefreshedEvent) {
             var unused = replica.onChange(this::changed);
@@ -44,7 +44,10 @@ final class PropertyChanges implements ApplicationListener<ApplicationContextEve
         }
     }
 
-    /** The first change of a transaction publishes all of them, so the others need no comparison of all keys. */
+    /**
+     * Publishes unless the change is already known. The first change of a transaction publishes the whole transaction,
+     * so its other changes skip the comparison of all keys.
+     */
     private synchronized void changed(WatchEvent change) {
         if (!Objects.equals(known.get(change.key()), change.deleted() ? null : change.value())) {
             publish();

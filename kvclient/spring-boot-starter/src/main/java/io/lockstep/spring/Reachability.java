@@ -9,12 +9,12 @@ import java.time.Duration;
 import java.util.Map;
 
 /**
- * Asks whether this application reaches the cluster, for its health. The read may be stale, so that any member answers it,
- * also while there is no leader. All instances of an application lack a leader at the same time: if they reported that,
- * none would be left to serve what still works.
+ * Checks for the health indicator whether this application reaches the cluster. It uses a stale read, which any member
+ * answers even without a leader. A missing leader would affect all instances of an application at once; if they all
+ * reported themselves as down, none would be left to serve what still works.
  */
 final class Reachability {
-    /** Kubernetes gives a probe one second, unless it is told otherwise. */
+    /** Below Kubernetes' default probe timeout of one second. */
     private static final Duration DEADLINE = Duration.ofMillis(800);
 
     private static final String ANY_KEY = "health";
@@ -26,7 +26,7 @@ final class Reachability {
     }
 
     /**
-     * Details for people.
+     * Reads a key, and returns the details for the health endpoint.
      *
      * @throws ClientException if no member answers in time, or the user can't log in
      */

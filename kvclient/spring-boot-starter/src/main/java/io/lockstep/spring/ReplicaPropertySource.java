@@ -5,7 +5,10 @@ import io.lockstep.client.Replica;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.env.EnumerablePropertySource;
 
-/** The keys of a replica as properties. It keeps no copy of its own, so a lookup sees a change as soon as the replica has it. */
+/**
+ * Exposes the keys of a replica as properties. It caches nothing, so a lookup sees a change as soon as the replica
+ * does.
+ */
 final class ReplicaPropertySource extends EnumerablePropertySource<Replica> {
     ReplicaPropertySource(Replica replica) {
         super("lockstep", replica);

@@ -4,7 +4,10 @@ import org.springframework.test.annotation.DirtiesContext.HierarchyMode;
 import org.springframework.test.context.TestContext;
 import org.springframework.test.context.TestExecutionListener;
 
-/** Ends the application before its cluster ends. Spring would keep it for other test classes, which can't use it. */
+/**
+ * Closes the application context before its cluster stops. Otherwise Spring would cache it for other test classes,
+ * which can't use it.
+ */
 final class TestClusterEnd implements TestExecutionListener {
     @Override
     public void afterTestClass(TestContext context) {

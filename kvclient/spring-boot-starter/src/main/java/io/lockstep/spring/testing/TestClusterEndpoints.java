@@ -9,13 +9,14 @@ import org.springframework.test.context.ContextCustomizer;
 import org.springframework.test.context.MergedContextConfiguration;
 
 /**
- * Sets {@code lockstep.endpoints} before all other sources of settings. Spring shares an application among test classes
- * whose customizers are equal: this one is equal only to that of the same class, since each has a cluster of its own.
+ * Sets {@code lockstep.endpoints} with the highest precedence. Spring shares an application context among test classes
+ * whose customizers are equal. This customizer is equal only for the same test class, since each class has its own
+ * cluster.
  *
  * @param tests the class with the annotation
  */
 record TestClusterEndpoints(Class<?> tests) implements ContextCustomizer {
-    /** The application has a link of its own, so that a test can cut it off. */
+    /** The application gets its own link to the cluster, so that a test can cut it off. */
     private static final String LINK = "application";
 
     @Override

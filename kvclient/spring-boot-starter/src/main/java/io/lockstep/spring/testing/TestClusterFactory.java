@@ -9,9 +9,9 @@ import org.springframework.test.context.ContextCustomizer;
 import org.springframework.test.context.ContextCustomizerFactory;
 import org.springframework.util.ClassUtils;
 
-/** Sets the endpoints for test classes with {@code @Lockstep}, and for those nested in one. */
+/** Sets the endpoints for test classes with {@code @Lockstep}, and for classes nested in them. */
 final class TestClusterFactory implements ContextCustomizerFactory {
-    /** By its name: most applications with this starter have no embedded cluster. */
+    /** The annotation is referred to by name, since most applications with this starter lack the embedded cluster. */
     private static final String ANNOTATION = "io.lockstep.node.junit.Lockstep";
 
     @Override
@@ -21,7 +21,10 @@ final class TestClusterFactory implements ContextCustomizerFactory {
         return owner == null ? null : new TestClusterEndpoints(owner);
     }
 
-    /** The outermost class with the annotation: nested ones share its cluster, and so the application. Null: there is none. */
+    /**
+     * Returns the outermost class with the annotation, or null if there is none. Nested classes share its cluster and
+     * its application context.
+     */
     static @Nullable Class<?> owner(Class<?> tests) {
         Class<?> around = ClassUtils.isInnerClass(tests) ? owner(tests.getEnclosingClass()) : null;
         boolean annotated =

@@ -17,19 +17,22 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The endpoints of a client, and which of them a call goes to; also the calls that wait between two attempts. Any
- * thread.
+ * Holds the endpoints of a client and chooses one for each attempt. It also holds the calls that wait between two
+ * attempts. Thread safe.
  *
- * <p>Writes and linearizable reads stay with one endpoint until it fails; then all of them go to the next. They need
- * the leader and a quorum whichever member receives them, so another endpoint would hardly be faster than one that is
- * known to work. Reads that a member may answer by itself go to the {@link Nearness nearest}. Probes measure that
- * alongside the calls, so that no call is wasted on an endpoint that may be dead or far away.
+ * <p>Writes and linearizable reads stay with one endpoint until it fails, and then all move to the next. They need the
+ * leader and a quorum whichever member receives them, so another endpoint would hardly be faster than one that is known
+ * to work. Reads that a member may answer by itself go to the {@link Nearness nearest} endpoint. Separate probes
+ * measure the distances, so that no call is wasted on an endpoint that may be dead or far away.
  */
 public final class Channels {
-    /** Reads change to another endpoint only if it takes less than this part of the time: equal ones would alternate. */
+    /**
+     * Reads move to another endpoint only if its round trip is below this fraction of the current endpoint's. Otherwise
+     * they would alternate between equally near endpoints.
+     */
     private static final double QUICKER = 0.8;
 
-    /** The wait before something that failed is repeated without the user's doing. */
+    /** The pause before the client retries a failed stream or background step. */
     public static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
 
     private final List<Slot> slots;
@@ -37,7 +40,10 @@ public final class Channels {
     private final EventLoop eventLoop;
     private final Turnstile turnstile;
     private final @Nullable LogIn logIn;
-    /** Channels to members that are asked by name. Any thread adds, the closing thread empties. */
+    /**
+     * The slots of members that a call addresses directly, and that are not among the client's endpoints. Any thread
+     * adds to them.
+     */
     private final Map<Endpoint, Slot> others = new ConcurrentHashMap<>();
 
     private final Map<Slot, Heartbeat> heartbeats = new ConcurrentHashMap<>();
@@ -45,16 +51,16 @@ public final class Channels {
     /** Calls between two attempts. The event loop and the closing thread remove them. */
     private final Set<Call<?, ?>> waiting = ConcurrentHashMap.newKeySet();
 
-    /** Closes the watches and observers, which restart their streams until then. */
+    /** The close actions of watches, observers and waits, which run when the client is closed. */
     private final Set<Runnable> lasting = ConcurrentHashMap.newKeySet();
 
-    /** Set by the closing thread, read by all. */
+    /** Set by the closing thread, read by all threads. */
     private volatile boolean closed;
 
-    /** Index of the endpoint in use. Written by attempts that failed, read by attempts that start. */
+    /** The index of the endpoint in use. Written when an attempt fails, read when an attempt starts. */
     private final AtomicInteger inUse = new AtomicInteger();
 
-    /** The nearest endpoint so far. Threads that start reads write and read it; a lost update only delays a change. */
+    /** The nearest endpoint so far. Shared by the threads that start reads; a lost update only delays a change. */
     private volatile @Nullable Slot nearest;
 
     private final Standbys standbys;
@@ -86,7 +92,9 @@ public final class Channels {
         return heartbeats.computeIfAbsent(slot, own -> new Heartbeat(this, own));
     }
 
-    /** False: streams have no other endpoint to go to, or the user wants no tests of connections. */
+    /**
+     * Whether streams move away from a silent member. They don't if there is no other endpoint, or keep-alive is off.
+     */
     boolean leavesSilentMembers() {
         return slots.size() > 1 && connector.keepsAlive();
     }
@@ -95,7 +103,7 @@ public final class Channels {
         return slots.get(inUse.get());
     }
 
-    /** The endpoint in use; if a call has asked that already, the next one that it has not asked. */
+    /** Returns the endpoint in use or, if the call has already tried that endpoint, the next untried one. */
     Slot current(List<Endpoint> asked) {
         int first = inUse.get();
         if (!asked.isEmpty() && !standbys.isUnknown()) {
@@ -110,7 +118,7 @@ public final class Channels {
         return slots.get(first);
     }
 
-    /** The slot of one member, which need not be among those the client was built with. */
+    /** Returns the slot of a member, which need not be among the client's endpoints. */
     Slot of(Endpoint endpoint) {
         for (Slot slot : slots) {
             if (slot.endpoint().equals(endpoint)) {
@@ -121,16 +129,16 @@ public final class Channels {
     }
 
     /**
-     * The nearest endpoint. One that a call has asked already, or that has failed lately, is only taken if there is no
-     * other.
+     * Returns the nearest endpoint. An endpoint that the call has tried, or that has failed recently, is chosen only if
+     * there is no other.
      *
-     * @param asked by the call
+     * @param asked the endpoints that the call has tried
      */
     public Slot nearest(List<Endpoint> asked) {
         if (slots.size() == 1) {
             return current();
         }
-        // A command that makes one call gains nothing from connections to the others.
+        // Probe only from the second read on: a command that makes one call needs no further connections.
         if (nearReads.incrementAndGet() > 1) {
             probe();
         }
@@ -156,7 +164,7 @@ public final class Channels {
         return best;
     }
 
-    /** The lower the better. */
+    /** Ranks an endpoint for a near read. The lowest rank wins. */
     private static int rank(Slot slot, List<Endpoint> asked, long nowNanos) {
         int known = slot.nearness().roundTripNanos() == Nearness.UNKNOWN ? 1 : 0;
         int left = slot.nearness().isLeftAlone(nowNanos) ? 2 : 0;
@@ -171,11 +179,11 @@ public final class Channels {
         }
     }
 
-    /** An attempt at this endpoint has failed: decides whether further calls should go there. */
+    /** Records a failed attempt at this endpoint, and decides whether further calls should go there. */
     void failed(Slot slot, Failure failure, Call.Kind kind) {
         boolean near = kind == Call.Kind.NEAR_READ;
         boolean another = failure.retry() != Failure.Retry.NEVER;
-        // A write without an answer is not repeated, but further calls should not wait for a member that hangs.
+        // An unanswered write is not retried, but further calls should still leave a member that hangs.
         if (another ? !near : failure.evidence() == Failure.Evidence.NO_ANSWER) {
             moveOn(slot, failure.text());
         }
@@ -189,9 +197,9 @@ public final class Channels {
     }
 
     /**
-     * Leaves this endpoint for the next, unless another call has done so already.
+     * Moves calls from the failed endpoint to the next endpoint, unless another call has already moved them.
      *
-     * @param why the server's text, if there is one
+     * @param why the server's error text, or null if there is none
      */
     public void moveOn(Slot failed, @Nullable String why) {
         int index = slots.indexOf(failed);
@@ -207,7 +215,9 @@ public final class Channels {
                 standbys.isUnknown() ? next : standbys.best(next, List.of(failed.endpoint()), System.nanoTime()));
     }
 
-    /** An endpoint has answered: further calls should not stay with a standby if a site that leads is known. */
+    /**
+     * Records an answer from this endpoint. Calls move away from a standby if an endpoint of the leading site is known.
+     */
     void answered(Slot slot, Object answer) {
         if (standbys.isUnknown() && !Standbys.isOfStandby(answer)) {
             return;
@@ -227,19 +237,18 @@ public final class Channels {
         }
     }
 
-    /** Whether the client has endpoints of several sites, as far as answers have shown. */
+    /** Whether any answer has shown that one of the endpoints belongs to a standby site. */
     public boolean knowsStandbys() {
         return !standbys.isUnknown();
     }
 
     /**
-     * Has the call make its next attempt after a wait, or fails it when the client is closed. An event loop that ends
-     * drops the tasks that wait in it, so the call must not depend on its task alone.
+     * Schedules the call's next attempt after a delay, or fails the call if the client is closed. The call is also kept
+     * in {@code waiting}, because an event loop that shuts down drops its scheduled tasks.
      */
     void attemptAfter(long delayNanos, Call<?, ?> call) {
         waiting.add(call);
         try {
-            // The future would only tell that the task has run.
             var unused = eventLoop.group().schedule(() -> attempt(call), delayNanos, TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException ended) {
             attempt(call);
@@ -249,7 +258,7 @@ public final class Channels {
         }
     }
 
-    /** The thread that removes the call from the set deals with it: the event loop or the closing thread. */
+    /** Continues a waiting call exactly once, although both the event loop and the closing thread may try. */
     private void attempt(Call<?, ?> call) {
         if (!waiting.remove(call)) {
             return;
@@ -261,7 +270,7 @@ public final class Channels {
         }
     }
 
-    /** Runs the task on the event loop after the delay; null: the event loop has ended. */
+    /** Runs the task on the event loop after the delay. Returns null if the event loop has shut down. */
     @Nullable
     public ScheduledFuture<?> later(long delayNanos, Runnable task) {
         try {
@@ -271,7 +280,7 @@ public final class Channels {
         }
     }
 
-    /** Restarts a stream after a pause. If an interceptor of the user's throws, there is another pause and another start. */
+    /** Restarts a stream after a pause. If a user's interceptor throws, it pauses and tries again. */
     public void restart(Runnable begin) {
         var unused = later(PAUSE_NANOS, () -> {
             try {
@@ -295,7 +304,7 @@ public final class Channels {
     /**
      * Logs the client's user in before a stream starts.
      *
-     * @param then gets the outcome: at once, or on the event loop
+     * @param then receives the status of the log-in, either at once or on the event loop
      */
     public void whenLoggedIn(Slot slot, Consumer<Status> then) {
         LogIn user = logIn;
@@ -307,7 +316,10 @@ public final class Channels {
         }
     }
 
-    /** Whether a stream or a watch has ended because its token is no longer valid. If so, the next one gets another. */
+    /**
+     * Returns whether a stream has ended because its token is no longer valid. If so, drops the token, so that the next
+     * stream logs in again.
+     */
     public boolean dropsToken(@Nullable String reason) {
         LogIn user = logIn;
         return user != null && reason != null && user.dropIfRefused(user.token(), reason);
@@ -317,7 +329,10 @@ public final class Channels {
         return closed;
     }
 
-    /** Registers a watch or an observer, which must end with the client: on channels of the user's own it would continue. */
+    /**
+     * Registers an action that runs when the client is closed, or at once if it is closed already. Without this,
+     * watches and observers on the user's own channels would outlive the client.
+     */
     public void register(Runnable close) {
         lasting.add(close);
         if (closed) {
@@ -329,7 +344,7 @@ public final class Channels {
         lasting.remove(close);
     }
 
-    /** Ends all calls, connections and threads; blocks until they are gone, at most some seconds. */
+    /** Ends all calls, connections and threads, and waits a few seconds at most for them to terminate. */
     public void close() {
         closed = true;
         lasting.forEach(Runnable::run);

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Opens channels over the network, all on the client's own event loop. Any thread. */
 public final class Connector {
-    /** Also applies to a host that drops packets: short enough to try the next endpoint before the deadline. */
+    /** Short enough to try the next endpoint before the call's deadline, even if a host silently drops packets. */
     private static final int CONNECT_TIMEOUT_MILLIS = 1500;
 
     private final EventLoop eventLoop;
@@ -31,7 +31,9 @@ public final class Connector {
     private final Duration keepAlive;
     private final @Nullable SslContext tls;
 
-    /** @param lookups runs name look-ups, which block: never the event loop */
+    /**
+     * @param lookups runs host name lookups, which block; it must not be the event loop
+     */
     public Connector(EventLoop eventLoop, Executor lookups, Duration keepAlive, @Nullable ClientTls tls) {
         this.eventLoop = eventLoop;
         this.lookups = lookups;
@@ -39,7 +41,7 @@ public final class Connector {
         this.tls = tls == null ? null : sslContext(tls);
     }
 
-    /** False: the user wants no tests of connections. */
+    /** Whether the user has left the keep-alive checks of connections on. */
     boolean keepsAlive() {
         return !keepAlive.isZero();
     }
@@ -48,13 +50,13 @@ public final class Connector {
     ManagedChannel open(Endpoint endpoint, BooleanSupplier wasUsed) {
         NettyChannelBuilder builder = eventLoop
                 .channelTo(endpoint)
-                // Listeners only judge and hand on: see Call.
+                // Safe because gRPC's listeners in this client never block; see Call.
                 .directExecutor()
-                // Looks up names; grpc's own would be a thread that outlives the client.
+                // For name lookups. gRPC's default executor has a thread that would outlive the client.
                 .offloadExecutor(lookups)
                 .disableServiceConfigLookUp()
                 .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS)
-                // A larger answer than a limit here would look like a failed write.
+                // No limit: an oversized response would make a successful write look failed.
                 .maxInboundMessageSize(Integer.MAX_VALUE);
         if (keepsAlive()) {
             builder.keepAliveTime(keepAlive.toNanos(), TimeUnit.NANOSECONDS)

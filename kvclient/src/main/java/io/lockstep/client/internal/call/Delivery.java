@@ -9,8 +9,8 @@ import java.util.function.Function;
 /**
  * Passes results from the event loop to the threads that run the user's code.
  *
- * @param results completes futures, and runs codecs and other short functions of the user's
- * @param blocking runs work that blocks for long, such as a scan
+ * @param results completes futures, and runs the user's codecs and other short functions
+ * @param blocking runs work that blocks for a long time, such as a scan
  */
 public record Delivery(Executor results, Executor blocking) {
     /** See {@link #of(CompletableFuture, Function, Consumer)}, for answers that need no cleaning up. */
@@ -19,10 +19,10 @@ public record Delivery(Executor results, Executor blocking) {
     }
 
     /**
-     * Returns a future for the user. Cancelling it cancels the inner one.
+     * Returns a future for the user. Cancelling it cancels the inner future.
      *
-     * @param form converts the answer; what it throws fails the future
-     * @param unwanted releases an answer that arrived after the user had cancelled. Must not block
+     * @param form converts the answer; if it throws, the future fails
+     * @param unwanted releases an answer that arrived after the user had cancelled; it must not block
      */
     public <I, A> CompletableFuture<A> of(CompletableFuture<I> inner, Function<I, A> form, Consumer<I> unwanted) {
         CompletableFuture<A> outer = Futures.cancelling(inner, new CompletableFuture<>());
@@ -39,9 +39,9 @@ public record Delivery(Executor results, Executor blocking) {
     }
 
     /**
-     * Runs work that blocks, and returns its future.
+     * Runs blocking work, and returns its future.
      *
-     * @param work gets a check to call now and then, which throws if the user has cancelled
+     * @param work receives a check that it should run regularly, which throws once the user has cancelled
      */
     public <A> CompletableFuture<A> run(Function<Runnable, A> work) {
         CompletableFuture<A> outer = new CompletableFuture<>();

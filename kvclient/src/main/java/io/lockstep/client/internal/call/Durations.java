@@ -7,12 +7,15 @@ import java.time.Duration;
  * {@code Duration.ofSeconds(Long.MAX_VALUE)} to mean "no limit".
  */
 public final class Durations {
-    /** 73 years. Sums of a few of these still fit into a long of nanoseconds, and servers accept it as a TTL. */
+    /**
+     * Stands for "no limit": 73 years. Sums of a few such values still fit into a long of nanoseconds, and servers
+     * accept it as a TTL.
+     */
     public static final Duration FOREVER = Duration.ofNanos(Long.MAX_VALUE / 4);
 
     private Durations() {}
 
-    /** Returns the nearest duration from zero to {@link #FOREVER}. */
+    /** Clamps the duration to the range from zero to {@link #FOREVER}. */
     public static Duration bounded(Duration time) {
         if (time.isNegative()) {
             return Duration.ZERO;

@@ -24,8 +24,9 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The network threads of one client: epoll where netty's native part is on the class path, NIO otherwise. An application
- * decides on the version of netty, and Spring Boot 3 has 4.1: so these are the groups that both 4.1 and 4.2 have.
+ * The network threads of one client. They use epoll if Netty's native transport is on the class path, and NIO
+ * otherwise. The application chooses Netty's version, and Spring Boot 3 has 4.1, so this uses the deprecated event loop
+ * groups that exist in both 4.1 and 4.2.
  */
 @SuppressWarnings("deprecation")
 public record EventLoop(EventLoopGroup group, Class<? extends SocketChannel> channelType) {
@@ -38,7 +39,7 @@ public record EventLoop(EventLoopGroup group, Class<? extends SocketChannel> cha
         return new EventLoop(new NioEventLoopGroup(threads, daemons()), NioSocketChannel.class);
     }
 
-    /** Asked by name, since the class is absent where the native part is not on the class path. */
+    /** Looks up the epoll class by name, since Netty's native transport may be missing from the class path. */
     private static boolean epollIsThere() {
         try {
             Class.forName("io.netty.channel.epoll.Epoll", false, EventLoop.class.getClassLoader());
@@ -79,14 +80,17 @@ public record EventLoop(EventLoopGroup group, Class<? extends SocketChannel> cha
                 ? NettyChannelBuilder.forAddress(UnixDomainSocketAddress.of(endpoint.host()))
                         .channelType(NioDomainSocketChannel.class, UnixDomainSocketAddress.class)
                 : NativeLoop.unixSocket(endpoint.host());
-        // gRPC sets these options of TCP, and netty would warn of them with each connection.
+        // Unset the TCP options that gRPC sets, or Netty warns about them for each unix socket connection.
         return channel.eventLoopGroup(group)
                 .overrideAuthority(socketName(endpoint.host()))
                 .withOption(ChannelOption.SO_KEEPALIVE, null)
                 .withOption(ChannelOption.valueOf("io.netty.channel.epoll.EpollChannelOption#TCP_USER_TIMEOUT"), null);
     }
 
-    /** What the certificate behind a unix socket must name. As for etcdctl, that is the file's name, without a port. */
+    /**
+     * Returns the host name that the certificate of a unix socket must have. As in etcdctl, it is the socket's file
+     * name without a port.
+     */
     private static String socketName(String path) {
         String name = path.substring(path.lastIndexOf('/') + 1).replaceFirst(":\\d+$", "");
         try {
@@ -96,12 +100,12 @@ public record EventLoop(EventLoopGroup group, Class<? extends SocketChannel> cha
         }
     }
 
-    /** Ends the threads; blocks until they are gone, at most 5 s. */
+    /** Shuts the threads down, and waits at most 5 s for them to terminate. */
     public void close() {
         group.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly(TERMINATION_SECONDS, TimeUnit.SECONDS);
     }
 
-    /** Apart, so that the epoll classes are linked only where they are. */
+    /** A separate class, so that the epoll classes are linked only if they are on the class path. */
     private static final class NativeLoop {
         static boolean isAvailable() {
             return Epoll.isAvailable();

@@ -11,20 +11,22 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One failed attempt, classified. The main risk of a client lies here: if it repeats a write that has happened,
- * somebody else's update may be lost. So a failure counts as definite only for one of these reasons:
+ * A failed attempt and its classification. This is where a client can do the most harm: if it retries a write that has
+ * already happened, it may overwrite another client's update. So a write's failure counts as definite only in these
+ * cases:
  *
  * <ul>
  *   <li>The attempt was never handed to a connection, so the request cannot have been sent.
- *   <li>The text is one that servers send only before they propose the write ({@link #BEFORE_PROPOSING}, {@link #OF_A_STANDBY}).
- *   <li>The code is one of a rejection: the request was malformed or forbidden, or was rejected at apply and changed
- *       nothing.
+ *   <li>Servers send this error text only before they propose the write ({@link #BEFORE_PROPOSING},
+ *       {@link #OF_A_STANDBY}).
+ *   <li>The code means a rejection: the request was malformed or forbidden, or it was rejected when it was applied and
+ *       changed nothing.
  * </ul>
  *
- * <p>The outcome of a write is unknown after every other Unavailable: a time-out, a change of the leader, a server that
- * stops, a lost connection. It is also unknown after "database space exceeded", since etcd sends that for the very put
- * that crossed the quota and was applied. "leader changed" counts as unknown too: etcd sends it for reads only, but
- * does not promise that.
+ * <p>After any other {@code UNAVAILABLE}, the outcome of a write is unknown: a timeout, a leader change, a stopping
+ * server, a lost connection. It is also unknown after "database space exceeded", since etcd sends that error for the
+ * put that crossed the quota, which was applied. "leader changed" counts as unknown too: etcd sends it only for reads,
+ * but does not promise that.
  */
 public record Failure(
         Status.Code code,
@@ -46,7 +48,7 @@ public record Failure(
         AFTER_BACKOFF
     }
 
-    /** Where a failure comes from. Of several attempts, the user is shown the one that says most, which is the last here. */
+    /** How far an attempt got, from least to most informative. The user sees the most informative failure of a call. */
     enum Evidence {
         /** No connection was made. */
         NO_CONNECTION,
@@ -58,34 +60,40 @@ public record Failure(
 
     private static final String NO_LEADER = "etcdserver: no leader";
     private static final String LEARNER = "etcdserver: rpc not supported for learner";
-    /** Begins the failure of an attempt that an interceptor or a channel of the user's own did not let through. */
+    /** The prefix of the error text when a user's interceptor or channel has thrown. */
     static final String NOT_SENT = "could not be sent";
 
-    /** When no answer has come by the deadline. */
+    /** The error text when no answer has arrived by the deadline. */
     static final String NOT_IN_TIME = "no answer within the deadline";
 
     static final String TOO_MANY_REQUESTS = "etcdserver: too many requests";
 
-    /** Begins the rejection of a change of members that comes while the one before is unfinished. */
+    /** The prefix of the error for a membership change that arrives while the previous change is unfinished. */
     private static final String VOTER_IS_CHANGING = "lockstep: voters change one at a time";
 
     private static final Set<String> BEFORE_PROPOSING = Set.of(NO_LEADER, TOO_MANY_REQUESTS, LEARNER);
 
-    /** Begin what a member of a standby answers to writes, and to reads that the site that leads must confirm. */
+    /** The prefixes of a standby's errors for writes, and for reads that the leading site must confirm. */
     private static final List<String> OF_A_STANDBY = List.of(
             "lockstep: this site follows another one",
             "lockstep: another site has taken over",
             "lockstep: this site may have been replaced",
             "lockstep: the site that this one follows does not answer");
 
-    /** Begins the refusal of a change of sites that may succeed later. The caller decides how long to try. */
+    /**
+     * The prefix of the error for a site switch or promotion that may succeed later. The caller decides how long to
+     * retry.
+     */
     public static final String SITE_NOT_READY = "lockstep: the site that takes over is not ready";
 
-    /** What netty adds for its authors: the name of the system call, and the bytes that were no TLS. */
+    /** Matches the debugging detail in Netty's messages: the system call's name, and the hex dump of non-TLS bytes. */
     private static final Pattern NOISE =
             Pattern.compile("^\\w+\\(\\.\\.\\) failed with error\\(-\\d+\\): |: [0-9a-f]{16,}$");
 
-    /** grpc reports lost connections with these codes. Servers send them too, with a text that begins with their name. */
+    /**
+     * The codes with which gRPC reports lost connections. Servers use them too, but their texts start with
+     * {@code etcdserver:} or {@code lockstep:}.
+     */
     private static final Set<Status.Code> SENT_BY_GRPC = Set.of(
             Status.Code.UNAVAILABLE,
             Status.Code.DEADLINE_EXCEEDED,
@@ -93,17 +101,21 @@ public record Failure(
             Status.Code.INTERNAL,
             Status.Code.UNKNOWN);
 
-    /** The client's own decision, with nothing in flight. */
+    /** Returns a definite failure that the client raises itself, while no request is in flight. */
     public static Failure ofClient(Status.Code code, String why) {
         return new Failure(code, why, Effect.DEFINITE, Retry.NEVER, Evidence.SERVER, null);
     }
 
-    /** Of several calls together, of which one may have had an effect. */
+    /** Returns an unknown outcome for an operation of several calls, any of which may have had an effect. */
     public static Failure unknown(Status.Code code, String why) {
         return new Failure(code, why, Effect.UNKNOWN, Retry.NEVER, Evidence.SERVER, null);
     }
 
-    /** @param handedOver whether the attempt was given to a live connection: from then on it may have been sent */
+    /**
+     * Classifies the status of a failed attempt.
+     *
+     * @param handedOver whether the attempt was handed to a live connection, so that it may have been sent
+     */
     static Failure of(Status reported, boolean write, boolean handedOver) {
         Status status = withCodeOfLostConnection(reported);
         String text = textOf(status);
@@ -118,7 +130,10 @@ public record Failure(
                 status.getCause());
     }
 
-    /** grpc reports Unknown if it writes to a connection that has just closed, although that passes like every other loss. */
+    /**
+     * Maps {@code UNKNOWN} to {@code UNAVAILABLE} if gRPC wrote to a connection that had just closed. That is as
+     * transient as any other lost connection.
+     */
     private static Status withCodeOfLostConnection(Status status) {
         return status.getCode() == Status.Code.UNKNOWN && status.getCause() instanceof ClosedChannelException
                 ? Status.UNAVAILABLE.withDescription(status.getDescription()).withCause(status.getCause())
@@ -136,7 +151,7 @@ public record Failure(
         return text.startsWith("etcdserver: ") || text.startsWith("lockstep: ");
     }
 
-    /** Whether the site that leads would have carried out the call. */
+    /** Whether the error text says that a standby refused a call that the leading site would have served. */
     static boolean isOfStandby(String text) {
         return text.startsWith("lockstep: ") && OF_A_STANDBY.stream().anyMatch(text::startsWith);
     }
@@ -157,8 +172,8 @@ public record Failure(
                     FAILED_PRECONDITION,
                     OUT_OF_RANGE,
                     UNIMPLEMENTED -> true;
-            // The two limits that a server checks on the request. It checks the limit on answers ("trying to send
-            // message larger than max") after the write.
+            // Only the two limits on a request's size count. The limit on the response ("trying to send message larger
+            // than max") is checked after the write.
             case RESOURCE_EXHAUSTED ->
                 text.startsWith("grpc: received message larger than max")
                         || text.startsWith("gRPC message exceeds maximum size");
@@ -178,16 +193,16 @@ public record Failure(
         if (text.equals(TOO_MANY_REQUESTS) || (code == Status.Code.UNAVAILABLE && text.startsWith("etcdserver: "))) {
             return Retry.AFTER_BACKOFF;
         }
-        // Internal: the connection broke inside a frame. Cancelled: the server went down. Only reads get here with
-        // these two.
+        // INTERNAL: the connection broke inside a frame. CANCELLED: the server went down. Only reads get here with
+        // these codes.
         boolean broken = handedOver && (code == Status.Code.INTERNAL || code == Status.Code.CANCELLED);
-        // The deadline is the attempt's, which is shorter than the call's: RetryPlan checks how much time is left.
+        // Only the attempt's deadline has passed. RetryPlan checks whether the call has time left.
         return broken || code == Status.Code.UNAVAILABLE || code == Status.Code.DEADLINE_EXCEEDED
                 ? Retry.NEXT_ENDPOINT
                 : Retry.NEVER;
     }
 
-    /** One line for a person: the server's text, or what is known about the connection's failure. */
+    /** Returns a one-line message: the server's text, or what is known about the connection's failure. */
     private static String textOf(Status status) {
         String text = status.getDescription();
         String cause = rootMessage(status.getCause());
@@ -197,7 +212,7 @@ public record Failure(
         if (status.getCode() == Status.Code.DEADLINE_EXCEEDED) {
             return NOT_IN_TIME;
         }
-        // grpc appends its channel pipeline on further lines.
+        // gRPC appends its channel pipeline on further lines.
         int lineEnd = text.indexOf('\n');
         String line = lineEnd < 0 ? text : text.substring(0, lineEnd);
         if (cause.isEmpty() || isServersOwn(text)) {
@@ -220,7 +235,7 @@ public record Failure(
                 : NOISE.matcher(message).replaceAll("");
     }
 
-    /** Of something that is more than one call, or none. */
+    /** Returns the exception for a failure that does not belong to a single call. */
     public ClientException toException(ClientException.Attempts made) {
         return toException(made, null);
     }

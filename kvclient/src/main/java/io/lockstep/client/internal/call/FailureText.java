@@ -8,17 +8,17 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** What a person reads of a failed call. Programs match the texts of servers, so these are left as they are. */
+/** Builds the messages of failed calls. A server's text is never changed, because programs match it. */
 public final class FailureText {
     private static final Set<Status.Code> WITHOUT_CONNECTION =
             Set.of(Status.Code.UNAVAILABLE, Status.Code.DEADLINE_EXCEEDED);
 
-    /** Begin grpc's own texts for a connection that ended while an answer was awaited. */
+    /** The prefixes of gRPC's own texts for a connection that ended during a call. */
     private static final List<String> LOST = List.of("Network closed", "Connection closed", "Keepalive failed");
 
     private FailureText() {}
 
-    /** The server's text, or one line about the endpoints that did not answer. */
+    /** Returns the server's text, or one line about the endpoints that did not answer. */
     public static String message(Failure failure, ClientException.Attempts made, @Nullable Asked asked) {
         return switch (failure.evidence()) {
             case SERVER -> failure.text();
@@ -31,7 +31,7 @@ public final class FailureText {
         if (failure.text().equals(Failure.NOT_IN_TIME) && asked != null) {
             return failure.text() + " of " + time(asked.deadline()) + " (" + endpoint + ")";
         }
-        // Only this side adds a cause. Without one, the text may be that of a server or a proxy.
+        // A cause is always local. Without a cause, the text may come from a server or a proxy.
         boolean lost = failure.cause() != null || LOST.stream().anyMatch(failure.text()::startsWith);
         return lost ? "lost the connection to " + endpoint + ": " + failure.text() : failure.text();
     }
@@ -47,7 +47,7 @@ public final class FailureText {
         return others.isEmpty() ? text : text + "; nor to " + String.join(", ", others);
     }
 
-    /** What the message leaves out, for logs. */
+    /** Returns the details that logs show after the message: the call, its endpoint, attempts and deadline. */
     public static String details(ClientException.Attempts made, @Nullable Asked asked) {
         List<String> parts = new ArrayList<>();
         parts.add((asked == null ? "" : asked.method() + " ") + "at " + made.endpoint());

@@ -4,7 +4,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 
-/** What {@link CompletableFuture} lacks: its dependents neither pass on a cancellation nor keep the type of a failure. */
+/**
+ * Fills two gaps of {@link CompletableFuture}: a dependent stage does not pass a cancellation on to its source, and it
+ * wraps the source's failure.
+ */
 public final class Futures {
     private Futures() {}
 
@@ -13,7 +16,7 @@ public final class Futures {
         return cancelling(call, call.thenApply(form));
     }
 
-    /** Returns the dependent. If it is cancelled, so is the source. */
+    /** Makes a cancellation of the dependent future cancel the source too, and returns the dependent future. */
     public static <A> CompletableFuture<A> cancelling(CompletableFuture<?> source, CompletableFuture<A> dependent) {
         dependent.whenComplete((answer, failure) -> {
             if (dependent.isCancelled()) {

@@ -12,19 +12,20 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Tells the streams at one endpoint when its member is frozen, which they can't tell from having nothing to report. HTTP/2 pings take
- * 20 s to show that: grpc sends one every 10 s at most, and servers drop connections that ping much faster.
+ * Detects a frozen member for the streams at one endpoint. A stream alone can't tell a frozen member from a member with
+ * nothing to report. HTTP/2 pings would need 20 s: gRPC sends at most one every 10 s, and servers drop connections that
+ * ping much faster.
  *
- * <p>So after each second in which no stream has received anything, this sends a health check, which needs neither a user nor a leader.
- * Any answer will do. It costs nothing while the endpoint has no streams.
+ * <p>So after each second in which no stream has received anything, this class sends a health check, which needs
+ * neither a user nor a leader. Any answer counts. Nothing is sent while the endpoint has no streams.
  *
- * <p>Locked between the event loop and the threads that open and close streams.
+ * <p>The lock is shared by the event loop and the threads that open and close streams.
  */
 public final class Heartbeat {
     private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long TIMEOUT_SECONDS = 3;
 
-    /** Declared here, because its generated classes would be another dependency. */
+    /** Declared by hand, because the generated classes of the health service would be another dependency. */
     private static final MethodDescriptor<Empty, Empty> HEALTH_CHECK = MethodDescriptor.<Empty, Empty>newBuilder()
             .setType(MethodDescriptor.MethodType.UNARY)
             .setFullMethodName("grpc.health.v1.Health/Check")
@@ -43,7 +44,11 @@ public final class Heartbeat {
         this.slot = slot;
     }
 
-    /** @param onSilence runs on the event loop if the member does not answer */
+    /**
+     * Registers a stream.
+     *
+     * @param onSilence runs on the event loop if the member does not answer
+     */
     public synchronized void add(Runnable onSilence) {
         if (!channels.leavesSilentMembers()) {
             return;
@@ -59,7 +64,7 @@ public final class Heartbeat {
         streams.remove(onSilence);
     }
 
-    /** A stream has received something. */
+    /** Records that a stream has received a message, which saves the next health check. */
     public synchronized void heard() {
         heard = true;
     }

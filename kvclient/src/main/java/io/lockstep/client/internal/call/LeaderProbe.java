@@ -10,8 +10,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Asks whether an endpoint can serve a linearizable read. It needs no user: servers check for a leader before they check permissions, so
- * a refusal of the user is as good as an answer.
+ * Checks whether an endpoint can serve a linearizable read. The probe needs no credentials: servers check for a leader
+ * before they check permissions, so an auth error also proves that there is a leader.
  */
 public final class LeaderProbe {
     private static final long TIMEOUT_MILLIS = 1500;
@@ -20,7 +20,7 @@ public final class LeaderProbe {
 
     private LeaderProbe() {}
 
-    /** The future completes on the event loop, and never fails. */
+    /** Sends the probe. The future completes on the event loop, and never fails. */
     public static CompletableFuture<ConnectionState> send(Channels channels, Slot slot) {
         HandOverMark mark = new HandOverMark();
         CallOptions options = CallOptions.DEFAULT
@@ -30,7 +30,7 @@ public final class LeaderProbe {
         headers.put(Attempt.HAS_LEADER, "true");
         return Probe.status(() -> slot.channel().newCall(KVGrpc.getRangeMethod(), options), headers, REQUEST)
                 .thenApply(status -> {
-                    channels.dropsToken(status.getDescription()); // or etcd logs a warning for each probe
+                    channels.dropsToken(status.getDescription()); // otherwise etcd logs a warning for each probe
                     return status.isOk() ? ConnectionState.CONNECTED : judge(Failure.of(status, false, mark.isSet()));
                 });
     }

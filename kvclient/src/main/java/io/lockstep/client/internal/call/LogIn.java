@@ -17,14 +17,14 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The user of a client: the password, and the token that the servers issued for it. A call that finds no token requests
- * one first, and all others wait for the same request. A token that is refused is dropped, and the next attempt gets
- * another. Any thread, hence the lock.
+ * The credentials of a client, and the token that the servers issued for them. A call that finds no token requests one
+ * first, and concurrent calls wait for the same request. A refused token is dropped, so the next attempt requests a new
+ * token. Thread safe.
  */
 public final class LogIn implements ClientInterceptor {
     private static final Metadata.Key<String> TOKEN = Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
 
-    /** What a server answers to a token that is no longer valid, or to none if auth was turned on since. */
+    /** The error texts for a token that is no longer valid, or for a missing token after auth was turned on. */
     private static final Set<String> TOKEN_REFUSED = Set.of(
             "etcdserver: invalid auth token",
             "etcdserver: revision of auth store is old",
@@ -36,7 +36,7 @@ public final class LogIn implements ClientInterceptor {
 
     private final String user;
     private final String password;
-    /** Null: no token is known. Empty: auth is off, so none is needed. Locked, like the next one. */
+    /** Null if there is no token yet, and empty if auth is off. Guarded by this, as is {@code inFlight}. */
     private @Nullable String token;
 
     private @Nullable CompletableFuture<Status> inFlight;
@@ -50,7 +50,7 @@ public final class LogIn implements ClientInterceptor {
         return token;
     }
 
-    /** The headers of a call with this token. */
+    /** Returns the headers for a call with this token. */
     static Metadata metadata(@Nullable String token) {
         Metadata metadata = new Metadata();
         if (token != null && !token.isEmpty()) {
@@ -59,7 +59,10 @@ public final class LogIn implements ClientInterceptor {
         return metadata;
     }
 
-    /** Adds the token to streams, see {@link Channels#whenLoggedIn}. An {@link Attempt} remembers the token that it adds. */
+    /**
+     * Adds the token to streams; see {@link Channels#whenLoggedIn}. An {@link Attempt} adds the token itself, because
+     * it must know which token it has sent.
+     */
     @Override
     public <Q, A> ClientCall<Q, A> interceptCall(MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
         return new ForwardingClientCall.SimpleForwardingClientCall<>(next.newCall(method, options)) {
@@ -79,10 +82,9 @@ public final class LogIn implements ClientInterceptor {
     }
 
     /**
-     * Whether a call or stream failed only because its token is no longer valid. If so, the next one gets another
-     * token.
+     * Returns whether a call or stream failed because its token is no longer valid. If so, drops that token.
      *
-     * @param used the token that it carried; null: another call has dropped it already
+     * @param used the token that the call carried; null if another call has already dropped it
      */
     synchronized boolean dropIfRefused(@Nullable String used, String reason) {
         boolean refused = TOKEN_REFUSED.stream().anyMatch(reason::contains);
@@ -93,8 +95,8 @@ public final class LogIn implements ClientInterceptor {
     }
 
     /**
-     * Requests a token over the channel, unless a request is in flight already. Completes within some seconds with the
-     * outcome, never exceptionally. The outcome is OK where auth is off.
+     * Requests a token over the channel, unless a request is already in flight. The future completes within a few
+     * seconds with the status, and never exceptionally. The status is also OK if auth is off.
      */
     CompletableFuture<Status> obtain(Channel channel, Metadata headers) {
         CompletableFuture<Status> mine = new CompletableFuture<>();
@@ -119,7 +121,7 @@ public final class LogIn implements ClientInterceptor {
                     .build());
             call.halfClose();
         } catch (RuntimeException mistake) {
-            // Of an interceptor of the user's. Other calls wait for this future.
+            // A user's interceptor has thrown. Complete the future, since other calls wait for it.
             ended(mine, Status.UNAVAILABLE.withDescription("could not log in").withCause(mistake), null);
         }
         return mine;
@@ -157,7 +159,7 @@ public final class LogIn implements ClientInterceptor {
         }
     }
 
-    /** Without the password. */
+    /** Omits the password. */
     @Override
     public String toString() {
         return "LogIn[" + user + "]";

@@ -3,10 +3,10 @@ package io.lockstep.client.internal.call;
 import java.util.concurrent.TimeUnit;
 
 /**
- * How near an endpoint is: the smoothed round-trip time of reads that it answers by itself. A faster one has a weight
- * of a half and a slower one of a sixteenth, since a slow answer may only be a large one. After a failure, calls avoid
- * the endpoint for a second, and twice as long after each further failure in a row. Then a probe measures it before any
- * call goes there. Locked between the threads that make calls and the event loop.
+ * The smoothed round-trip time of an endpoint, measured by reads that the member answers by itself. A faster sample has
+ * a weight of 1/2 and a slower sample 1/16, since a slow answer may just be a large one. After a failure, calls avoid
+ * the endpoint for a second, and twice as long after each further consecutive failure. Then a probe measures it before
+ * any call goes there. The lock is shared by the calling threads and the event loop.
  */
 final class Nearness {
     private static final long PROBE_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -38,7 +38,7 @@ final class Nearness {
         probing = false;
     }
 
-    /** {@link #UNKNOWN}: never measured, or failed since. */
+    /** Returns {@link #UNKNOWN} if the endpoint was never measured, or has failed since. */
     synchronized long roundTripNanos() {
         return roundTripNanos;
     }
@@ -47,7 +47,9 @@ final class Nearness {
         return failuresInARow > 0 && nowNanos - leftUntilNanos < 0;
     }
 
-    /** True: the caller must send a probe and report the outcome here. */
+    /**
+     * Returns whether a probe is due. If so, the caller must send it, and call {@link #answered} or {@link #failed}.
+     */
     synchronized boolean takeProbe(long nowNanos) {
         boolean old = roundTripNanos == UNKNOWN || nowNanos - measuredAtNanos > PROBE_INTERVAL_NANOS;
         if (probing || !old || isLeftAlone(nowNanos)) {

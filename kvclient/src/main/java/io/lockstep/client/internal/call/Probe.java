@@ -12,8 +12,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Measures how near an endpoint is by a stale count of one key, which no user waits for. At most one per endpoint is in
- * flight.
+ * Measures an endpoint's round-trip time in the background, with a stale count of one key. At most one probe per
+ * endpoint is in flight.
  */
 final class Probe {
     static final RangeRequest REQUEST = RangeRequest.newBuilder()
@@ -38,14 +38,14 @@ final class Probe {
         long now = System.nanoTime();
         boolean reached = Failure.of(status, false, mark.isSet()).evidence() == Failure.Evidence.SERVER;
         if (status.isOk() || reached) {
-            // A refusal has come the same way.
+            // An error from the server measures the round trip just as well.
             slot.nearness().answered(mark.nanosUntil(now), now);
         } else {
             slot.nearness().failed(now);
         }
     }
 
-    /** Sends one request, and returns only how the call has ended. The future never fails. */
+    /** Sends one request, and returns only its status. The future never fails. */
     static <Q, A> CompletableFuture<Status> status(Supplier<ClientCall<Q, A>> newCall, Metadata headers, Q request) {
         CompletableFuture<Status> ended = new CompletableFuture<>();
         try {

@@ -8,13 +8,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /**
- * Replaces grpc's pauses between two attempts to connect, which grow to two minutes and can't be configured. Calls fail at once during
- * such a pause, even if the member is back.
+ * Replaces gRPC's reconnection backoff, which grows to two minutes and can't be configured. Calls fail at once during
+ * the backoff, even if the member is back.
  *
- * <p>A channel that can't connect tries again about once a second while it is in use, however many calls there are. Otherwise it becomes
- * idle: it makes no attempt until the next call, which then waits for the outcome.
+ * <p>While a channel that can't connect is in use, it retries about once a second, however many calls there are. An
+ * unused channel becomes idle: it reconnects at the next call, which waits for the connection.
  *
- * @param wasUsed whether the channel was used since this was last asked
+ * @param wasUsed returns whether the channel was used since the previous check
  */
 record Reconnection(ManagedChannel channel, ScheduledExecutorService timer, BooleanSupplier wasUsed) {
     private static final long PAUSE_MILLIS = 1000;
@@ -32,7 +32,7 @@ record Reconnection(ManagedChannel channel, ScheduledExecutorService timer, Bool
         try {
             var unused = timer.schedule(this::retry, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException clientIsClosed) {
-            // There is nothing to connect any more.
+            // The client is closed, so it needs no connection.
         }
     }
 

@@ -10,12 +10,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Runs transactions that have the same effect if they happen twice, and repeats each until there is an answer, even
- * when its outcome is unknown.
- */
+/** Runs idempotent transactions, and retries each until there is an answer, even after an unknown outcome. */
 public final class RepeatedTxn {
-    /** Codes of failures that pass: a member or a leader was lost. */
+    /** The codes of transient failures, such as a lost member or leader. */
     private static final Set<Status.Code> PASSING =
             Set.of(Status.Code.UNAVAILABLE, Status.Code.DEADLINE_EXCEEDED, Status.Code.CANCELLED, Status.Code.INTERNAL);
 
@@ -23,14 +20,16 @@ public final class RepeatedTxn {
     /** Written and read on the event loop, which may have several threads. */
     private volatile boolean mayStillArrive;
 
-    /** Written on the event loop, like the one before. */
+    /** Written and read on the event loop, which may have several threads. */
     private volatile @Nullable Throwable lastFailure;
 
     public RepeatedTxn(Caller caller) {
         this.caller = caller;
     }
 
-    /** Ends with an answer, or with a failure that does not pass, or that nobody needs to be repeated. */
+    /**
+     * Runs the transaction until it is answered, it fails permanently, or it fails and {@code isNeeded} returns false.
+     */
     public CompletableFuture<TxnResponse> run(Txn txn, BooleanSupplier isNeeded) {
         CompletableFuture<TxnResponse> done = new CompletableFuture<>();
         attempt(txn, isNeeded, done);
@@ -51,7 +50,7 @@ public final class RepeatedTxn {
         });
     }
 
-    /** Whether it makes sense to try again: a member or a leader was lost, or there were too many requests. */
+    /** Whether the failure is transient: a member or a leader was lost, or there were too many requests. */
     public boolean passes(@Nullable Throwable failure) {
         if (!(failure instanceof ClientException known) || caller.channels().isClosed()) {
             return false;
@@ -62,12 +61,12 @@ public final class RepeatedTxn {
         return tooMany || PASSING.contains(known.code());
     }
 
-    /** Why the latest attempt has failed; null: it was answered, or none has ended yet. */
+    /** Returns the failure of the latest attempt, or null if it was answered or no attempt has ended yet. */
     public @Nullable Throwable lastFailure() {
         return lastFailure;
     }
 
-    /** Whether a request that was sent and not answered may reach a server later. Asked once: the next answer is false. */
+    /** Returns whether an unanswered request may still reach a server, and resets that flag. */
     public boolean mayStillArrive() {
         boolean may = mayStillArrive;
         mayStillArrive = false;

@@ -9,23 +9,25 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides what follows when an attempt of a call fails: another attempt, where and when, or the end of the call, and
- * with which failure. It belongs to one call and has no clock and no threads: the call passes in the time that is left.
+ * Decides what happens after a failed attempt: where and when the call is retried, or with which failure it ends. A
+ * plan belongs to one call and has no clock and no threads; the call passes in the time that is left.
  *
- * <p>In the first round the call asks one endpoint after the other, without a pause. It wants to be refused at once by
- * a member that knows no leader, since another one may know it. After that round no member is known to have a leader,
- * so the call no longer insists on one: the next member holds it until there is a leader, which is quicker than asking
- * again and again. An endpoint that fails in any other way counts as asked, too: a member that has died never answers
- * "no leader".
+ * <p>In the first round, the call tries one endpoint after another without a pause. It asks a member that knows no
+ * leader to refuse at once, since another member may know one. After that round, no member is known to have a leader,
+ * so the call drops this demand: the next member holds the call until there is a leader, which is quicker than polling.
+ * An endpoint that fails in any other way also counts as tried, since a dead member never answers "no leader".
  *
- * <p>If all endpoints refuse the call in that round since they follow the same other site, the call ends, as this client can't
- * reach the site that leads. During a switch the two sites name each other, and the call waits.
+ * <p>If all endpoints refuse the call in the first round because they follow the same other site, the call ends: this
+ * client can't reach the leading site. During a switch the two sites name each other, so the call keeps trying.
  */
 final class RetryPlan {
-    /** A token that is refused more often in one call is refused for another reason than its age. */
+    /** The most log-ins in one call. If fresh tokens are refused too, expiry is not the reason. */
     private static final int MAX_NEW_TOKENS = 3;
 
-    /** A write is not repeated in the last quarter of its time: a clear "no leader" must not become an unknown outcome. */
+    /**
+     * A write is not retried in the last quarter of its timeout, where a definite "no leader" could turn into an
+     * unknown outcome.
+     */
     private static final int WRITE_RESERVE_DIVISOR = 4;
 
     private static final long MIN_ATTEMPT_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -40,13 +42,15 @@ final class RetryPlan {
     private int waits;
     private int unreachedInARow;
     private boolean firstRound = true;
-    /** The one text by which every endpoint so far has refused the call as a standby; null: there is none. */
+    /** The standby error with which all endpoints so far have refused the call; null if any failed differently. */
     private @Nullable String refusedBecause;
 
     private boolean refusedByAll;
-    /** In the present round. A list, like the next one: there are few endpoints, and most calls never fail. */
+    /**
+     * The endpoints tried in the current round. A list is enough: there are few endpoints, and most calls never fail.
+     */
     private final List<Endpoint> asked = new ArrayList<>();
-    /** Endpoints that could not be reached when they were last asked. */
+    /** The endpoints that were unreachable at their latest attempt. */
     private final List<Endpoint> unreachable = new ArrayList<>();
 
     private @Nullable Failed mostTelling;
@@ -54,18 +58,18 @@ final class RetryPlan {
     /**
      * A failed attempt.
      *
-     * @param handedOver whether it was given to a live connection
-     * @param tokenRefused whether it may succeed with a new token
+     * @param handedOver whether the attempt was handed to a live connection
+     * @param tokenRefused whether the attempt may succeed with a new token
      */
     record Failed(Endpoint endpoint, Failure failure, boolean handedOver, boolean tokenRefused) {}
 
-    /** What follows a failed attempt. */
+    /** The decision after a failed attempt. */
     sealed interface Next {}
 
-    /** Another attempt after this wait, at an endpoint that is not among {@link #asked}. */
+    /** Retry after this pause, at an endpoint that is not among {@link #asked}. */
     record TryAgain(long waitNanos) implements Next {}
 
-    /** The call fails as this attempt did. */
+    /** Fail the call with the failure of this attempt. */
     record GiveUp(Failed as) implements Next {}
 
     RetryPlan(RetryPolicy policy, int endpoints, Call.Kind kind, long timeoutNanos) {
@@ -76,8 +80,10 @@ final class RetryPlan {
     }
 
     /**
-     * @param leftNanos until the deadline of the call
-     * @param jitter what the middle of a wait is multiplied by, see {@link RetryPolicy}
+     * Records a failed attempt, and decides what happens next.
+     *
+     * @param leftNanos the time until the call's deadline
+     * @param jitter the random factor for the mean pause; see {@link RetryPolicy}
      */
     Next failed(Failed attempt, long leftNanos, double jitter) {
         attempts++;
@@ -130,21 +136,21 @@ final class RetryPlan {
     }
 
     /**
-     * All earlier attempts were definite failures, or there would have been no further one. So if this one is definite
-     * too, nothing has happened, and the call fails as the most telling of them did: with "no leader" of the member
-     * that is left, and not with "connection refused" of one that is gone.
+     * Chooses the failure to report. All earlier attempts failed definitely, or they would not have been retried. So if
+     * this attempt did too, nothing has happened, and the most informative failure is reported: "no leader" from the
+     * surviving member rather than "connection refused" from a dead member.
      */
     private GiveUp giveUp(Failed attempt) {
         boolean unknown = attempt.failure().effect() == Failure.Effect.UNKNOWN;
         return new GiveUp(unknown || mostTelling == null ? attempt : mostTelling);
     }
 
-    /** How many attempts have failed. */
+    /** Returns how many attempts have failed. */
     int attempts() {
         return attempts;
     }
 
-    /** Which endpoints the next attempt should avoid: those that this call has asked in the present round. */
+    /** Returns the endpoints that the call has tried in the current round, which the next attempt should avoid. */
     List<Endpoint> asked() {
         return asked;
     }
@@ -154,7 +160,10 @@ final class RetryPlan {
         return firstRound && kind.needsLeader() && mayGoElsewhere();
     }
 
-    /** How long the next attempt may take. A read keeps half of its time for other endpoints, in case the node hangs. */
+    /**
+     * Returns the timeout of the next attempt. A read keeps half of its time for other endpoints, in case this one
+     * hangs.
+     */
     long attemptNanos(long leftNanos) {
         long left = Math.max(1, leftNanos);
         return kind != Call.Kind.WRITE && mayGoElsewhere()
@@ -166,13 +175,15 @@ final class RetryPlan {
         return endpoints > 1 && attempts + 1 < policy.maxAttempts();
     }
 
-    /** The failure that says most about why there is no answer yet; null: no attempt has failed. */
+    /** Returns the most informative failure so far, or null if no attempt has failed. */
     @Nullable
     Failure mostTelling() {
         return mostTelling == null ? null : mostTelling.failure();
     }
 
-    /** @param endpoint whose failure is shown */
+    /**
+     * @param endpoint the endpoint whose failure is reported
+     */
     ClientException.Attempts made(Endpoint endpoint) {
         return new ClientException.Attempts(
                 attempts,
@@ -181,7 +192,9 @@ final class RetryPlan {
                 unreachable.stream().map(Endpoint::toString).toList());
     }
 
-    /** @param jitter between 0.5 and 1.5, drawn at random */
+    /**
+     * @param jitter a random factor between 0.5 and 1.5
+     */
     private long backoffNanos(int waitsBefore, double jitter) {
         double middle = Math.min(
                 Durations.nanos(policy.maxBackoff()),

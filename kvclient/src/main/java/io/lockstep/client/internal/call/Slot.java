@@ -11,8 +11,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An endpoint with its {@link Nearness} and its channel, which is opened at the first use. Locked between the threads
- * that make calls and the one that closes the client.
+ * An endpoint with its {@link Nearness} and its channel, which is opened on first use. The lock is shared by the
+ * calling threads and the thread that closes the client.
  */
 public final class Slot {
     private static final long TERMINATION_SECONDS = 5;
@@ -26,14 +26,14 @@ public final class Slot {
     private boolean closed;
     private boolean used;
 
-    /** Over the network. */
+    /** Creates a slot that opens its own network channel. */
     public Slot(Endpoint endpoint, Connector connector, List<ClientInterceptor> interceptors) {
         this.endpoint = endpoint;
         this.connector = connector;
         this.interceptors = interceptors;
     }
 
-    /** A channel of the user's, who also closes it. */
+    /** Creates a slot for a channel that the user provides and closes. */
     public Slot(Endpoint endpoint, Channel given, List<ClientInterceptor> interceptors) {
         this.endpoint = endpoint;
         this.connector = null;

@@ -13,19 +13,21 @@ import java.util.concurrent.atomic.AtomicLongArray;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which endpoints belong to a site that follows another one, as far as answers have shown. Calls that need the site that
- * leads ask the other endpoints first. A client of a single cluster never hears of a standby, and then this class
- * decides nothing.
+ * Tracks which endpoints belong to a standby site, as far as their answers have shown. Calls that need the leading site
+ * try the other endpoints first. A client of a single cluster never meets a standby, and then this class has no effect.
  *
- * <p>After a switch from site A to site B, A refuses a write and names B's endpoints, and so they are asked next. If the
- * client knows them by other names, it asks the rest of A, and then those that it has known as standbys for longest,
- * which are B's. Written and read by all threads that make calls and by the event loop.
+ * <p>After a switch from site A to site B, A refuses a write and names B's endpoints, which are tried next. If the
+ * client knows B's endpoints by other names, it tries the rest of A, and then the endpoints that it has known as
+ * standbys the longest, which are B's. The calling threads and the event loop share this state.
  */
 final class Standbys {
     private static final long LEADS = -1;
 
     private final List<Slot> slots;
-    /** By endpoint: the number of the answer that showed it to be a standby; 0: nothing is known; or {@link #LEADS}. */
+    /**
+     * For each endpoint: the sequence number of the answer that showed it to be a standby, or 0 if nothing is known, or
+     * {@link #LEADS}.
+     */
     private final AtomicLongArray shown;
 
     private final AtomicLong answers = new AtomicLong();
@@ -35,7 +37,7 @@ final class Standbys {
         this.shown = new AtomicLongArray(slots.size());
     }
 
-    /** Whether no endpoint has ever been one. */
+    /** Whether no endpoint has ever answered as a standby. */
     boolean isUnknown() {
         return answers.get() == 0;
     }
@@ -45,9 +47,9 @@ final class Standbys {
     }
 
     /**
-     * Has refused what only a site that leads can do.
+     * Records that the endpoint has refused a call because it is a standby.
      *
-     * @param text of the refusal, which may name the endpoints of the site that leads
+     * @param text the error text, which may name the endpoints of the leading site
      */
     void refused(int slot, String text) {
         shown.set(slot, answers.incrementAndGet());
@@ -60,7 +62,7 @@ final class Standbys {
         }
     }
 
-    /** Has answered a call. */
+    /** Records the role that the header of a successful answer shows. */
     void answered(int slot, Object answer) {
         ResponseHeader header = header(answer);
         if (header == null) {
@@ -78,7 +80,7 @@ final class Standbys {
         return header != null && header.getStandby();
     }
 
-    /** Null: a standby gives such answers too, and does not say what it is. */
+    /** Returns the answer's header, or null for types of answers whose header does not show the site's role. */
     private static @Nullable ResponseHeader header(Object answer) {
         return answer instanceof RangeResponse range
                 ? range.getHeader()
@@ -90,10 +92,10 @@ final class Standbys {
     }
 
     /**
-     * The endpoint to ask for what only a site that leads can do.
+     * Returns the index of the best endpoint for a call that needs the leading site.
      *
-     * @param first of equal ones, this one or the next after it is taken
-     * @param asked come after all others
+     * @param first where the search starts; among equally good endpoints, the first from here wins
+     * @param asked the endpoints that the call has tried, which rank last
      */
     int best(int first, List<Endpoint> asked, long nowNanos) {
         int best = first;
@@ -107,7 +109,7 @@ final class Standbys {
         return best;
     }
 
-    /** The lower the better. */
+    /** Ranks an endpoint. The lowest rank wins. */
     private int rank(int slot, List<Endpoint> asked, long nowNanos) {
         int left = slots.get(slot).nearness().isLeftAlone(nowNanos) ? 1 : 0;
         return (asked.contains(slots.get(slot).endpoint()) ? 2 : 0) + left;

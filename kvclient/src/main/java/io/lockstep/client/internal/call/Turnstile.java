@@ -13,15 +13,15 @@ import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Limits how many calls are in flight; the others wait for their turn in order, see {@link CallLimits}. The limit
- * adapts as TCP's window does: it grows by one for each round of answers, and is halved when a server answers "too many
+ * Limits how many calls are in flight; the others wait in order. See {@link CallLimits}. The limit adapts like TCP's
+ * congestion window: it grows by one for each round of answers, and is halved when a server answers "too many
  * requests".
  *
- * <p>Locked between the callers' threads, the event loop and the closing thread. Calls are started and ended outside of
- * the lock.
+ * <p>The lock is shared by the calling threads, the event loop and the closing thread. Calls are started and ended
+ * outside the lock.
  */
 public final class Turnstile {
-    /** Refusals within this time have the same cause and count once. */
+    /** Refusals within this time are assumed to have the same cause, and halve the limit only once. */
     private static final long HALVING_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -29,7 +29,7 @@ public final class Turnstile {
     private final CallLimits limits;
     private final Channels channels;
     private final Set<Call<?, ?>> inFlight = new HashSet<>();
-    /** In order, each with the timer that ends its wait at its deadline, once that is set. */
+    /** The waiting calls in order. Each has the timer that fails it at its deadline, once that timer is scheduled. */
     private final Map<Call<?, ?>, Optional<ScheduledFuture<?>>> waiting = new LinkedHashMap<>();
 
     private long bytesInFlight;
@@ -96,7 +96,7 @@ public final class Turnstile {
         }
     }
 
-    /** False: the call no longer waits. */
+    /** Stores the timer of a waiting call. Returns false if the call is no longer waiting. */
     private synchronized boolean keeps(Call<?, ?> call, ScheduledFuture<?> timer) {
         return waiting.replace(call, Optional.of(timer)) != null;
     }
@@ -115,7 +115,9 @@ public final class Turnstile {
         bytesInFlight += call.bytes();
     }
 
-    /** The call has ended, whether it was in flight or waiting: the next one may start. */
+    /**
+     * Removes a call that has ended, whether it was in flight or waiting, and starts the waiting calls that now fit.
+     */
     void leave(Call<?, ?> call) {
         List<Call<?, ?>> next = new ArrayList<>();
         synchronized (this) {
@@ -148,7 +150,7 @@ public final class Turnstile {
         }
     }
 
-    /** A server is overloaded. */
+    /** Halves the limit, because a server has answered "too many requests". */
     synchronized void onTooMany() {
         long now = System.nanoTime();
         if (now - halvedAtNanos >= HALVING_PAUSE_NANOS) {
@@ -161,12 +163,12 @@ public final class Turnstile {
         allowed = Math.min(limits.maxCalls(), allowed + 1 / allowed);
     }
 
-    /** How many calls may be in flight at present. */
+    /** Returns the current limit on calls in flight. */
     public synchronized int allowed() {
         return (int) allowed;
     }
 
-    /** Refuses all further calls, fails those that wait, and cancels those in flight. */
+    /** Refuses all further calls, fails the waiting calls, and cancels the calls in flight. */
     void close() {
         List<Call<?, ?>> queued;
         List<Call<?, ?>> running;
@@ -179,7 +181,7 @@ public final class Turnstile {
         running.forEach(call -> call.cancelAttempt("the client was closed"));
     }
 
-    /** Waits until the calls that were in flight have ended, for some seconds at most. */
+    /** Waits a few seconds at most until the calls in flight have ended. */
     synchronized void awaitIdle() {
         long end = System.nanoTime() + IDLE_NANOS;
         try {

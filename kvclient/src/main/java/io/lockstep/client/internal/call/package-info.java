@@ -1,6 +1,7 @@
 /**
- * One call to the cluster: its endpoint, its attempts and its failure. The event loop runs it after the first attempt, and
- * {@code Delivery} passes the result to a thread of the user's. Like every package named {@code internal}, this is no API.
+ * Runs one call to the cluster: chooses its endpoint, retries it and classifies its failure. After the first attempt,
+ * the event loop owns the call, and {@code Delivery} passes the result to a user's thread. Like every {@code internal}
+ * package, this is not part of the API.
  */
 @NullMarked
 package io.lockstep.client.internal.call;

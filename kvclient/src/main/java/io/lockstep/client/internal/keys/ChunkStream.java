@@ -19,8 +19,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One RangeStream, read by a thread that blocks. The server sends only as fast as that thread takes the chunks. Why a stream ends is not
- * reported: {@link RangeScan} knows which keys are missing, and asks for them in a way that has errors.
+ * One RangeStream call, read by a blocking thread. The server sends only as fast as that thread takes the chunks.
+ * Errors just end the stream: {@link RangeScan} then reads the missing keys with an ordinary call, which reports
+ * errors.
  */
 final class ChunkStream extends ClientCall.Listener<RangeStreamResponse> implements AutoCloseable {
     private static final int CHUNKS_AHEAD = 2;
@@ -29,15 +30,17 @@ final class ChunkStream extends ClientCall.Listener<RangeStreamResponse> impleme
     private final Channels channels;
     private final Duration timeout;
 
-    /** From the event loop to the reading thread. Empty marks the end. */
+    /** Passes chunks from the event loop to the reading thread. An empty element marks the end. */
     private final BlockingQueue<Optional<RangeResponse>> arrived = new ArrayBlockingQueue<>(CHUNKS_AHEAD + 1);
 
     private final Runnable cancel = this::cancel;
 
-    /** Written by the reading thread, read also by the one that closes the client. */
+    /** Written by the reading thread, and also read by the thread that closes the client. */
     private volatile @Nullable ClientCall<RangeRequest, RangeStreamResponse> call;
 
-    /** @param timeout for each chunk */
+    /**
+     * @param timeout how long to wait for each chunk
+     */
     ChunkStream(Channels channels, Duration timeout) {
         this.channels = channels;
         this.timeout = timeout;
@@ -54,12 +57,12 @@ final class ChunkStream extends ClientCall.Listener<RangeStreamResponse> impleme
             call = own;
             channels.register(cancel);
         } catch (RuntimeException ofAnInterceptor) {
-            // There is no stream then.
+            // A user's interceptor has thrown. The stream stays empty.
         }
     }
 
     /**
-     * Returns null at the end, after a failure, and if no chunk comes in time.
+     * Returns the next chunk, or null at the end, after a failure, or if no chunk arrives in time.
      *
      * @throws CancellationException if the thread is interrupted; its flag is kept
      */

@@ -17,32 +17,36 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * How a keyspace reaches the cluster. A prefix and a session are decorators of it, as in etcd's package {@code namespace}. Any thread
- * may call it, and the futures complete on the event loop.
+ * The interface through which a keyspace reaches the cluster. Prefixes and sessions are decorators of it, as in etcd's
+ * package {@code namespace}. Any thread may call it, and the futures complete on the event loop.
  *
- * <p>Recipes use only {@link #prefix} and {@link #saw}. They work with stored keys, and need linearizable reads also in a session.
+ * <p>Recipes such as locks and queues use only {@link #prefix} and {@link #saw}. They work with full keys, and need
+ * linearizable reads even in a session.
  */
 public interface Port {
     CompletableFuture<RangeResponse> range(RangeRequest request);
 
-    /** Blocks until the consumer has got all chunks. */
+    /** Blocks until the consumer has received all chunks. */
     void scan(RangeRequest request, Consumer<RangeResponse> chunks);
 
     CompletableFuture<PutResponse> put(PutRequest request);
 
     CompletableFuture<DeleteRangeResponse> delete(DeleteRangeRequest request);
 
-    /** @param request adds the prefix itself, because the condition of a lock has its whole key already */
+    /**
+     * @param request builds the transaction for a prefix. The port can't add the prefix to a finished request, because
+     *     a lock's condition already has its full key
+     */
     CompletableFuture<TxnResponse> txn(Function<Prefix, TxnRequest> request);
 
     WatchStream watch(WatchCreateRequest request, WatchListener listener);
 
-    /** Returns all that this port puts before a key. */
+    /** Returns the full prefix that this port adds to each key. */
     Prefix prefix();
 
-    /** Notes a revision that the user has learned of through a recipe or a watch. */
+    /** Records a revision that the user has observed through a recipe or a watch, so that a session reads past it. */
     void saw(long revision);
 
-    /** Returns the same view of the keys, whose calls this caller starts. */
+    /** Returns the same view of the keys, with another caller and so another timeout. */
     Port with(Caller caller);
 }

@@ -16,15 +16,15 @@ import io.lockstep.client.KeyRange;
 import java.util.Objects;
 
 /**
- * What the keys of a keyspace begin with in the store. Adds it to requests, and removes it from the keys in answers.
+ * The prefix that the keys of a keyspace have in the store. Adds it to requests, and removes it from answers.
  *
- * <p>An empty key stays empty, so that the server refuses it. Otherwise it would be the prefix itself, which a range of all
- * keys does not contain.
+ * <p>An empty key stays empty, so that the server refuses it. Otherwise it would become the bare prefix, a key that the
+ * keyspace's range of all keys does not contain.
  */
 public record Prefix(ByteString bytes) {
     public static final Prefix NONE = new Prefix(ByteString.EMPTY);
 
-    /** As the end of a range: no end. */
+    /** The range end that means "no upper bound". */
     private static final ByteString OPEN = KeyRange.from("").end();
 
     public Prefix then(String more) {
@@ -35,12 +35,14 @@ public record Prefix(ByteString bytes) {
         return new Prefix(bytes.concat(more.bytes));
     }
 
-    /** Returns the stored name of a lock or another recipe. Unlike a key, it may be empty. */
+    /** Returns the stored name of a lock or another recipe. Unlike a key, the name may be empty. */
     public ByteString name(String name) {
         return then(Objects.requireNonNull(name, "the name is null")).bytes;
     }
 
-    /** Like {@link #name}. A lock with the empty name would wait for every key below a slash that has a lease. */
+    /**
+     * Like {@link #name}, but rejects the empty name: such a lock would wait for every leased key that starts with "/".
+     */
     public ByteString nonEmptyName(String name) {
         if (name(name).size() == bytes.size()) {
             throw new IllegalArgumentException("the name is empty: give one that no other lock or latch has");
@@ -56,7 +58,7 @@ public record Prefix(ByteString bytes) {
         return key.substring(bytes.size());
     }
 
-    /** A range that is open at its end stops at the last key with the prefix. */
+    /** Adds the prefix to a range. A range without an upper bound then ends after the last key with the prefix. */
     public KeyRange added(KeyRange range) {
         ByteString end = range.end().equals(OPEN) ? KeyRange.prefix(bytes).end() : added(range.end());
         return new KeyRange(added(range.key()), end);
@@ -103,7 +105,9 @@ public record Prefix(ByteString bytes) {
         return changed.build();
     }
 
-    /** Changes only the reads. A keyspace shows nothing else of a transaction's steps. */
+    /**
+     * Removes the prefix from the results of reads only, since a keyspace exposes no other results of a transaction.
+     */
     public TxnResponse removed(TxnResponse answer) {
         TxnResponse.Builder changed = answer.toBuilder();
         for (ResponseOp.Builder step : changed.getResponsesBuilderList()) {

@@ -14,15 +14,16 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Reads a range of any length in chunks, all of one revision. Blocks the caller's thread, which also runs the consumer.
+ * Reads a range of any length in chunks, all as of one revision. Blocks the caller's thread, which also runs the
+ * consumer.
  *
- * <p>The first keys come by an ordinary Range with the caller's consistency. So a short list costs one call, and a long one has its
- * revision and its count from the start. The rest comes by a RangeStream at that revision. Whatever goes wrong with the stream, a page is
- * read next by an ordinary Range, which finds another member, renews the token, or fails as calls do. A stream that has brought nothing is
- * not tried again: servers without RangeStream are read page by page.
+ * <p>An ordinary Range with the caller's consistency reads the first keys. So a short list costs one call, and a long
+ * list has its revision and count from the start. A RangeStream at that revision reads the rest. If the stream fails
+ * for any reason, an ordinary Range reads the next page, and so finds another member, renews the token, or reports the
+ * failure. A stream that delivered nothing is not tried again, so servers without RangeStream are read page by page.
  */
 public final class RangeScan {
-    /** Few, since the size of the values is not known yet. */
+    /** The number of keys in the first read. It is small, since the size of the values is not known yet. */
     public static final int FIRST_KEYS = 32;
 
     private static final long PAGE_BYTES = 4L << 20;
@@ -37,7 +38,7 @@ public final class RangeScan {
     /** The request's limit, or {@link Long#MAX_VALUE}. */
     private final long limit;
 
-    /** Asks for the keys after those that were delivered. */
+    /** The request for the keys that have not been delivered yet. */
     private RangeRequest rest;
 
     private long delivered;
@@ -61,7 +62,7 @@ public final class RangeScan {
             Consumer<RangeResponse> consumer) {
         boolean inChunks =
                 mayBeLong(request) && StreamedRanges.isInKeyOrder(request) && !StreamedRanges.filtersRevisions(request);
-        // With an order, etcd would read all keys before it applies the limit.
+        // Clear the sort order, or etcd reads all keys before it applies the limit.
         RangeRequest asked = inChunks
                 ? request.toBuilder().clearSortOrder().setLimit(FIRST_KEYS).build()
                 : request;
@@ -77,7 +78,10 @@ public final class RangeScan {
         return !StreamedRanges.isAlwaysShort(request) && (request.getLimit() <= 0 || request.getLimit() > FIRST_KEYS);
     }
 
-    /** A revision is the same on every member that has it. A member of Lockstep can wait for it; one of etcd needs a quorum for that. */
+    /**
+     * Pins the request to the revision of the first answer, which is the same on every member. A Lockstep member can
+     * wait for that revision by itself; an etcd member needs a linearizable read to be sure to have it.
+     */
     private static RangeRequest.Builder atRevisionOf(RangeResponse first, RangeRequest request) {
         long newest = first.getHeader().getRevision();
         boolean ofLockstep = first.getHeader().getServed() != ReadPath.READ_PATH_UNSET;
@@ -107,7 +111,7 @@ public final class RangeScan {
         }
     }
 
-    /** @return whether it has brought any keys */
+    /** Reads the remaining keys from a stream, and returns whether the stream delivered any. */
     private boolean stream(boolean near) {
         long before = delivered;
         Channels channels = caller.channels();

@@ -31,10 +31,13 @@ import org.jspecify.annotations.Nullable;
 
 /** Loads the keys of a {@link Replica}, follows their changes, and proves the age of the copy once a second. */
 public final class ReplicaFeed implements AutoCloseable {
-    /** Between two proofs of the age, and before a load is repeated that has failed. */
+    /** The interval between two proofs of the copy's age, and the pause before a failed load is retried. */
     private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** The copy stops following while this much waits for its listeners. One answer or one load may come on top. */
+    /**
+     * The copy stops following changes while this many bytes wait for its listeners. One answer or one load may exceed
+     * the limit.
+     */
     private static final long MAX_QUEUED_BYTES = 4 << 20;
 
     private static final long EVENT_OVERHEAD_BYTES = 256;
@@ -46,16 +49,18 @@ public final class ReplicaFeed implements AutoCloseable {
     private final CompletableFuture<ReplicaFeed> ready = new CompletableFuture<>();
     private final Runnable closing = this::close;
 
-    /** Locked between the client's threads, which change it, and the readers. So are the next ones. */
+    /** Guarded by this, as are the fields below: the client's threads change them, and the user's threads read them. */
     private final ReplicaState state = new ReplicaState();
 
-    /** The watch that the copy follows; null: it is being loaded, or closed. */
+    /** The watch that the copy follows; null while the copy is loading, and after it is closed. */
     private @Nullable Feed feed;
 
     private @Nullable ClientException failure;
     private boolean closed;
 
-    /** @param port its reads must be linearizable */
+    /**
+     * @param port a port whose reads are linearizable
+     */
     public ReplicaFeed(Caller caller, Port port, KeyRange range) {
         this.caller = caller;
         this.port = port;
@@ -149,7 +154,7 @@ public final class ReplicaFeed implements AutoCloseable {
         return asked == feed;
     }
 
-    /** Ends a watch. Only one caller gets true, and loads the copy again. */
+    /** Ends a watch. Returns true to exactly one caller, which must reload the copy. */
     private boolean retire(Feed old) {
         synchronized (this) {
             if (old != feed) {
@@ -220,7 +225,7 @@ public final class ReplicaFeed implements AutoCloseable {
         var unused = caller.channels().later(PERIOD_NANOS, this::prove);
     }
 
-    /** On the event loop. */
+    /** Starts the next proof of the copy's age. Runs on the event loop. */
     private void prove() {
         Feed asked;
         long revision;
@@ -241,7 +246,7 @@ public final class ReplicaFeed implements AutoCloseable {
             return;
         }
         long askedNanos = System.nanoTime();
-        // A key that whoever may read the range may read.
+        // Count the first key of the range, which needs no permission beyond reading the range.
         RangeRequest request =
                 RangeRequest.newBuilder().setKey(range.key()).setCountOnly(true).build();
         port.range(request).whenComplete((answer, why) -> {
@@ -270,7 +275,7 @@ public final class ReplicaFeed implements AutoCloseable {
         }
     }
 
-    /** One watch. What it delivers after another one has taken its place is ignored. */
+    /** The listener of one watch. Its answers are ignored once another watch has replaced it. */
     private final class Feed implements WatchListener {
         /** Written once the watch is started, read by the event loop and by the thread that closes it. */
         private volatile @Nullable WatchStream watch;
@@ -284,7 +289,7 @@ public final class ReplicaFeed implements AutoCloseable {
             try {
                 watch = port.watch(request, this);
             } catch (RuntimeException mistake) {
-                // Of an interceptor of the user's.
+                // A user's interceptor has thrown.
                 if (retire(this)) {
                     loadLater();
                 }

@@ -15,11 +15,11 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keys of a {@link Replica}, and the proof of their age. Its replica locks it and passes in the time.
+ * The keys of a {@link Replica}, and the proof of their age. {@link ReplicaFeed} holds the lock and passes in the time.
  *
- * <p>The proof: a linearizable read that is sent at time t returns the cluster's newest revision r. Every write that was
- * acknowledged before t has a revision of at most r. So when the watch has delivered all changes up to r, the copy contains
- * everything that was acknowledged before t.
+ * <p>The proof: a linearizable read that is sent at time t returns the cluster's newest revision r. Every write that
+ * was acknowledged before t has a revision of at most r. So when the watch has delivered all changes up to r, the copy
+ * contains everything that was acknowledged before t.
  */
 final class ReplicaState {
     private final NavigableMap<ByteString, KeyValue> keys =
@@ -29,7 +29,7 @@ final class ReplicaState {
     private long revision;
     private long provenNanos;
 
-    /** What the newest read returned, until the copy is there; 0: it is. */
+    /** The revision that the latest linearizable read returned, or 0 once the copy has reached it. */
     private long awaitedRevision;
 
     private long awaitedSinceNanos;
@@ -61,7 +61,7 @@ final class ReplicaState {
         return differences;
     }
 
-    /** Returns the change, with the key as the copy had it before. */
+    /** Applies the change, and returns it with the key's previous state in the copy. */
     WatchEvent apply(WatchEvent change) {
         KeyValue now = change.keyValue();
         KeyValue before = change.deleted() ? keys.remove(now.keyBytes()) : keys.put(now.keyBytes(), now);
@@ -72,7 +72,7 @@ final class ReplicaState {
         return new WatchEvent(now, deleted, Optional.ofNullable(before));
     }
 
-    /** All changes up to this revision are applied. */
+    /** Records that all changes up to this revision are applied. */
     void reached(long upTo) {
         revision = Math.max(revision, upTo);
         if (awaitedRevision > 0 && revision >= awaitedRevision) {
@@ -82,10 +82,11 @@ final class ReplicaState {
     }
 
     /**
-     * A linearizable read has returned.
+     * Records the answer to a linearizable read.
      *
-     * @param revisionThen of the copy when the read was sent
-     * @return false: the cluster is another one or has lost changes, as after a restore, so the copy must be loaded again
+     * @param revisionThen the copy's revision when the read was sent
+     * @return false if the copy must be reloaded, because the cluster was replaced or has lost changes, as after a
+     *     restore
      */
     boolean newest(ResponseHeader header, long revisionThen, long askedNanos) {
         if (header.getClusterId() != clusterId || header.getRevision() < revisionThen) {
@@ -97,7 +98,7 @@ final class ReplicaState {
         return true;
     }
 
-    /** Whether the watch has yet to deliver what the newest read has seen. */
+    /** Whether the copy has yet to reach the revision of the latest linearizable read. */
     boolean isAwaiting() {
         return awaitedRevision > 0;
     }

@@ -23,7 +23,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** Notes the revision of each answer, and makes later reads wait for it. See {@link Session} for the guarantees. */
+/** Records the revision of each answer, and makes later reads wait for it. See {@link Session} for the guarantees. */
 public final class SessionPort implements Port {
     private final Caller caller;
     private final Port inner;
@@ -110,7 +110,10 @@ public final class SessionPort implements Port {
         return noted(inner.range(request.toBuilder().setMinRevision(revision).build()), RangeResponse::getHeader);
     }
 
-    /** The cluster has not reached the revision: either it was restored from a backup, or it has lost data. */
+    /**
+     * Handles a read that failed because the cluster has not reached the session's revision. If the cluster id has
+     * changed, as after a restore, the session starts over. Otherwise the cluster has lost data, and the read fails.
+     */
     private CompletableFuture<RangeResponse> afterRestore(RangeRequest request, Token bound, Throwable failure) {
         boolean ahead = Futures.cause(failure) instanceof DefiniteFailure refused
                 && String.valueOf(refused.getMessage()).contains("required revision is a future revision");
@@ -130,7 +133,7 @@ public final class SessionPort implements Port {
         });
     }
 
-    /** Only a transaction that a lagging member may answer needs the bound. */
+    /** Adds the session's revision to a transaction, if a lagging member may answer that transaction. */
     private TxnRequest bound(TxnRequest request) {
         boolean near = request.hasMaxStalenessMillis() || request.getMinRevision() > 0;
         long revision = Math.max(request.getMinRevision(), near ? token().revision() : 0);

@@ -1,5 +1,6 @@
 /**
- * What a keyspace is made of: the port with its two decorators, long lists, and replicas. Only the API package calls it.
+ * The parts of a keyspace: the port with its prefix and session decorators, chunked scans, and replicas. The client's
+ * API package and the recipes call it from any thread.
  */
 @NullMarked
 package io.lockstep.client.internal.keys;

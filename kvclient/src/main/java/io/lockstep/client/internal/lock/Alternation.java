@@ -5,12 +5,18 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
-/** Notifies a listener of true, false, true and so on, one at a time. A slow listener costs no memory: its backlog is a number. */
+/**
+ * Notifies a listener of true, false, true and so on, one call at a time. A slow listener costs no memory, since its
+ * backlog is just a count.
+ */
 final class Alternation {
     private final Executor threads;
     private final Consumer<Boolean> listener;
 
-    /** Any thread adds, and the listener's thread subtracts. That also passes the next field from one such thread to the next. */
+    /**
+     * Incremented by any thread, decremented by the listener's thread. It also publishes {@code state} from one
+     * listener thread to the next.
+     */
     private final AtomicLong backlog = new AtomicLong();
 
     private boolean state;

@@ -14,15 +14,15 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The turn comes when as many parties as needed wait at a barrier, and nobody of the group before is left inside.
+ * The rule of a barrier: a party may enter when enough parties are waiting, and the previous group has left.
  *
- * <p>Each party has a key, and the barrier has one more, the door. A write to the door lets a group in, so that all parties
- * agree about it: the door has a revision, and those whose keys were created up to then are inside. A party that sees
- * that enough of them wait writes the door for the oldest ones. The newest party always sees it. The others watch only
- * the door.
+ * <p>Each party has a key, and the barrier has one more key, the door. One write to the door admits a group, so all
+ * parties agree on who is inside: the door's value is a revision, and parties whose keys were created up to that
+ * revision are inside. A party that sees enough waiting parties writes the door for the oldest of them. The newest
+ * party always sees them all; the others watch only the door.
  *
  * @param parties the range of the parties' keys
- * @param size how many parties make a group
+ * @param size how many parties form a group
  */
 public record Assembly(KeyRange parties, ByteString door, int size) implements Turn {
     public static Assembly forName(ByteString name, int size) {
@@ -32,7 +32,7 @@ public record Assembly(KeyRange parties, ByteString door, int size) implements T
                 size);
     }
 
-    /** Between the barrier's name and that of a party. */
+    /** The key segment between the barrier's name and a party's id. */
     public static final String KIND = "party";
 
     @Override
@@ -72,8 +72,8 @@ public record Assembly(KeyRange parties, ByteString door, int size) implements T
     }
 
     /**
-     * The revision that created the newest key of those inside; 0: nobody has been let in. A text that no party can have
-     * written there, such as one copied from another cluster, counts as 0.
+     * Returns the create revision of the newest admitted party, or 0 if none was admitted. A door value that no party
+     * can have written, such as one copied from another cluster, counts as 0.
      */
     public static long newestInside(Look look) {
         RangeResponse found = look.reads().get(0);
@@ -89,7 +89,7 @@ public record Assembly(KeyRange parties, ByteString door, int size) implements T
         }
     }
 
-    /** The last one out removes the door. */
+    /** The last party to leave deletes the door key. */
     @Override
     public List<Op> farewell(ByteString key) {
         ByteString afterKey = key.concat(ByteString.copyFrom(new byte[1]));

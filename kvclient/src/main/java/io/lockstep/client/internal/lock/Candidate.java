@@ -14,8 +14,8 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Campaigns again and again, from a start to the next stop. Locked between the user's threads and the event loop. No call is started and
- * no listener runs under the lock.
+ * Campaigns in an election, and again after each loss, until it is stopped. The lock is shared by the user's threads
+ * and the event loop. No call is started and no listener runs under the lock.
  */
 public final class Candidate {
     private static final long REFUSED_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -25,7 +25,7 @@ public final class Candidate {
     private final LongConsumer saw;
     private final List<Alternation> listeners = new ArrayList<>();
 
-    /** Completes at the next stop; null: it is stopped. */
+    /** Identifies the current run, and completes when that run is stopped; null while the candidate is stopped. */
     private @Nullable CompletableFuture<Void> run;
 
     private CompletableFuture<?> campaign = CompletableFuture.completedFuture(null);
@@ -33,7 +33,9 @@ public final class Candidate {
     private @Nullable String reported;
     private long stops;
 
-    /** @param saw gets the revision of each victory */
+    /**
+     * @param saw receives the revision of each election that is won
+     */
     public Candidate(Claim claim, LongConsumer saw) {
         this.claim = claim;
         this.caller = claim.caller();
@@ -55,7 +57,7 @@ public final class Candidate {
         campaign(started);
     }
 
-    /** Completes when a leader has resigned. */
+    /** Stops campaigning. If the candidate is the leader, the future completes when it has resigned. */
     public CompletableFuture<Void> stop() {
         CompletableFuture<Void> stopped;
         CompletableFuture<?> unwanted;
@@ -115,7 +117,9 @@ public final class Candidate {
         });
     }
 
-    /** Returns false if that run is over. */
+    /**
+     * Records that the leadership was won or lost, and notifies the listeners. Returns false if the run has stopped.
+     */
     private boolean announce(CompletableFuture<Void> of, @Nullable QueuePlace now) {
         List<Alternation> notified;
         synchronized (this) {
@@ -130,7 +134,7 @@ public final class Candidate {
         return true;
     }
 
-    /** Returns the listeners that must be notified. */
+    /** Sets the place, and returns the listeners to notify: all of them if the leadership changed, otherwise none. */
     private synchronized List<Alternation> change(@Nullable QueuePlace now) {
         boolean changes = (place == null) != (now == null);
         place = now;
@@ -158,7 +162,7 @@ public final class Candidate {
         return run != null;
     }
 
-    /** Returns the place by which it leads; null: it does not lead. */
+    /** Returns the place that holds the leadership, or null if this candidate is not the leader. */
     public synchronized @Nullable QueuePlace leading() {
         return place != null && place.isHeld() ? place : null;
     }

@@ -10,15 +10,17 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Competes for a lock or a leadership under the managed lease. If the lease or the key is lost during the wait, it queues again.
+ * Competes for a lock or a leadership under the client's managed lease. If the lease or the key is lost during the
+ * wait, it queues again.
  *
- * @param name as stored
- * @param value what the others see of the holder
+ * @param name the full name, including the keyspace's prefix
+ * @param value the value that other clients see while this client is the holder
  */
 public record Claim(Caller caller, ManagedLease leases, ByteString name, ByteString value) {
     /**
-     * Completes on the event loop with a {@linkplain QueuePlace#guard guarded} place. Fails with {@link Busy} after the timeout, or with
-     * another failure at most one call's timeout later. If it fails or is cancelled, the place is released.
+     * Completes on the event loop with a {@linkplain QueuePlace#guard guarded} place. Fails with {@link Busy} after the
+     * timeout, or with another failure at most one call's timeout later. If the future fails or is cancelled, the place
+     * is released.
      */
     public CompletableFuture<QueuePlace> start(Duration timeout) {
         Attempts attempts = new Attempts(this, Durations.nanos(timeout));
@@ -26,7 +28,10 @@ public record Claim(Caller caller, ManagedLease leases, ByteString name, ByteStr
         return attempts.wait.result();
     }
 
-    /** One after the other. Whichever thread ends the wait reads the volatile fields, which the event loop writes. */
+    /**
+     * The successive attempts of one claim. The event loop writes the volatile fields, and the thread that ends the
+     * wait reads them.
+     */
     private static final class Attempts {
         private final Claim claim;
         private final Caller caller;

@@ -6,12 +6,15 @@ import io.lockstep.client.internal.call.Caller;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/** What a caller competes for: the key that it queues with, and the rule that gives it its turn. Names are stored keys. */
+/**
+ * What a caller competes for: the key with which it queues, and the rule that decides when its turn comes. All names
+ * include the keyspace's prefix.
+ */
 public record Contest(KeptLease lease, QueueKey key, Turn turn) {
     /**
-     * A lock or an election, with the keys of etcd's client libraries.
+     * Returns the contest for a lock or an election, with the same keys as etcd's client libraries use.
      *
-     * @param owner places with the same lease and owner have their turn together
+     * @param owner callers with the same lease and owner share one turn, which makes the lock re-entrant
      */
     public static Contest exclusive(ByteString name, KeptLease lease, ByteString value, Object owner) {
         return new Contest(lease, QueueKey.owned(name, lease, value, owner), Rivals.forName(name));
@@ -41,7 +44,7 @@ public record Contest(KeptLease lease, QueueKey key, Turn turn) {
         return new Rivals(below(name, "/write/"));
     }
 
-    /** A writer waits for all that came before it. */
+    /** A writer waits for all readers and writers that came before it. */
     static Turn beforeWriter(ByteString name) {
         return new Rivals(KeyRange.between(
                 below(name, "/read/").key(), below(name, "/write/").end()));
@@ -51,7 +54,10 @@ public record Contest(KeptLease lease, QueueKey key, Turn turn) {
         return KeyRange.prefix(name.concat(ByteString.copyFromUtf8(kind)));
     }
 
-    /** Completes on the event loop when the turn comes. If it fails or is cancelled, the place is released. */
+    /**
+     * Joins the queue, and completes on the event loop when the caller's turn comes. If the future fails or is
+     * cancelled, the place is released.
+     */
     public CompletableFuture<QueuePlace> enter(Caller caller, Duration timeout) {
         return new QueuePlace(caller, this).take(timeout);
     }

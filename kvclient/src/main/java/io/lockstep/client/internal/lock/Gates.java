@@ -9,29 +9,33 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets one thread of a client at a time compete for a mutex. So many waiting threads cost the cluster one key and one watch, and they
- * exclude each other even after the lock was lost. A name has a gate only while a thread holds it or waits for it. Any thread.
+ * Lets only one thread of a client at a time compete for a mutex. Any number of waiting threads then cost the cluster
+ * one key and one watch, and they exclude each other even after the lock was lost. A name has a gate only while a
+ * thread holds it or waits for it. Thread safe.
  */
 public final class Gates {
     private final Map<ByteString, Gate> byName = new ConcurrentHashMap<>();
 
-    /** Set by the thread that closes the client, read by those that wait. */
+    /** Set by the thread that closes the client, read by the waiting threads. */
     private volatile boolean closed;
 
-    /** The threads of one name. Only the thread that has passed the gate calls its methods. */
+    /** The local lock for one mutex name. Only the thread that has passed the gate calls its methods. */
     public final class Gate {
         private final ByteString name;
         private final Semaphore turn = new Semaphore(1, true);
 
-        /** The thread that has passed. Each thread writes it only while it has the turn, and compares it only with itself. */
+        /**
+         * The thread that has passed the gate. A thread writes this field only while it holds the semaphore, and
+         * compares it only with itself.
+         */
         private volatile @Nullable Thread owner;
 
         private long reentries;
 
-        /** The threads that wait or have passed. Changed only inside the map's compute. */
+        /** How many threads are waiting or have passed. Changed only inside {@code byName.compute}. */
         private int users;
 
-        /** Written by the thread that has passed, read by those that gave up waiting. */
+        /** Written by the thread that has passed the gate, read by threads that have given up waiting. */
         private volatile @Nullable QueuePlace place;
 
         private Gate(ByteString name) {
@@ -58,7 +62,7 @@ public final class Gates {
             return reentries > 0;
         }
 
-        /** Undoes one {@link #reenter}, or else the {@link #pass}. */
+        /** Undoes one {@link #reenter} or, if there is none, releases the gate. */
         public void exit() {
             if (isReentered()) {
                 reentries--;
@@ -100,9 +104,10 @@ public final class Gates {
     }
 
     /**
-     * Waits for the threads that came before. Returns null after the timeout, or if the client is closed.
+     * Waits until the earlier threads have released the gate. Returns null after the timeout, or if the client is
+     * closed.
      *
-     * @param interruptible false: the timeout is either zero or has no limit
+     * @param interruptible if false, the timeout must be either zero or unlimited
      */
     public @Nullable Gate pass(ByteString name, long timeoutNanos, boolean interruptible) throws InterruptedException {
         Gate gate = byName.compute(name, (same, known) -> {
@@ -139,7 +144,7 @@ public final class Gates {
         return closed;
     }
 
-    /** The number of names in use. */
+    /** Returns the number of mutex names in use. */
     public int size() {
         return byName.size();
     }

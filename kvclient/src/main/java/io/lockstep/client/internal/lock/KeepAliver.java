@@ -22,14 +22,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps all leases of a client alive, over one stream to the endpoint in use. Each lease is renewed about three times
- * per TTL. If a renewal is not answered before the next one is due, the endpoint hangs, and the stream moves to another
- * one.
+ * per TTL. If a renewal is still unanswered when the next is due, the stream moves to another endpoint.
  *
- * <p>A tick on the client's event loop drives it while there are leases. Locked between that and the user's threads,
- * which add and remove leases.
+ * <p>A timer on the event loop drives it while there are leases. The lock is shared by the event loop and the user's
+ * threads, which add and remove leases.
  */
 public final class KeepAliver {
-    /** A keep-alive as a call with one answer: the server ends the stream after the last answer to the last request. */
+    /**
+     * The keep-alive stream, used like a unary call: the server ends the stream after it has answered the last request.
+     */
     static final MethodDescriptor<LeaseKeepAliveRequest, LeaseKeepAliveResponse> ONCE =
             LeaseGrpc.getLeaseKeepAliveMethod();
 
@@ -71,7 +72,7 @@ public final class KeepAliver {
         return closed;
     }
 
-    /** The client is being closed. Revokes all leases, and blocks until that is done, for at most half the client's timeout or 5 s. */
+    /** Revokes all leases, because the client is closing. Blocks for half the client's timeout or 5 s at most. */
     public void close(Caller caller) {
         List<KeptLease> lost;
         synchronized (this) {
@@ -80,7 +81,7 @@ public final class KeepAliver {
             leases.clear();
             end(stream);
         }
-        // First, so that no holder believes in its lock when another process gets it.
+        // Mark the leases as lost before revoking them, so that no holder trusts a lock that another process has.
         lost.forEach(KeptLease::lose);
         LeaseCalls calls = new LeaseCalls(caller.withTimeout(caller.timeout().dividedBy(2)));
         Blocking.farewell(CompletableFuture.allOf(
@@ -97,7 +98,7 @@ public final class KeepAliver {
             try {
                 ask(System.nanoTime(), lost);
             } catch (RuntimeException mistake) {
-                // Of an interceptor of the user's: renewed with the next tick, or lost in the end.
+                // A user's interceptor has thrown. The next tick retries, until the leases are overdue.
                 end(stream);
             }
             lost.forEach(this::leave);
@@ -114,7 +115,7 @@ public final class KeepAliver {
     /**
      * Renews the leases that are due.
      *
-     * @param lost receives those that were not renewed in time
+     * @param lost receives the leases that were not renewed in time
      */
     private void ask(long nowNanos, List<KeptLease> lost) {
         boolean hangs = false;
@@ -129,7 +130,7 @@ public final class KeepAliver {
             moveOn(stream, null, nowNanos);
         }
         if (!channels.isLoggedIn()) {
-            // The next tick asks.
+            // Log in now, and send the renewals with the next tick.
             Slot slot = channels.current();
             channels.whenLoggedIn(slot, status -> {
                 if (!status.isOk()) {
@@ -143,7 +144,7 @@ public final class KeepAliver {
                 lease.askedNanos = nowNanos;
                 lease.dueNanos = nowNanos + lease.renewalNanos();
                 Stream open = opened();
-                // One that could not even be opened is none any more.
+                // The stream may have failed, and been discarded, while it was opening.
                 if (open == stream) {
                     open.send(lease.id());
                 }
@@ -161,7 +162,7 @@ public final class KeepAliver {
         return open;
     }
 
-    /** Gives this stream up: its unanswered renewals are sent again to another endpoint. */
+    /** Abandons the stream, and schedules its unanswered renewals for another endpoint. */
     private void moveOn(@Nullable Stream failed, @Nullable String why, long againNanos) {
         if (failed == null || failed != stream) {
             return;
@@ -194,7 +195,7 @@ public final class KeepAliver {
             if (lease == null || by != stream || lease.askedNanos == 0) {
                 return;
             }
-            // A lease that has counted as dead stays so: its holders may have been replaced.
+            // A late answer must not revive an overdue lease, since others may have taken over its locks.
             if (answer.getTTL() > 0 && !lease.isOverdue(System.nanoTime()) && lease.continuesAt(answer.getHeader())) {
                 lease.renewed(lease.askedNanos, answer.getHeader());
                 lease.askedNanos = 0;

@@ -10,7 +10,7 @@ import io.lockstep.client.internal.call.RepeatedTxn;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/** A lease that the {@link KeepAliver} renews, and the places that it holds. Any thread. */
+/** A lease that the {@link KeepAliver} renews, with its places in the queues of locks and elections. Thread safe. */
 public final class KeptLease {
     private final long id;
     private final Duration ttl;
@@ -20,21 +20,24 @@ public final class KeptLease {
     private final KeyChecks checks;
     private final LeasePlaces places = new LeasePlaces();
 
-    /** When the next renewal is due. Locked by the keep-aliver, like the next one. */
+    /** When the next renewal is due. Guarded by the {@link KeepAliver}'s lock, as is {@code askedNanos}. */
     long dueNanos;
 
-    /** When the renewal that has no answer yet was sent; 0: there is none. */
+    /** When the unanswered renewal was sent, or 0 if all renewals are answered. */
     long askedNanos;
 
-    /** Written by the keep-aliver, read by any thread. */
+    /** Written by the {@link KeepAliver}, read by any thread. */
     private volatile long aliveUntilNanos;
 
     private volatile boolean closed;
 
-    /** Written when the lease is granted, then by the keep-aliver; read on the event loop. */
+    /** Written when the lease is granted and then by the {@link KeepAliver}; read on the event loop. */
     private volatile HistoryMark history = new HistoryMark(0, 0);
 
-    /** Set by the managed lease before it is used, read on the event loop. */
+    /**
+     * Whether a break in the cluster's history ends the lease. Set by {@link ManagedLease} before the lease is used,
+     * and read on the event loop.
+     */
     private volatile boolean endsWithHistory;
 
     private KeptLease(long id, Duration ttl, long askedNanos, Caller caller, KeepAliver keepAliver) {
@@ -49,8 +52,8 @@ public final class KeptLease {
     }
 
     /**
-     * Grants a lease and keeps it alive. Every failure is definite: a lease whose grant was not answered has no keys, and ends by itself.
-     * So the grant is repeated within the caller's timeout.
+     * Grants a lease and keeps it alive. Every failure is definite: a lease whose grant was not answered has no keys,
+     * and expires by itself. So the grant is retried within the caller's timeout.
      */
     public static CompletableFuture<KeptLease> open(Caller caller, KeepAliver keepAliver, Duration ttl) {
         Wait<KeptLease> wait = Wait.start(caller);
@@ -97,12 +100,12 @@ public final class KeptLease {
         return !closed && !loss.hasHappened() && System.nanoTime() - aliveUntilNanos < 0;
     }
 
-    /** Completes on the event loop. */
+    /** Completes on the event loop when the lease is lost. */
     public CompletableFuture<Void> lost() {
         return loss.inner();
     }
 
-    /** Completes on a thread that the user may block. */
+    /** Like {@link #lost}, but completes on a thread that the user may block. */
     public CompletableFuture<Void> lostForUser() {
         return loss.outer();
     }
@@ -112,7 +115,7 @@ public final class KeptLease {
         keepAliver.leave(this);
     }
 
-    /** Completes when the lease is revoked, or that has failed. */
+    /** Revokes the lease. The future completes when the revocation has succeeded or failed. */
     public CompletableFuture<?> revoke() {
         boolean ended = closed || loss.hasHappened();
         leave();
@@ -139,7 +142,7 @@ public final class KeptLease {
         endsWithHistory = true;
     }
 
-    /** Whether the lease may continue in the history that this answer belongs to: see {@link HistoryMark}. */
+    /** Whether the lease may continue in the history that this answer belongs to; see {@link HistoryMark}. */
     boolean continuesAt(ResponseHeader header) {
         return !endsWithHistory
                 || history.continuesIn(HistoryMark.of(header), caller.channels().knowsStandbys());
@@ -150,7 +153,7 @@ public final class KeptLease {
         aliveUntilNanos = sinceNanos + ttl.toNanos();
     }
 
-    /** Its places in the queues for locks and elections. */
+    /** Returns this lease's places in the queues of locks and elections. */
     LeasePlaces places() {
         return places;
     }
@@ -159,7 +162,7 @@ public final class KeptLease {
         return checks;
     }
 
-    /** The cluster does not know the lease. It is not alive from now on, and {@link #lose} must follow. */
+    /** Marks the lease as dead, because the cluster does not know it. The caller must call {@link #lose} next. */
     void expire() {
         keepAliver.leave(this);
         aliveUntilNanos = System.nanoTime();

@@ -12,16 +12,16 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Notices when the key of a holder is gone although its lease lives: somebody has deleted it, or a promoted site never had it. It reads
- * the keys of all holders of one lease about once a second. A watch would be quicker, but would cost each lock a stream. This way, a lock
- * that is held briefly costs no call at all.
+ * Notices when a holder's key is gone although its lease is alive: another client has deleted the key, or a promoted
+ * site never had it. It reads the keys of all holders of one lease about once a second. A watch would be quicker, but
+ * would cost each lock a stream. With polling, a lock that is held briefly costs no call at all.
  *
- * <p>Locked between the threads that add and remove holders, and the event loop.
+ * <p>The lock is shared by the event loop and the threads that add and remove holders.
  */
 final class KeyChecks {
     private static final long MAX_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** Well below the 128 steps that a server allows a transaction by default. */
+    /** Well below the 128 steps that a server allows in a transaction by default. */
     private static final int KEYS_PER_READ = 32;
 
     private final Caller caller;

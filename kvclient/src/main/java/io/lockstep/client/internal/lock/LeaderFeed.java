@@ -21,17 +21,18 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds and follows the leader of an election: the oldest key with a lease. The server's election service does not fit: it mistakes
- * keys without a lease for leaders, and never reports that nobody leads.
+ * Finds and follows the leader of an election, which is the oldest key with a lease. The server's election service is
+ * unsuitable: it mistakes keys without a lease for leaders, and never reports that there is no leader.
  *
- * <p>It reads, notifies the listener, waits for a change, and reads again. One step runs at a time, so a slow listener skips states.
+ * <p>The feed reads the leader, notifies the listener, waits for a change, and reads again. One step runs at a time, so
+ * a slow listener skips states.
  */
 public final class LeaderFeed {
     private final Caller caller;
     private final Port port;
     private final KeyRange range;
 
-    /** The key is as stored; null: nobody leads. */
+    /** The leader's full key at a revision; {@code leader} is null if there is no leader. */
     private record Seen(@Nullable KeyValue leader, long revision) {}
 
     public LeaderFeed(Caller caller, Port port, String name) {
@@ -40,7 +41,7 @@ public final class LeaderFeed {
         this.range = Rivals.forName(port.prefix().name(name)).range();
     }
 
-    /** Completes on the event loop. */
+    /** Reads the current leader. The future completes on the event loop. */
     public CompletableFuture<Optional<io.lockstep.client.KeyValue>> find() {
         return Futures.map(read(1), this::show);
     }
@@ -83,7 +84,7 @@ public final class LeaderFeed {
         private final Sleep sleep = new Sleep(caller);
         private final Wait<Void> wait = Wait.start(caller);
 
-        /** Written and read by the listener's threads, one after the other. */
+        /** The state that the listener saw last. Successive listener threads write and read it. */
         private volatile @Nullable Seen shown;
 
         Following(Consumer<Optional<io.lockstep.client.KeyValue>> listener, Consumer<ClientException> ended) {

@@ -11,14 +11,14 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The places of one lease in the queues for locks and elections. Places with the same name and owner share one key, which makes a lock
- * re-entrant. The key is deleted when the last of them is released, and not before, since another one may hold the lock by it. A place
- * that is added during the deletion waits for its outcome.
+ * The places of one lease in the queues of locks and elections. Places with the same name and owner share one key,
+ * which makes a lock re-entrant. The key is deleted only when the last of these places is released, since any of them
+ * may hold the lock. A place that is added during the deletion waits until the deletion has ended.
  *
- * <p>The first owner gets the key that etcd's libraries would use. While that is in use, other owners get it with a number appended, and
- * so queue like callers with another lease.
+ * <p>The first owner gets the key that etcd's libraries would use. While that key is in use, other owners get it with a
+ * number appended, and so queue like callers with another lease.
  *
- * <p>Any thread. No call is started under the lock.
+ * <p>Thread safe. No call is started under the lock.
  */
 final class LeasePlaces {
     private final Map<ByteString, SameKey> byKey = new HashMap<>();
@@ -33,15 +33,15 @@ final class LeasePlaces {
         private CompletableFuture<Void> deleted = CompletableFuture.completedFuture(null);
     }
 
-    /** For a key that no other place of this lease has. */
+    /** Returns a number that makes a key unique among the places of this lease. */
     synchronized long nextNumber() {
         return ++numbers;
     }
 
     /**
-     * Gives the place its key. Completes when the place may put it; never exceptionally.
+     * Assigns a key to the place. The future completes when the place may put that key, and never fails.
      *
-     * @param wanted is changed only if another owner has it
+     * @param wanted the preferred key, which is changed only if another owner has it
      */
     synchronized CompletableFuture<Void> admit(QueuePlace place, QueueKey wanted) {
         Object owner = wanted.owner();
@@ -60,14 +60,17 @@ final class LeasePlaces {
         return isFree ? plainKey : plainKey.concat(ByteString.copyFromUtf8("-" + nextNumber()));
     }
 
-    /** Like {@link #admit}, for a place that has its key. */
+    /** Like {@link #admit}, for a place that already has its key. */
     synchronized CompletableFuture<Void> enter(QueuePlace place) {
         SameKey same = byKey.computeIfAbsent(place.key(), key -> new SameKey());
         same.places.add(place);
         return same.deleted;
     }
 
-    /** Completes when the key is deleted; at once if other places need it or this one was released before. */
+    /**
+     * Releases the place. The future completes when the key is deleted, or at once if other places still need the key
+     * or this place was already released.
+     */
     CompletableFuture<Void> leave(QueuePlace place, Supplier<CompletableFuture<Void>> delete) {
         CompletableFuture<Void> deleted = new CompletableFuture<>();
         CompletableFuture<Void> before;
@@ -95,7 +98,7 @@ final class LeasePlaces {
         }
     }
 
-    /** Ends all waits and holds, as the lease has ended. */
+    /** Ends all places, whether waiting or holding, because the lease has ended. */
     void end(String why) {
         List<QueuePlace> all;
         synchronized (this) {

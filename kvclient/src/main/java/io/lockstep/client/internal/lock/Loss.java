@@ -4,12 +4,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/** The loss of a lease or a place. The event loop notices it, and the user's code must run elsewhere. Any thread. */
+/**
+ * Signals the loss of a lease or of a place in a lock's queue. The event loop notices the loss, but the user's
+ * callbacks must run on another thread. Thread safe.
+ */
 final class Loss {
     private final CompletableFuture<Void> happened = new CompletableFuture<>();
     private final Executor threads;
 
-    /** Created when a user first asks, so that a loss which nobody awaits needs no thread. */
+    /** Created on the user's first request, so that a loss that nobody waits for needs no thread. */
     private @Nullable CompletableFuture<Void> announced;
 
     Loss(Executor threads) {
@@ -24,12 +27,12 @@ final class Loss {
         return happened.isDone();
     }
 
-    /** Completes on the event loop. */
+    /** Returns a future that completes on the event loop when the loss happens. */
     CompletableFuture<Void> inner() {
         return happened.copy();
     }
 
-    /** Completes on a thread that the user may block. */
+    /** Returns a future that completes on a thread that the user may block. */
     synchronized CompletableFuture<Void> outer() {
         if (happened.isDone()) {
             return CompletableFuture.completedFuture(null);

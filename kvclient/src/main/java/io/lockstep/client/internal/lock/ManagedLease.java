@@ -10,8 +10,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The lease that all mutexes, latches and queue workers of a client share. It is opened when it is first needed, and again after a
- * loss. Any thread; no call is started under the lock.
+ * The lease that all mutexes, latches and queue workers of a client share. It is opened on first use, and again after a
+ * loss. Thread safe; no call is started under the lock.
  */
 public final class ManagedLease {
     private final Caller caller;
@@ -54,7 +54,10 @@ public final class ManagedLease {
         return own;
     }
 
-    /** Adds what must end before the client revokes this lease. Its future completes when it has released what it holds. */
+    /**
+     * Registers a user of the lease, which must be ended before the client revokes the lease. The supplier ends the
+     * user, and its future completes when the user has released its locks or items.
+     */
     public void addUser(Supplier<CompletableFuture<?>> end) {
         users.add(end);
     }

@@ -10,19 +10,21 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The turn comes when fewer than {@code permits} older keys are left in the range. It stays: an older key can only vanish.
+ * The rule of a semaphore: a participant gets its permit when fewer than {@code permits} older keys are left in the
+ * range. It then keeps the permit, since the number of older keys can only shrink.
  *
- * <p><b>Near the front</b>, a participant waits for one of the {@code permits} keys next before its own to be deleted. That
- * is enough: once it may go, fewer than that many older keys are left, so at least one of these is gone.
+ * <p><b>Near the front</b>, a participant waits for the deletion of any of the {@code permits} keys directly ahead of
+ * its own. That is enough: when its turn comes, fewer than {@code permits} older keys are left, so at least one of
+ * those keys is gone.
  *
- * <p><b>Further back</b>, it must not hear of every release. It watches only the key that is {@code permits} places before
- * its own, whose participant waits too. When that one gets its permit after a wait, it writes its key again, and this
- * one looks again. So about as many participants wait near the front as there are permits, and all permits can be returned
- * at once.
+ * <p><b>Further back</b>, a participant should not wake at every release. It watches only the key that is
+ * {@code permits} places ahead, whose owner is waiting too. When that owner gets its permit, it rewrites its key, which
+ * wakes the participant. So about as many participants wait near the front as there are permits, and all permits can be
+ * released at once.
  *
- * @param range the keys of all that have a permit or wait for one
- * @param number the number of permits as the key's value. A participant that names another number may have its permit
- *     already, and would not say so: then this one stays near the front
+ * @param range the keys of all holders and waiters
+ * @param number the number of permits, as the value of each key. If the key ahead has another number, its owner may
+ *     already hold a permit and never rewrite the key, so the participant waits as if it were near the front
  */
 record Permits(KeyRange range, int permits, ByteString number) implements Turn {
     @Override

@@ -5,24 +5,28 @@ import io.lockstep.client.Compare;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The key by which a participant queues, under its lease.
+ * The key with which a participant queues, under its lease.
  *
- * @param value what the other participants see
- * @param tombstone written when the key is deleted while a request that creates it may still arrive, and keeps that from
- *     happening; null: such a key is deleted again later
- * @param owner the thread or the call that the key of a lock or an election belongs to; null: no other place has this key
+ * @param value the value that the other participants see
+ * @param tombstone a key that is written with the deletion if a delayed request could still recreate the key, and makes
+ *     that request fail. If null, a recreated key is deleted again later
+ * @param owner the thread or the call that the key of a lock or an election belongs to; null if no other place shares
+ *     this key
  */
 public record QueueKey(
         ByteString key,
         ByteString value,
         @Nullable ByteString tombstone,
         @Nullable Object owner) {
-    /** As etcd's client libraries name it. The places of one owner share it, see {@link LeasePlaces}. */
+    /**
+     * Returns the key that etcd's client libraries would use. The places of one owner share it; see
+     * {@link LeasePlaces}.
+     */
     static QueueKey owned(ByteString name, KeptLease lease, ByteString value, Object owner) {
         return new QueueKey(name.concat(ByteString.copyFromUtf8("/" + id(lease))), value, null, owner);
     }
 
-    /** One that no other place has, so that threads may share a lease. */
+    /** Returns a key that no other place has, so that threads may share a lease. */
     public static QueueKey unique(ByteString name, String kind, KeptLease lease, ByteString value) {
         String id = id(lease) + "-" + lease.places().nextNumber();
         return new QueueKey(
@@ -36,13 +40,13 @@ public record QueueKey(
         return new QueueKey(other, value, tombstone, owner);
     }
 
-    /** Whether the key may be created. */
+    /** Returns the conditions under which the key may be created. */
     Compare[] isFree() {
         Compare isMissing = Compare.missing(key);
         return tombstone == null ? new Compare[] {isMissing} : new Compare[] {isMissing, Compare.missing(tombstone)};
     }
 
-    /** As Go prints the number, so that etcd's clients see the same key. */
+    /** Formats the lease id as Go does, so that etcd's clients build the same key. */
     private static String id(KeptLease lease) {
         return lease.id() < 0 ? "-" + Long.toHexString(-lease.id()) : Long.toHexString(lease.id());
     }

@@ -19,19 +19,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A place in a queue, by the recipe of etcd's client libraries. Each participant puts a key, under its lease. For a lock,
- * the oldest key holds it, and every other participant watches the key before its own, so that a release wakes only one
- * of them. The {@link Turn} says what a participant waits for.
+ * A place in the queue of a lock, following the recipe of etcd's client libraries. Each participant puts a key under
+ * its lease. The oldest key holds the lock, and every other participant watches the key ahead of its own, so that a
+ * release wakes only one participant. The {@link Turn} decides what a participant waits for.
  *
- * <p>Each step may happen twice without harm. So it is repeated when a member or a leader is lost, as long as the lease
- * is alive. Places with the same key under the same lease share it, see {@link LeasePlaces}.
+ * <p>Each step is idempotent, so it is retried when a member or a leader is lost, as long as the lease is alive. Places
+ * with the same key under the same lease share that key; see {@link LeasePlaces}.
  *
- * <p>The server follows the same recipe for clients that call its lock service ({@code rpc.Queueing}), but shares no
- * code with this class: it reads its own state and has one client's deadline, while this one must survive the loss of
- * any server.
+ * <p>The server's lock service follows the same recipe, but shares no code with this class: it reads its own state
+ * within one request's deadline, while this class must survive the loss of any server.
  */
 public final class QueuePlace {
-    /** After this time, a request that was sent can no longer arrive: no server holds one back for longer. */
+    /** No server delays a request for longer than this, so an older request can no longer take effect. */
     private static final long LATE_NANOS = TimeUnit.SECONDS.toNanos(15);
 
     private final Caller caller;
@@ -47,25 +46,33 @@ public final class QueuePlace {
 
     private final Loss loss;
 
-    /** Assigned before the first call, by the thread that takes the place; read by any thread. */
+    /** Assigned before the first call by the thread that takes the place; read by any thread. */
     private volatile QueueKey own;
 
     /** Set by the thread that releases the place, read by any thread. */
     private volatile boolean left;
 
-    /** Something other than this client has removed the key. Written on the event loop, read by any thread. */
+    /**
+     * Whether the key was removed by anything other than this client. Written on the event loop, read by any thread.
+     */
     private volatile boolean deleted;
 
-    /** The revision that created the key; 0: not known. Written on the event loop, read by any thread, like the next one. */
+    /**
+     * The revision that created the key, or 0 if unknown. Written on the event loop and read by any thread, as are the
+     * next two fields.
+     */
     private volatile long created;
 
-    /** What was there when the turn came. */
+    /** The state of the queue when this place's turn came. */
     private volatile Turn.Look seen = new Turn.Look(0, List.of());
 
-    /** The revision that created the key whose turn came. It stays, while {@link #delete} may find a later key to remove. */
+    /**
+     * The key's create revision when its turn came. Unlike {@code created}, it stays fixed if {@link #delete} finds a
+     * newer key.
+     */
     private volatile long won = -1;
 
-    /** A request that creates the key may still arrive. Written and read on the event loop, which may have several threads. */
+    /** Whether a delayed request may still create the key. Used on the event loop, which may have several threads. */
     private volatile boolean mayComeBack;
 
     public QueuePlace(Caller caller, Contest contest) {
@@ -103,7 +110,10 @@ public final class QueuePlace {
         return seen;
     }
 
-    /** Completes on the event loop when the turn comes. If it fails or is cancelled, the place is released. */
+    /**
+     * Joins the queue, and completes on the event loop when this place's turn comes. If the future fails or is
+     * cancelled, the place is released.
+     */
     public CompletableFuture<QueuePlace> take(Duration timeout) {
         CompletableFuture<Void> admitted = lease.places().admit(this, own);
         CompletableFuture<QueuePlace> result = wait.limitedTo(timeout, this::leave);
@@ -116,18 +126,18 @@ public final class QueuePlace {
         return result;
     }
 
-    /** Completes when a wait that has failed has released its place. */
+    /** Completes when the wait has failed and the place has been released. */
     public CompletableFuture<Void> givenUp() {
         return givenUp;
     }
 
-    /** From now on, a place whose turn has come notices if its key is deleted. Returns this place. */
+    /** Starts the periodic check that the holder's key still exists, and returns this place. */
     public QueuePlace guard() {
         lease.checks().add(this);
         return this;
     }
 
-    /** Whether a place whose turn has come still has it, as far as this client knows. */
+    /** Whether this place still holds its turn, as far as this client knows. Call it only after the turn has come. */
     public boolean isHeld() {
         return !left && !loss.hasHappened() && lease.isAlive();
     }
@@ -153,7 +163,7 @@ public final class QueuePlace {
         return loss.outer();
     }
 
-    /** The lease has ended. */
+    /** Ends the wait, or reports the loss to the holder, because the lease has ended. */
     void end(String why) {
         wait.end(why);
         if (!left) {
@@ -164,12 +174,15 @@ public final class QueuePlace {
     void keyIsGone() {
         if (!left) {
             deleted = true;
-            var unused = leave(); // otherwise it would keep a later key of its owner from being deleted
+            var unused = leave(); // otherwise this place would block the deletion of its owner's next key
             loss.happen();
         }
     }
 
-    /** Completes when the key is deleted, or if another place of this lease still needs it. */
+    /**
+     * Releases the place. The future completes when the key is deleted, or at once if another place still needs the
+     * key.
+     */
     public CompletableFuture<Void> leave() {
         left = true;
         lease.checks().remove(this);
@@ -199,7 +212,7 @@ public final class QueuePlace {
     private void refused(Throwable failure) {
         boolean leaseIsGone = failure instanceof ClientException known && known.code() == Status.Code.NOT_FOUND;
         if (leaseIsGone) {
-            lease.expire(); // first, so that the caller sees a dead lease together with the server's reason
+            lease.expire(); // before failing the wait, so that the caller already sees a dead lease
         }
         wait.fail(failure);
         if (leaseIsGone) {
@@ -216,7 +229,7 @@ public final class QueuePlace {
         }
         queued.complete(null);
         if (!lease.continuesAt(answer.getHeader())) {
-            // The key may be one that a restore has brought back, ahead of the present holder.
+            // A restore may have brought this key back, ahead of the current holder.
             lease.expire();
             lease.lose();
         } else if (answer.getSucceeded()) {
@@ -230,7 +243,7 @@ public final class QueuePlace {
         }
     }
 
-    /** The key existed already, with another value of the same lease. */
+    /** Updates the key's value, since the key already existed under the same lease with another value. */
     private void rename() {
         Txn rename = Txn.when(isMine()).then(Op.put(key(), own.value(), PutOptions.DEFAULT.lease(lease.id())));
         steps.run(rename, wait::isWanted).whenComplete((answer, failure) -> {
@@ -242,7 +255,7 @@ public final class QueuePlace {
         });
     }
 
-    /** If the turn came at once, nobody can have noticed that this place had to wait. */
+    /** Tells the participants behind this place that its turn has come. That is needed only if it had to wait. */
     private void announce(Turn.Look look) {
         List<Op> announcement = turn.announcement(key());
         if (look.revision() > created && !announcement.isEmpty()) {
@@ -250,17 +263,17 @@ public final class QueuePlace {
         }
     }
 
-    /** A condition that is true from when the turn has come until the key is gone. */
+    /** Returns a condition that is true from the start of this place's turn until its key is gone. */
     public Compare held() {
         return Compare.createRevision(key()).equalTo(won);
     }
 
-    /** A condition that is true as long as the place exists. */
+    /** Returns a condition that is true as long as this place's key exists. */
     private Compare isMine() {
         return Compare.createRevision(key()).equalTo(created);
     }
 
-    /** No place of this lease needs the key any more, whichever of them created it. */
+    /** Deletes the key, whichever place of this lease created it. No place needs it any more. */
     private CompletableFuture<Void> delete() {
         mayComeBack |= steps.mayStillArrive();
         List<Op> farewell = new ArrayList<>(turn.farewell(key()));
@@ -291,7 +304,7 @@ public final class QueuePlace {
                 });
     }
 
-    /** For the case that a request that was not answered may still arrive and create the key again. */
+    /** Schedules a second cleanup if an unanswered request may still arrive and recreate the key. */
     private void sweepLater() {
         mayComeBack |= steps.mayStillArrive();
         boolean needed = mayComeBack;

@@ -8,18 +8,18 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The turn comes when no older key with a lease is left in the range. Until then, a participant waits for the deletion of the one next
- * before its own.
+ * The rule of a lock: a participant's turn comes when no older key with a lease is left in the range. Until then, it
+ * waits for the deletion of the key directly ahead of its own.
  *
- * @param range the keys of those that this participant has to wait for; may contain its own
- * @param obstacle what is the case until the turn comes
+ * @param range the keys of the participants to wait for; it may contain the participant's own key
+ * @param obstacle see {@link Turn#obstacle}
  */
 public record Rivals(KeyRange range, String obstacle) implements Turn {
     Rivals(KeyRange range) {
         this(range, "others were before this one");
     }
 
-    /** Of a lock or an election. */
+    /** Returns the rule for the lock or election with this name. */
     static Rivals forName(ByteString name) {
         return new Rivals(KeyRange.prefix(name.concat(ByteString.copyFromUtf8("/"))));
     }

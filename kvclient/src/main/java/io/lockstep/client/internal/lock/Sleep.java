@@ -8,7 +8,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/** The pauses between the looks of one waiter. Any thread may end them while another starts one, hence the volatile fields. */
+/**
+ * Lets one waiter sleep until a watched key changes. Any thread may end the sleep while another thread starts it, so
+ * the fields are volatile.
+ */
 final class Sleep {
     private final Caller caller;
     private volatile CompletableFuture<Void> present = CompletableFuture.completedFuture(null);
@@ -18,7 +21,10 @@ final class Sleep {
         this.caller = caller;
     }
 
-    /** Calls {@code awake} once: after an event that matters or may have been missed, or after {@link #end}. */
+    /**
+     * Calls {@code awake} exactly once: after a relevant event, when an event may have been missed, or after
+     * {@link #end}.
+     */
     void until(WatchCreateRequest request, Predicate<Event> matters, Runnable awake, Consumer<String> refused) {
         CompletableFuture<Void> over = new CompletableFuture<>();
         present = over;
@@ -30,7 +36,7 @@ final class Sleep {
         over.thenRun(awake);
     }
 
-    /** Ends the present pause and all later ones. */
+    /** Ends the current sleep, and makes all later sleeps return at once. */
     void end() {
         ended = true;
         present.complete(null);

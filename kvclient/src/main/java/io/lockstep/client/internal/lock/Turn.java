@@ -13,41 +13,41 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What a participant of a lock, a semaphore or a barrier waits for. Decides by what it has read; has no threads and no
- * I/O.
+ * The rule that decides when it is a participant's turn at a lock, a semaphore or a barrier. It names the reads that it
+ * needs, and decides from their results, which are called a {@link Look}. It has no threads and no I/O.
  */
 public interface Turn {
-    /** The factor by which the depth grows when a look has found too many keys without a lease. */
+    /** The factor by which the read limit grows when a read has found too many keys without a lease. */
     int DEEPER = 32;
 
-    /** Bounds the size of an answer. */
+    /** The largest factor on the read limit, which bounds the size of an answer. */
     int MAX_DEPTH = DEEPER * DEEPER * DEEPER;
 
     /**
-     * The reads that the decision needs. They include the values: whether a key has a lease decides about the lock, and etcd 3.7 does not
-     * report that in a read of keys only.
+     * Returns the reads that the decision needs. They include the values, because the decision depends on which keys
+     * have a lease, and etcd 3.7 omits the lease in a keys-only read.
      *
-     * @param created the revision that created the participant's key; 0: the same transaction creates it
-     * @param depth how many times more keys to read than are needed if all of them have a lease
+     * @param created the create revision of the participant's key, or 0 if the same transaction creates the key
+     * @param depth the factor on the read limit; 1 is enough if all keys have a lease
      */
     List<Op> question(long created, int depth);
 
-    /** The message for a look that is too deep. */
+    /** Returns the error message for a range that has too many keys without a lease. */
     static String tooMuchData(KeyRange range) {
         return "at least " + MAX_DEPTH + " keys without a lease are in the way, from \""
                 + range.key().toStringUtf8() + "\" on: use a name that is not a prefix of your data";
     }
 
-    /** Decides by what a look has found. */
+    /** Decides what the participant does next, from the results of its reads. */
     Verdict judge(long created, Look look);
 
     /**
-     * Selects the keys next before the participant's own, the newest first.
+     * Selects the keys directly ahead of the participant's own, newest first.
      *
      * @param created as in {@link #question}
      */
     static GetOptions before(long created, KeyRange range, long count) {
-        // A key that is created in the same transaction is the newest, and perhaps in the range.
+        // Read one more key if this transaction creates the participant's own key, which may be in the range.
         int own = created == 0 ? 1 : 0;
         return GetOptions.DEFAULT
                 .range(range.end())
@@ -57,57 +57,59 @@ public interface Turn {
     }
 
     /**
-     * What to do when the turn has come after a wait, so that others look again.
+     * Returns the steps that wake other participants after this participant has waited and got its turn.
      *
-     * @param key the participant's
+     * @param key this participant's key
      */
     default List<Op> announcement(ByteString key) {
         return List.of();
     }
 
     /**
-     * What else to do in the transaction that deletes the participant's key.
+     * Returns further steps for the transaction that deletes the participant's key.
      *
-     * @param key the participant's
+     * @param key this participant's key
      */
     default List<Op> farewell(ByteString key) {
         return List.of();
     }
 
-    /** What is the case until the turn comes, for the message of a wait that was too long. */
+    /** Returns what keeps the participant waiting, for the message of a timeout. */
     String obstacle();
 
-    /** Continues that message with who is in the way, if this look shows it. */
+    /** Returns the end of the timeout's message, which names the holder if the reads show it. */
     default String holder(long created, Look look) {
         return "";
     }
 
     /**
-     * The state at one revision.
+     * The state of the queue at one revision.
      *
-     * @param reads the answers to the question
+     * @param reads the results of the reads of {@link Turn#question}
      */
     record Look(long revision, List<RangeResponse> reads) {
-        /** Only these take part. A key without a lease is data that happens to have the same prefix. */
+        /** Returns the keys with a lease, which are the participants. Other keys are data with the same prefix. */
         static List<KeyValue> leased(RangeResponse found) {
             return found.getKvsList().stream()
                     .filter(each -> each.getLease() != 0)
                     .toList();
         }
 
-        /** Of the participants that the first read has found, those that are older, in its order. */
+        /** Returns the participants in the first read that are older than this revision, in the order of that read. */
         List<KeyValue> before(long created) {
             return leased(reads.get(0)).stream()
                     .filter(each -> each.getCreateRevision() < created)
                     .toList();
         }
 
-        /** Whether a limit has cut a read short. */
+        /** Whether a limit has truncated any of the reads. */
         boolean hasMore() {
             return reads.stream().anyMatch(RangeResponse::getMore);
         }
 
-        /** Names the oldest of {@link #before}, for a message. Its value may be a secret. */
+        /**
+         * Describes the oldest participant of {@link #before} for a message. Omits its value, which may be a secret.
+         */
         String oldestBefore(long created) {
             List<KeyValue> before = before(created);
             KeyValue oldest = before.get(before.size() - 1);
@@ -116,25 +118,25 @@ public interface Turn {
         }
     }
 
-    /** What follows from a look. */
+    /** What a participant does next. */
     sealed interface Verdict {}
 
-    /** The turn has come. */
+    /** The participant's turn has come. */
     record Come() implements Verdict {}
 
     /**
-     * Look again when one of these keys is deleted.
+     * Read again when one of the {@code keys} is deleted.
      *
-     * @param watched contains them
+     * @param watched a range that contains the keys
      */
     record AwaitDeletion(KeyRange watched, Set<ByteString> keys) implements Verdict {}
 
-    /** Look again with a greater depth: keys without a lease may hide participants in this range. */
+    /** Read again with a higher limit, since keys without a lease may hide participants in this range. */
     record LookDeeper(KeyRange range) implements Verdict {}
 
-    /** Look again when this key is written or deleted. */
+    /** Read again when this key is written or deleted. */
     record AwaitChange(ByteString key) implements Verdict {}
 
-    /** Do this if the condition still holds, and look again in any case. */
+    /** Run the step if the condition still holds, and then read again in any case. */
     record Change(Compare condition, Op step) implements Verdict {}
 }

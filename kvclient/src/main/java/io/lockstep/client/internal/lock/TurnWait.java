@@ -24,19 +24,19 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Waits for a {@link Turn}: looks, waits for a change of what was in the way, and looks again. Each step may happen twice
- * without harm. So it is repeated when a member or a leader is lost.
+ * Waits for a {@link Turn}: reads the queue, waits until a blocking key changes, and reads again. Each step is
+ * idempotent, so it is retried when a member or a leader is lost.
  *
- * <p>The timeout ends only the waiting for others. A look that is in flight still counts, and otherwise a last one is made. So a free
- * lock is acquired with a timeout of zero, and {@link Busy} always rests on an answer of the cluster. If that answer takes longer than a
- * call may, the wait ends with another failure.
+ * <p>The timeout ends only the waiting for other participants. A read that is in flight then still counts; otherwise
+ * one last read is made. So a free lock is acquired even with a timeout of zero, and {@link Busy} is always based on an
+ * answer from the cluster. If that answer takes longer than the client's timeout, the wait ends with another failure.
  *
- * @param <R> what the caller gets when the turn comes
+ * @param <R> the caller's result when its turn comes
  */
 public final class TurnWait<R> {
     static final String GONE = "the place in the queue is gone: its lease has ended, or somebody deleted its key";
 
-    /** A last look reads this far to find the holder. */
+    /** The factor on the limit of the last read, which tries to find the holder for the timeout's message. */
     private static final int HOLDER_DEPTH = Turn.DEEPER * Turn.DEEPER;
 
     private final Caller caller;
@@ -47,7 +47,7 @@ public final class TurnWait<R> {
     private final Wait<R> wait;
     private final Sleep sleep;
 
-    /** Written by the caller's thread before the first look, read on the event loop, like the next one. */
+    /** Written by the caller's thread before the first read, and read on the event loop, as is {@code withdraw}. */
     private volatile Duration timeout = Duration.ZERO;
 
     private volatile Supplier<CompletableFuture<Void>> withdraw = () -> CompletableFuture.completedFuture(null);
@@ -71,7 +71,7 @@ public final class TurnWait<R> {
         wait.result().whenComplete((got, failure) -> sleep.end());
     }
 
-    /** Completes on the event loop when the turn comes, or fails after the timeout. */
+    /** Starts the timeout, and returns the future that completes on the event loop when the turn comes. */
     public CompletableFuture<R> limitedTo(Duration limit) {
         timeout = Durations.bounded(limit);
         if (timeout.isZero()) {
@@ -82,7 +82,10 @@ public final class TurnWait<R> {
         return wait.result();
     }
 
-    /** @param first completes before the caller learns of {@link Busy}, so that nobody has to wait for a caller that has given up */
+    /**
+     * @param first withdraws from the queue. It completes before the caller gets {@link Busy}, so that no participant
+     *     waits for a caller that has given up
+     */
     CompletableFuture<R> limitedTo(Duration limit, Supplier<CompletableFuture<Void>> first) {
         withdraw = first;
         return limitedTo(limit);
@@ -106,12 +109,16 @@ public final class TurnWait<R> {
         return wait.isDone();
     }
 
-    /** Whether a step is worth a repetition. */
+    /** Whether a failed step should be retried. */
     boolean isWanted() {
         return !wait.isDone() && isPossible.getAsBoolean();
     }
 
-    /** @param conditions are true as long as this participant has its place */
+    /**
+     * Reads the queue, and acts on the verdict.
+     *
+     * @param conditions hold as long as this participant has its place
+     */
     public void look(long created, Compare... conditions) {
         if (wait.isDone()) {
             return;
@@ -128,7 +135,9 @@ public final class TurnWait<R> {
         });
     }
 
-    /** @param reads the answers to the turn's question, which are a part of this answer */
+    /**
+     * @param reads the part of the answer that holds the results of {@link Turn#question}
+     */
     void judge(TxnResponse answer, List<ResponseOp> reads, long created, Compare... conditions) {
         long revision = answer.getHeader().getRevision();
         Turn.Look look = new Turn.Look(
@@ -156,7 +165,7 @@ public final class TurnWait<R> {
         } else if (verdict instanceof Turn.Change change) {
             Txn step = Txn.when(with(change.condition(), conditions)).then(change.step());
             steps.run(step, () -> false).whenComplete((done, failure) -> {
-                // Not repeated blindly: what it rests on may have changed, and the next look sees whether it happened.
+                // Don't retry the step blindly: the queue may have changed. The next read shows the outcome.
                 if (done != null) {
                     again.run();
                 } else if (steps.passes(failure)) {

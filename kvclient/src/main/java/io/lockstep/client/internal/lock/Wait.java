@@ -6,7 +6,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledFuture;
 import org.jspecify.annotations.Nullable;
 
-/** The outcome of work that takes several calls. It fails when the client is closed, and its timers end with it. Any thread. */
+/**
+ * The result of an operation that takes several calls. It fails when the client is closed, and its timers are cancelled
+ * when it completes. Thread safe.
+ */
 record Wait<R>(Caller caller, CompletableFuture<R> result) {
     static final String CLOSED = "the client was closed";
 
@@ -36,7 +39,11 @@ record Wait<R>(Caller caller, CompletableFuture<R> result) {
         }
     }
 
-    /** @param last the latest failure of a call, if there was one */
+    /**
+     * Fails the wait because the cluster has not answered.
+     *
+     * @param last the latest failure of a call, or null if there was none
+     */
     void failUnanswered(@Nullable Throwable last) {
         String cause = last == null ? "" : ": " + last.getMessage();
         fail(Status.Code.DEADLINE_EXCEEDED, "the cluster did not answer before the wait was over" + cause);

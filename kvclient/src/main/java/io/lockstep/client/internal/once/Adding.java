@@ -13,9 +13,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Adds to one counter until no addition of this client waits any more. Each transaction has the condition that the number is
- * still the one it was calculated from. If another client was quicker, this one pauses for a random time, reads the number
- * and tries again, together with what has been added meanwhile. See {@link Conflicts} for the pauses.
+ * Applies this client's pending additions to one counter, until none is left. Each transaction is conditional on the
+ * number being unchanged since it was read. After a conflict with another client, it pauses for a random time (see
+ * {@link Conflicts}), rereads the number and tries again, including any additions that have arrived meanwhile.
  */
 final class Adding {
     private final OnceCaller once;
@@ -23,10 +23,10 @@ final class Adding {
     private final Additions.Place place;
     private final Additions additions;
 
-    /** Those of the next transaction, or of the one in flight. Only one thread at a time uses the fields. */
+    /** The additions of the next or current transaction. Only one thread at a time uses the fields of this class. */
     private final List<Additions.Addition> batch = new ArrayList<>();
 
-    /** How often in a row another client was quicker. */
+    /** The number of consecutive conflicts with other clients. */
     private int conflicts;
 
     private long attemptedNanos;
@@ -59,7 +59,7 @@ final class Adding {
     }
 
     private void calculate(KeyValue before) {
-        batch.removeIf(each -> each.sum().isDone()); // cancelled
+        batch.removeIf(each -> each.sum().isDone()); // drop cancelled additions
         long sum;
         try {
             sum = before.getModRevision() == 0 ? 0 : place.number(caller, before.getValue());
@@ -127,7 +127,7 @@ final class Adding {
 
     private void fail(Throwable failure) {
         batch.forEach(each -> each.sum().completeExceptionally(failure));
-        // A call that the client itself refuses fails at once: another turn of the event loop keeps the stack flat.
+        // Continue in a new task: calls that the client itself refuses fail at once, and would grow the stack.
         if (caller.channels().later(0, this::next) == null) {
             next();
         }

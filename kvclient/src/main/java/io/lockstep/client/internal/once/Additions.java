@@ -12,21 +12,23 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * What one client adds to its counters. One transaction at a time is in flight for a counter; additions that are made
- * meanwhile wait, and share the next one. Any thread.
+ * Batches one client's additions to its counters. One transaction at a time is in flight for each counter; additions
+ * that arrive meanwhile wait, and share the next transaction. Thread safe.
  */
 public final class Additions {
-    /** Has an entry for each counter with a transaction in flight: what waits for the next one. */
+    /** For each counter with a transaction in flight, the additions that wait for the next transaction. */
     private final Map<Place, List<Addition>> waiting = new HashMap<>();
 
     /**
      * Where a counter is stored.
      *
-     * @param name as messages show it
-     * @param marks what the keys of its marks begin with
+     * @param name the counter's name in messages
+     * @param marks the key prefix of the counter's {@link Mark}s
      */
     public record Place(ByteString key, String name, ByteString marks) {
-        /** @throws DefiniteFailure if the stored value is no number */
+        /**
+         * @throws DefiniteFailure if the stored value is not a number
+         */
         public long number(Caller caller, ByteString value) {
             try {
                 return Long.parseLong(value.toStringUtf8());
@@ -40,14 +42,10 @@ public final class Additions {
         }
     }
 
-    /** One call. Its future completes on the event loop. */
+    /** One pending addition. Its future completes on the event loop. */
     record Addition(long delta, CompletableFuture<Sum> sum) {}
 
-    /**
-     * The number after an addition.
-     *
-     * @param revision of the store by then
-     */
+    /** The counter's value after an addition, and the revision of that write. */
     public record Sum(long number, long revision) {}
 
     public CompletableFuture<Sum> add(OnceCaller once, Place place, long delta) {
@@ -68,14 +66,17 @@ public final class Additions {
         return addition.sum();
     }
 
-    /** Those that have waited so far. */
+    /** Removes and returns the additions that are waiting for this counter. */
     synchronized List<Addition> take(Place place) {
         List<Addition> taken = waiting.getOrDefault(place, List.of());
         waiting.put(place, new ArrayList<>());
         return taken;
     }
 
-    /** The same, and if there are none, the next addition starts by itself. */
+    /**
+     * Like {@link #take}. If no addition is waiting, the counter becomes idle, and the next addition starts a new
+     * batch.
+     */
     synchronized List<Addition> takeOrEnd(Place place) {
         List<Addition> taken = take(place);
         if (taken.isEmpty()) {

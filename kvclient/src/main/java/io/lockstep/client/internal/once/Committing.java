@@ -16,9 +16,9 @@ import io.lockstep.client.internal.keys.Port;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Runs a transaction of the user's exactly once. It is nested in a {@link OnceTxn}, and each of its branches leaves another note in the
- * mark. So if the answer is lost, the mark still shows which branch has run and at which revision, and the {@link TxnReads} are repeated
- * as of that revision.
+ * Runs a user's transaction exactly once. It is nested in a {@link OnceTxn}, and each of its branches writes a
+ * different note into the {@link Mark}. So if the answer is lost, the mark still shows which branch has run and at
+ * which revision, and the {@link TxnReads} are repeated as of that revision.
  */
 public final class Committing {
     private static final ByteString THEN = ByteString.copyFromUtf8("then");
@@ -37,9 +37,9 @@ public final class Committing {
     }
 
     /**
-     * Completes on the event loop.
+     * Starts the transaction. The future completes on the event loop.
      *
-     * @param txn has the stored keys, with the port's prefix
+     * @param txn a transaction whose keys already include the port's prefix
      */
     public static CompletableFuture<TxnResult> start(OnceCaller once, Port port, Txn txn) {
         TxnRequest request = txn.toRequest();
@@ -72,7 +72,7 @@ public final class Committing {
         return OnceTxn.withAckOf(txn, Txn.when(mark.isUnchanged()).then(noting));
     }
 
-    /** Returns the answer that the user's transaction has got, or would have got. */
+    /** Returns the response of the user's transaction, and reconstructs it if it was lost. */
     private CompletableFuture<TxnResponse> answer(Outcome outcome) {
         ResponseHeader header = outcome.answer().getHeader().toBuilder()
                 .setRevision(outcome.revision())
@@ -95,7 +95,10 @@ public final class Committing {
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(withoutReads(outcome, failure)));
     }
 
-    /** A definite failure would invite the caller to commit again. */
+    /**
+     * Reports a committed transaction whose reads are lost as an unknown outcome, since a definite failure would invite
+     * the caller to commit again.
+     */
     private static Throwable withoutReads(Outcome outcome, Throwable failure) {
         if (!(Futures.cause(failure) instanceof ClientException known)) {
             return failure;

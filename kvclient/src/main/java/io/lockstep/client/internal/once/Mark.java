@@ -7,8 +7,8 @@ import io.lockstep.client.Op;
 import io.lockstep.client.PutOptions;
 
 /**
- * A key that only this client writes, and that each {@link OnceTxn} changes. One transaction uses it at a time, and hands it
- * on through its {@link MarkLease}.
+ * A key that only this client writes, and that each {@link OnceTxn} changes to prove that it has happened. One
+ * transaction at a time borrows it from its {@link MarkLease}.
  */
 public final class Mark {
     private final ByteString key;
@@ -24,17 +24,17 @@ public final class Mark {
         return lease;
     }
 
-    /** As the last transaction has left it; with a mod revision of 0: there was none. */
+    /** Returns the mark as the last transaction left it. The mod revision is 0 if the mark is unused. */
     KeyValue seen() {
         return seen;
     }
 
-    /** A condition of each transaction that uses the mark. */
+    /** Returns the condition that each transaction with this mark must have. */
     public Compare isUnchanged() {
         return Compare.modRevision(key).equalTo(seen.getModRevision());
     }
 
-    /** A step of each transaction that uses the mark. The note tells what it has done. */
+    /** Returns the step that each transaction with this mark must run. The note records what the transaction did. */
     public Op change(ByteString note) {
         return Op.put(key, note, PutOptions.DEFAULT.lease(lease.id()));
     }

@@ -7,13 +7,15 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.UUID;
 
-/** A lease that nobody renews, and the marks under it that are free. Any thread. */
+/** A lease that is never renewed, and the pool of unused marks under it. Thread safe. */
 final class MarkLease {
     private final long id;
     private final long grantedNanos;
     private final Map<ByteString, Deque<Mark>> free = new HashMap<>();
 
-    /** @param askedNanos when the lease was asked for: it lives for its whole time from then on at least */
+    /**
+     * @param askedNanos when the grant was sent; the lease lives for at least its TTL from then on
+     */
     MarkLease(long id, long askedNanos) {
         this.id = id;
         this.grantedNanos = askedNanos;
@@ -27,7 +29,7 @@ final class MarkLease {
         return System.nanoTime() - grantedNanos;
     }
 
-    /** Returns a mark with this prefix that no transaction uses. */
+    /** Returns an unused mark with this prefix. */
     synchronized Mark borrow(ByteString start) {
         Deque<Mark> known = free.get(start);
         Mark mark = known == null ? null : known.poll();
@@ -37,7 +39,7 @@ final class MarkLease {
                         start.concat(ByteString.copyFromUtf8(UUID.randomUUID().toString())), this);
     }
 
-    /** Only if no transaction that names the mark may still happen. */
+    /** Returns a mark to the pool. No transaction with this mark may still take effect. */
     synchronized void giveBack(ByteString start, Mark mark) {
         free.computeIfAbsent(start, none -> new ArrayDeque<>()).push(mark);
     }

@@ -6,14 +6,15 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Where the marks of updates and of the user's transactions are stored. Any thread.
+ * Chooses the key prefix, or place, for the {@link Mark}s of updates and of the user's transactions. Thread safe.
  *
- * <p>They should be far from the user's data, so the first choice is the top of the store. A user whose role has only a prefix may not
- * write there, and a client can't ask for its permissions. So it tries ever longer prefixes of the key that it writes: for {@code
- * shop/stock/ink} these are {@code shop/}, {@code shop/stock/} and the key itself. It remembers the places that have worked.
+ * <p>Marks should be far from the user's data, so the first choice is the empty prefix. A user whose role is limited to
+ * a prefix may not write there, and a client can't query its permissions. So it tries longer and longer prefixes of the
+ * key that it writes: for {@code shop/stock/ink} these are {@code shop/}, {@code shop/stock/} and the key itself. It
+ * remembers the places that have worked.
  *
- * <p>Within its place, a mark begins with the last character of Unicode. So it sorts after all other text, and only a read of the whole
- * place meets it. A keyspace {@linkplain #isMark hides} it even then.
+ * <p>Within its place, a mark starts with the highest Unicode code point. So it sorts after all other text, and only a
+ * read of the whole place returns it. Even then, a keyspace {@linkplain #isMark hides} it.
  */
 public final class MarkPlaces {
     private static final ByteString NAME =
@@ -22,10 +23,10 @@ public final class MarkPlaces {
     private static final int MAX_CANDIDATES = 10;
     private static final int MAX_REMEMBERED = 64;
 
-    /** The oldest first. Callers and the event loop share it, under this object's lock. */
+    /** The places that have worked, oldest first. Guarded by this: callers and the event loop share it. */
     private final Set<ByteString> worked = new LinkedHashSet<>();
 
-    /** Whether the key is such a mark. It may lack a keyspace's prefix. */
+    /** Whether the key is a mark in one of these places. The key may be given without its keyspace's prefix. */
     public static boolean isMark(ByteString key) {
         int start = key.size() - UUID_BYTES - NAME.size();
         return start >= 0

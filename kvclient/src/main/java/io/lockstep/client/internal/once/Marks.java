@@ -7,11 +7,11 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Leases for the {@linkplain Mark marks} of a client. Each is used for a minute and then left to end by itself, so marks need
- * no cleaning up: neither those of clients that have died, nor those of counters and queues that are no longer used.
+ * Provides the leases for a client's {@linkplain Mark marks}. Each lease is used for a minute and then left to expire.
+ * So marks need no cleanup, even if their client has died or their counter or queue is no longer used.
  */
 public final class Marks {
-    /** How long a client can be without the cluster and still learn whether its transaction has happened. */
+    /** The TTL of marks: how long a client can be cut off and still learn whether its transaction has happened. */
     static final Duration TTL = Duration.ofMinutes(5);
 
     private static final long USE_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -19,7 +19,7 @@ public final class Marks {
     private final MarkPlaces places = new MarkPlaces();
     private @Nullable CompletableFuture<MarkLease> current;
 
-    /** The lease for marks that are needed now. Fails definitely. */
+    /** Returns the current lease for marks, and grants a new lease if needed. Any failure is definite. */
     CompletableFuture<MarkLease> lease(Caller caller) {
         CompletableFuture<MarkLease> next = new CompletableFuture<>();
         synchronized (this) {
@@ -44,14 +44,13 @@ public final class Marks {
                 || (!lease.isCompletedExceptionally() && lease.join().ageNanos() < USE_NANOS);
     }
 
-    /** The cluster does not know the lease: it has another state now, as after a restore or a promotion. */
+    /** Forgets a lease that the cluster does not know, as after a restore or a promotion. */
     synchronized void drop(MarkLease lost) {
         if (current != null && !current.isCompletedExceptionally() && current.getNow(null) == lost) {
             current = null;
         }
     }
 
-    /** Where the marks of updates and of the user's transactions are stored. */
     MarkPlaces places() {
         return places;
     }

@@ -11,21 +11,24 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
-/** Starts transactions that happen at most once, see {@link OnceTxn}. */
+/** Starts transactions that happen at most once; see {@link OnceTxn}. */
 public record OnceCaller(Caller caller, Marks marks) {
     /**
-     * Completes on the event loop.
+     * Starts a transaction. The future completes on the event loop.
      *
-     * @param markPrefix the prefix of the keys of its marks
-     * @param form makes the transaction. It has the condition {@link Mark#isUnchanged}, and whatever it does if its
-     *     conditions hold, it takes the step {@link Mark#change}
-     * @param isNeeded whether to try again after a definite failure that passes
+     * @param markPrefix the key prefix of the transaction's mark
+     * @param form builds the transaction. It must have the condition {@link Mark#isUnchanged}, and must run the step
+     *     {@link Mark#change} whenever its conditions hold
+     * @param isNeeded whether to retry after a definite but transient failure
      */
     public CompletableFuture<Outcome> run(ByteString markPrefix, Function<Mark, Txn> form, BooleanSupplier isNeeded) {
         return new OnceTxn(this, markPrefix, form, isNeeded).start();
     }
 
-    /** Like {@link #run}, with a mark at the first of the {@link MarkPlaces} for this stored key that the user may write. */
+    /**
+     * Like {@link #run}, with a mark in the first of this key's {@link MarkPlaces} that the user has permission to
+     * write.
+     */
     CompletableFuture<Outcome> runFor(ByteString key, Function<Mark, Txn> form) {
         return runAt(marks.places().candidates(key), form);
     }

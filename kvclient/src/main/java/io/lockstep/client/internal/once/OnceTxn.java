@@ -17,25 +17,27 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /**
- * Runs a transaction at most once, although it is sent again until there is an answer, and learns whether it has happened.
+ * Runs a transaction at most once, although it is resent until there is an answer, and learns whether it has happened.
  *
- * <p><b>Problem.</b> If the answer to a write is lost, the client can't tell whether it happened. A copy of the request may
- * even arrive later.
+ * <p><b>Problem.</b> If the answer to a write is lost, the client can't tell whether the write happened. A copy of the
+ * request may even arrive later.
  *
- * <p><b>Rule.</b> Each transaction names the revision of a {@link Mark}, and changes the mark. The client uses a mark for one
- * transaction at a time, and for the next one only when it knows how this one has ended.
+ * <p><b>Rule.</b> Each transaction is conditional on the revision of a {@link Mark}, and changes that mark. The client
+ * uses a mark for one transaction at a time, and reuses it only once it knows that transaction's outcome.
  *
- * <p><b>Why it is safe.</b> Revisions never repeat, so of all copies only one can find the mark unchanged. An answer shows
- * the mark: if it has changed, this transaction has happened, since nobody else writes the mark. If it has not, the
- * conditions of the transaction did not hold. A copy that is still under way could find them true later, so the client then
- * changes the mark itself, which stops all copies.
+ * <p><b>Why it is safe.</b> Revisions never repeat, so only one of all copies can find the mark unchanged. Each answer
+ * includes the mark. If the mark has changed, the transaction has happened, since nobody else writes the mark. If it
+ * has not, the transaction's conditions did not hold. A copy that is still in flight could find them true later, so the
+ * client then changes the mark itself, which stops all copies.
  *
- * <p><b>Why marks may end.</b> A mark disappears only with its lease. Each copy puts the mark under the same lease, and the
- * server rejects the whole transaction if that has ended. So no copy can mistake an ended mark for one that was never
- * written. Only a client that can't reach the cluster for as long as the lease lives reports an {@link UnknownOutcome}.
+ * <p><b>Why marks may expire.</b> A mark disappears only with its lease. Each copy puts the mark under the same lease,
+ * and the server rejects the whole transaction if that lease has ended. So no copy can mistake an expired mark for a
+ * mark that was never written. Only a client that can't reach the cluster for the lease's whole lifetime reports an
+ * {@link UnknownOutcome}.
  *
- * <p><b>A mark can change otherwise</b>: a restore or a promotion brings back an older one, or somebody imports a copy of it. If it is
- * older, or no copy of the transaction can have happened, the client treats it like an ended lease, and starts again with new marks.
+ * <p><b>Other changes of a mark.</b> A restore or a promotion may bring back an older mark, or an operator may import a
+ * copy. If the mark is older, or no copy of the transaction can have happened, the client acts as if the lease had
+ * ended, and starts again with new marks.
  */
 public final class OnceTxn {
     private static final ByteString STOPPED = ByteString.copyFromUtf8("stopped");
@@ -64,13 +66,16 @@ public final class OnceTxn {
     /**
      * Fails the future when the client is closed. A call that pauses between two attempts would otherwise never end.
      *
-     * @param write a future of one or more of these transactions
+     * @param write the future of an operation that runs such transactions
      */
     public static void endWithClient(Caller caller, CompletableFuture<?> write) {
         endWithClient(caller, write, () -> true);
     }
 
-    /** @param isInFlight whether a transaction may have been sent whose outcome is not known. A closed client sends no further one */
+    /**
+     * @param isInFlight whether a transaction with an unknown outcome may have been sent. A closed client sends no
+     *     further transaction
+     */
     static void endWithClient(Caller caller, CompletableFuture<?> write, BooleanSupplier isInFlight) {
         Runnable closing = () ->
                 write.completeExceptionally(isInFlight.getAsBoolean() ? unknown(caller.closed()) : caller.closed());
@@ -93,7 +98,7 @@ public final class OnceTxn {
         private final Mark mark;
         private final boolean again;
         private final RepeatedTxn steps = new RepeatedTxn(caller);
-        /** Whether a copy may have happened that no answer has shown. Only on the event loop. */
+        /** Whether an unanswered copy of the transaction may have taken effect. Used only on the event loop. */
         private boolean inDoubt;
 
         private Run(Mark mark, boolean again) {
@@ -125,7 +130,7 @@ public final class OnceTxn {
             return isInDoubt() ? mark.lease().ageNanos() < Marks.TTL.toNanos() : isNeeded.getAsBoolean();
         }
 
-        /** If the server rejects a copy, an earlier one may still have happened. The mark settles that. */
+        /** Handles a failed copy. An earlier copy may still have taken effect, so in case of doubt the mark decides. */
         private void rejected(Throwable failure) {
             if (isInDoubt() && failure instanceof DefiniteFailure && !steps.passes(failure)) {
                 stopCopies(() -> outcome.completeExceptionally(failure));
@@ -134,7 +139,11 @@ public final class OnceTxn {
             }
         }
 
-        /** @param stopped runs if no copy has happened */
+        /**
+         * Changes the mark, so that no copy of the transaction can take effect any more.
+         *
+         * @param stopped runs if no copy has taken effect
+         */
         private void stopCopies(Runnable stopped) {
             Txn stop = Txn.when(mark.isUnchanged())
                     .then(mark.change(STOPPED))
@@ -194,7 +203,10 @@ public final class OnceTxn {
                 .orElse(KeyValue.getDefaultInstance());
     }
 
-    /** Returns the outer transaction, acknowledged as the user has asked for the inner one. A server ignores that setting in a nested one. */
+    /**
+     * Returns the outer transaction with the acknowledgement level of the inner transaction, because a server ignores
+     * that level in a nested transaction.
+     */
     public static Txn withAckOf(Txn inner, Txn outer) {
         return inner.toRequest().getAck() == io.lockstep.api.Ack.ACK_ALL ? outer.ack(Ack.ALL) : outer;
     }

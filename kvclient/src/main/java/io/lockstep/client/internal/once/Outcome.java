@@ -4,11 +4,12 @@ import com.google.protobuf.ByteString;
 import io.lockstep.api.TxnResponse;
 
 /**
- * How a {@link OnceTxn} has ended.
+ * The outcome of a {@link OnceTxn}.
  *
- * @param note what it has written into its mark
- * @param revision of its changes; 0: a condition did not hold, so nothing has happened or will
- * @param answer the transaction's own, unless it has happened and this answer has not succeeded. Then its own was lost
+ * @param note what the transaction wrote into its mark
+ * @param revision the revision of its changes, or 0 if a condition did not hold, so that nothing has happened or will
+ * @param answer the transaction's response. If the transaction happened but this response has not succeeded, the
+ *     original response was lost, and this is the response to a later copy
  */
 public record Outcome(ByteString note, long revision, TxnResponse answer) {
     static Outcome nothing(TxnResponse answer) {

@@ -7,13 +7,16 @@ import io.lockstep.client.internal.lock.LeaseCalls;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/** A lease that nobody renews, so that the cluster's clock deletes its keys after a given time. */
+/** A lease that is never renewed, so that the cluster deletes its keys after a given time. */
 public final class TimerLease {
     private static final int GRANTS = 3;
 
     private TimerLease() {}
 
-    /** Completes on the event loop with the id, or fails definitely. The time is rounded up to whole seconds. */
+    /**
+     * Grants the lease, with the time rounded up to whole seconds. The future completes on the event loop with the
+     * lease's id. Any failure is definite.
+     */
     public static CompletableFuture<Long> grant(Caller caller, Duration time) {
         CompletableFuture<Long> id = new CompletableFuture<>();
         grant(caller, time.plusSeconds(1).minusNanos(1).toSeconds(), id, GRANTS);
@@ -29,7 +32,7 @@ public final class TimerLease {
             } else if (left <= 1
                     || caller.channels().later(Channels.PAUSE_NANOS, () -> grant(caller, seconds, id, left - 1))
                             == null) {
-                // A lease that nobody knows ends by itself, so nothing has happened.
+                // The failure is definite: a lease whose id never arrived has no keys, and expires by itself.
                 id.completeExceptionally(caller.refusal(
                         unknown.code(), "no lease was granted, so nothing was written: " + unknown.getMessage()));
             }

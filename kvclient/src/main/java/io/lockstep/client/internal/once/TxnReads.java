@@ -8,9 +8,10 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The reads of one branch of a transaction, in a form that can be repeated after its answer was lost. A read before the first write has
- * seen the revision before the transaction's, and a read after the last write has seen the transaction's own. Other reads have seen a
- * state that no revision has, or depend on a nested branch that the client does not learn. Pure.
+ * The reads of one branch of a transaction, in a form that can be repeated after the answer was lost. A read before the
+ * first write saw the revision before the transaction's, and a read after the last write saw the transaction's own
+ * revision. Other reads can't be repeated: they saw a state that no revision has, or depend on a nested branch that the
+ * client can't identify.
  */
 record TxnReads(List<RangeRequest> before, List<RangeRequest> after) {
     /** @throws IllegalArgumentException if a read can't be repeated */
@@ -50,7 +51,10 @@ record TxnReads(List<RangeRequest> before, List<RangeRequest> after) {
         return before.isEmpty() && after.isEmpty();
     }
 
-    /** Returns a transaction that reads what these reads have seen in the transaction with this revision. */
+    /**
+     * Returns a transaction that repeats these reads with the results that they had in the transaction at this
+     * revision.
+     */
     TxnRequest repeated(long revision) {
         TxnRequest.Builder txn = TxnRequest.newBuilder();
         before.forEach(read -> txn.addSuccess(at(read, revision - 1)));

@@ -22,8 +22,9 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * One update of a key. It reads the key, calls the user's function, and writes the result if the key is still unchanged. After a conflict
- * it starts again, see {@link Conflicts}. Only one step runs at a time, so most fields need no lock.
+ * One read-modify-write of a key. It reads the key, calls the user's function, and writes the result if the key is
+ * still unchanged. After a conflict it starts again; see {@link Conflicts}. Only one step runs at a time, so most
+ * fields need no lock.
  */
 public final class Updating<V> {
     private final OnceCaller once;
@@ -34,13 +35,16 @@ public final class Updating<V> {
     private final ByteString key;
     private final CompletableFuture<Optional<V>> result = new CompletableFuture<>();
 
-    /** From the start of a write until it is known not to have happened. Also read by the thread that closes the client. */
+    /**
+     * True from the start of a write until it is known not to have happened. The thread that closes the client reads it
+     * too.
+     */
     private volatile boolean writing;
 
     private int conflicts;
     private long attemptedNanos;
 
-    /** What the user has asked for. The key lacks the keyspace's prefix. */
+    /** The arguments of an update. The key does not include the keyspace's prefix. */
     public record Order<V>(String key, Codec<V> codec, Function<Optional<V>, Optional<V>> function) {}
 
     private Updating(OnceCaller once, Port port, Executor users, Order<V> order) {
@@ -53,9 +57,10 @@ public final class Updating<V> {
     }
 
     /**
-     * Completes with the new value. Once the future is cancelled, the function is not called again.
+     * Starts the update, which completes with the new value. Once the future is cancelled, the function is not called
+     * again.
      *
-     * @param users runs the function and the codec
+     * @param users runs the user's function and codec
      */
     public static <V> CompletableFuture<Optional<V>> start(OnceCaller once, Port port, Executor users, Order<V> order) {
         Updating<V> updating = new Updating<>(once, port, users, order);
@@ -105,7 +110,7 @@ public final class Updating<V> {
         }
     }
 
-    /** A null would look like a missing key to the function. */
+    /** Decodes the value, and rejects null, which the user's function would mistake for a missing key. */
     private V decode(ByteString bytes) {
         return Objects.requireNonNull(
                 order.codec().decode(bytes.toByteArray()), "the codec of an update returned null");

@@ -1,6 +1,6 @@
 /**
- * Transactions that happen exactly once although answers get lost, and what is built on them: updates, the user's
- * own transactions and the counter. The event loop runs each step, except for the user's function in an update.
+ * Transactions that happen exactly once even if answers are lost, and the features built on them: updates,
+ * {@code commitOnce} and counters. The event loop runs each step, except the user's function in an update.
  */
 @NullMarked
 package io.lockstep.client.internal.once;

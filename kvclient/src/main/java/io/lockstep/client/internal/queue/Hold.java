@@ -16,13 +16,13 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A consumer's claim on an item, and the ways to end it. Each of them changes the claim on the condition that it is unchanged, so it
- * happens at most once, and is repeated for as long as the lease lives. The futures complete on the event loop.
+ * A consumer's claim on a queue item, and the ways to end the claim. Each is conditional on the claim being unchanged,
+ * so it happens at most once and can be retried as long as the lease is alive. The futures complete on the event loop.
  *
  * @param claimed the revision that wrote the claim
  */
 public record Hold(Caller caller, QueueKeys keys, KeptLease lease, ByteString id, long claimed) {
-    /** Returns a condition that is true as long as the consumer has the item. */
+    /** Returns a condition that is true as long as the consumer holds the item. */
     public Compare isHeld() {
         return Compare.modRevision(keys.claim(id)).equalTo(claimed);
     }
@@ -37,7 +37,7 @@ public record Hold(Caller caller, QueueKeys keys, KeptLease lease, ByteString id
         return end(Txn.when(isHeld()).then(removal()));
     }
 
-    /** Lets others take the item at once. */
+    /** Releases the item, so that other consumers can take it at once. */
     CompletableFuture<TxnResponse> release() {
         return end(Txn.when(isHeld()).then(Op.delete(keys.claim(id))));
     }
@@ -50,8 +50,9 @@ public record Hold(Caller caller, QueueKeys keys, KeptLease lease, ByteString id
     }
 
     /**
-     * Lets others take the item after a delay. The claim moves to a lease that nobody renews, so the item comes back even if no client is
-     * running. If that fails, it comes back at once: the consumer's own lease may live for months.
+     * Releases the item after a delay. The claim moves to a lease that is never renewed, so the item comes back even if
+     * no client is running. If the move fails, the item is released at once, since the consumer's own lease may live
+     * for months.
      */
     CompletableFuture<TxnResponse> postpone(Duration delay) {
         if (delay.isZero()) {

@@ -13,13 +13,14 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * One read that searches a queue for its oldest free items. Pure.
+ * One read that searches a queue for its oldest free items. It builds the read and interprets the answer, without I/O.
  *
- * <p>Thousands of items at the front may wait for their delay, each with a claim. To avoid fetching their keys for every item behind
- * them, the search starts at a cursor, and only counts what is before it. Each claim belongs to an item, so if there are as many claims as
- * items, none of those is free. Otherwise the search starts again at the front.
+ * <p>Thousands of items at the front may be waiting for their delay, each with a claim. To avoid fetching their keys
+ * for every item behind them, the search starts at a cursor, and only counts the keys before it. Each claim belongs to
+ * an item, so if there are as many claims as items before the cursor, none of those items is free. Otherwise the search
+ * restarts at the front.
  *
- * @param from the id to start at; empty: the front
+ * @param from the item id to start at, or empty for the front
  * @param limit how many items to read
  */
 record Look(QueueKeys keys, ByteString from, long limit) {
@@ -40,7 +41,7 @@ record Look(QueueKeys keys, ByteString from, long limit) {
                         Op.get(keys.items(), count.range(keys.item(from))));
     }
 
-    /** Returns the read that has to follow, if this answer does not settle which items are the oldest free ones. */
+    /** Returns the next read, if this answer is not enough to identify the oldest free items. */
     Optional<Look> next(TxnResponse answer) {
         long claimsAfter = read(answer, 0).getCount();
         if (!from.isEmpty() && read(answer, 2).getCount() != read(answer, 3).getCount()) {
@@ -58,7 +59,9 @@ record Look(QueueKeys keys, ByteString from, long limit) {
                 .toList();
     }
 
-    /** Returns where the next search should start: at the first free item, or else at the last one. */
+    /**
+     * Returns where the next search should start: at the first free item or, if none is free, at the last item read.
+     */
     ByteString cursor(TxnResponse answer) {
         List<ByteString> items = ids(read(answer, 1), keys.items());
         return free(answer).stream().findFirst().orElse(items.isEmpty() ? from : items.get(items.size() - 1));

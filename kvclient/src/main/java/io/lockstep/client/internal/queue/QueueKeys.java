@@ -8,7 +8,7 @@ import java.util.Locale;
 import java.util.UUID;
 
 /**
- * Where a {@link WorkQueue} is stored. Keys of items sort in the order in which these were added.
+ * The key layout of a {@link WorkQueue}. The keys of items sort in the order in which the items were added.
  *
  * <pre>
  * items/ID           the value
@@ -21,9 +21,9 @@ import java.util.UUID;
  * dead.queue/        the queue of dead letters
  * </pre>
  *
- * <p>Clients of 0.2.0 share items, claims and the waiting line, and know nothing of the rest.
+ * <p>Clients of 0.2.0 use the same keys for items, claims and waiting consumers, and ignore the rest.
  *
- * @param start the prefix of all its keys
+ * @param start the prefix of all keys of the queue
  */
 public record QueueKeys(ByteString start) {
     private static final String SUFFIX = ".queue/";
@@ -34,17 +34,17 @@ public record QueueKeys(ByteString start) {
     }
 
     /**
-     * The id of an item that is added now. Whoever adds an item later reads a higher revision. Items of one transaction
-     * may have the same revision, so this process's clock, which never goes back, comes second.
+     * Returns the id for an item that is added now. Ids sort by revision first, since a later addition reads a higher
+     * revision. Items of one transaction may have the same revision, so this process's monotonic clock breaks the tie.
      *
-     * @param revision of the store, read linearizably
+     * @param revision the store's current revision, read linearizably
      */
     public static ByteString newId(long revision) {
         return ByteString.copyFromUtf8(String.format(
                 Locale.ROOT, "%016x-%016x-%s", revision, System.nanoTime() - ORIGIN_NANOS, UUID.randomUUID()));
     }
 
-    /** Returns the name, with the keyspace's prefix. */
+    /** Returns the queue's name, including the keyspace's prefix. */
     public String name() {
         return start.substring(0, start.size() - SUFFIX.length()).toStringUtf8();
     }
@@ -53,7 +53,7 @@ public record QueueKeys(ByteString start) {
         return new QueueKeys(below("dead" + SUFFIX));
     }
 
-    /** The prefix of the keys that describe an item, and are deleted with it. */
+    /** Returns the prefix of the keys that describe an item, and are deleted with it. */
     ByteString about(ByteString id) {
         return below("about/" + id.toStringUtf8() + "/");
     }
@@ -76,7 +76,7 @@ public record QueueKeys(ByteString start) {
         return items().concat(id);
     }
 
-    /** Nobody can take an item while there is a key with its id here. */
+    /** Returns the prefix of the claims. No consumer can take an item while it has a claim. */
     ByteString claims() {
         return below("taken/");
     }
@@ -85,7 +85,7 @@ public record QueueKeys(ByteString start) {
         return claims().concat(id);
     }
 
-    /** The name of the semaphore that consumers wait for. */
+    /** Returns the name of the semaphore at which idle consumers wait. */
     ByteString takers() {
         return below("takers");
     }
@@ -94,7 +94,10 @@ public record QueueKeys(ByteString start) {
         return below("clients/");
     }
 
-    /** Items, claims and takers, without the marks, which change with each transaction. */
+    /**
+     * Returns the range that an idle consumer watches: items, claims and waiting consumers. It excludes the marks,
+     * which change with each transaction.
+     */
     KeyRange watched() {
         return KeyRange.between(items(), KeyRange.prefix(below("takers/")).end());
     }

@@ -11,17 +11,24 @@ record Settlement(Taken item, WorkerRules rules, WorkerLog log) {
     private static final int MAX_ERROR_CHARS = 1000;
     private static final Duration DELAY_IF_NOT_MOVED = Duration.ofMinutes(5);
 
-    /** Whether the item has had all its attempts, the last of which has not reported a failure. */
+    /** Whether the item had used up its attempts before this claim, and the last attempt ended without a report. */
     boolean isExhausted() {
         return item.attempt() > rules.attempts();
     }
 
-    /** The claims after the last attempt were no attempts: their workers died before they had moved the item. */
+    /**
+     * Moves an exhausted item to the dead letters. Claims after the last attempt don't count as attempts: their workers
+     * died before they had moved the item.
+     */
     CompletableFuture<?> exhausted() {
         return bury(rules.attempts(), "the worker died, lost its lease or released the item", null);
     }
 
-    /** @param thrown null: the handler has returned */
+    /**
+     * Settles the item after the handler has run.
+     *
+     * @param thrown the handler's exception, or null if it returned normally
+     */
     CompletableFuture<?> handled(@Nullable Throwable thrown) {
         if (item.isFinished() || item.isReleased()) {
             if (thrown != null) {
@@ -46,7 +53,10 @@ record Settlement(Taken item, WorkerRules rules, WorkerLog log) {
         return item.hold().postpone(rules.delayAfter(item.attempt()));
     }
 
-    /** An item that can't be moved, for example because the request would be too large, stays in its queue. */
+    /**
+     * Moves the item to the dead letters. If that fails, for example because the request is too large, the item stays
+     * in its queue.
+     */
     private CompletableFuture<?> bury(int attempts, String error, @Nullable Throwable thrown) {
         String shortened = error.substring(0, Math.min(error.length(), MAX_ERROR_CHARS));
         log.warn(

@@ -13,7 +13,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** An item that a consumer has taken, and what the consumer has done with it so far. Any thread. */
+/** An item that a consumer has taken, and what the consumer has done with it so far. Thread safe. */
 public final class Taken {
     private static final Pattern FAILURE = Pattern.compile("attempt (\\d{1,9}): (.*)", Pattern.DOTALL);
 
@@ -22,7 +22,7 @@ public final class Taken {
     private final int attempt;
     private final ByteString failure;
 
-    /** Written by whichever thread the handler uses, and read by the worker's thread, like the next two. */
+    /** Written by any thread that the handler uses and read by the worker's thread, as are the next two fields. */
     private volatile boolean finished;
 
     private volatile @Nullable String unfinished;
@@ -47,7 +47,7 @@ public final class Taken {
                         Op.get(keys.about(hold.id(), QueueKeys.About.FAILURE)));
     }
 
-    /** Empty if the claim or the item is gone. */
+    /** Returns the item in the answer, or empty if the claim or the item is gone. */
     static Optional<Taken> of(Hold hold, TxnResponse answer) {
         boolean there = answer.getSucceeded() && read(answer, 0).getModRevision() != 0;
         return there ? Optional.of(new Taken(hold, answer)) : Optional.empty();
@@ -82,12 +82,12 @@ public final class Taken {
                 : Optional.empty();
     }
 
-    /** Notes that the consumer's own transaction has removed the item. */
+    /** Records that the consumer's own transaction has removed the item. */
     public void noteFinished() {
         finished = true;
     }
 
-    /** Notes why the consumer's own transaction may have left the item in the queue. */
+    /** Records why the consumer's own transaction may have left the item in the queue. */
     public void noteUnfinished(String why) {
         unfinished = why;
     }

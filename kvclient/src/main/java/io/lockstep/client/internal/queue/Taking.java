@@ -29,17 +29,20 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One call that takes an item from a queue. It reads which items are free, and claims the first of them that is still free
- * when the transaction happens. So consumers that call at the same time get different items, without trying again.
+ * One call that takes an item from a queue. It reads which items are free, and then claims the first of them that is
+ * still free when its transaction is applied. So concurrent consumers get different items without retrying.
  *
- * <p>If there is no free item, consumers wait for a semaphore with one permit. Only its holder watches the queue, so a new item
- * wakes one of them.
+ * <p>If no item is free, consumers wait at a semaphore with one permit. Only the holder of the permit watches the
+ * queue, so a new item wakes only one consumer.
  */
 public final class Taking {
-    /** How many items a claim names. Each is a transaction inside the one before, of which a server allows some forty. */
+    /**
+     * How many items one claiming transaction tries. Each try is nested in the previous one, and a server allows a
+     * nesting depth of about 40.
+     */
     static final int CANDIDATES = 16;
 
-    /** How long a step that has begun in time may take after that, unless the client's timeout is longer. */
+    /** How long a step that began before the timeout may run past it, unless the client's timeout is longer. */
     private static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final Source source;
@@ -51,7 +54,7 @@ public final class Taking {
     private final RepeatedTxn reads;
     private final CompletableFuture<Optional<Taken>> result = new CompletableFuture<>();
 
-    /** What this consumer has in the semaphore; null: it does not wait. Written and read on the event loop. */
+    /** This consumer's permit of the semaphore, or null until it has the permit. Used on the event loop. */
     private volatile @Nullable QueuePlace first;
 
     private Taking(Source source, KeptLease lease, Duration timeout) {
@@ -65,9 +68,10 @@ public final class Taking {
     }
 
     /**
-     * A queue, as one handle of a client sees it.
+     * The state of one queue handle.
      *
-     * @param cursor the id of the first free item at the last look. Only a hint, which the event loop and callers share
+     * @param cursor the id of the first free item at the last search. It is only a hint, shared by callers and the
+     *     event loop
      */
     public record Source(OnceCaller once, QueueKeys keys, AtomicReference<ByteString> cursor) {
         public Source(OnceCaller once, QueueKeys keys) {
@@ -75,7 +79,10 @@ public final class Taking {
         }
     }
 
-    /** Completes on the event loop; empty: no item came in time. If it is cancelled, the consumer keeps no item. */
+    /**
+     * Completes on the event loop with an item, or empty if none came in time. If the future is cancelled, any claimed
+     * item is released.
+     */
     public static CompletableFuture<Optional<Taken>> start(Source source, KeptLease lease, Duration timeout) {
         Taking taking = new Taking(source, lease, timeout);
         taking.endAtLast();
@@ -130,14 +137,16 @@ public final class Taking {
                     if (mark == null) {
                         result.completeExceptionally(failure);
                     } else if (mark.note().isEmpty()) {
-                        look(); // others have taken all of them
+                        look(); // other consumers have taken all candidates
                     } else {
                         fetch(new Hold(caller, keys, lease, mark.note(), mark.revision()));
                     }
                 });
     }
 
-    /** Claims the first of these that exists and is free, and notes its id in the mark. */
+    /**
+     * Returns a transaction that claims the first candidate that exists and is free, and writes its id into the mark.
+     */
     private Txn claim(List<ByteString> free, Mark mark) {
         if (free.isEmpty()) {
             return Txn.of(mark.change(ByteString.EMPTY));
@@ -193,7 +202,7 @@ public final class Taking {
         });
     }
 
-    /** Ends with the client, or if the cluster does not answer. */
+    /** Makes sure that the call ends if the client is closed or the cluster does not answer. */
     private void endAtLast() {
         Runnable closing = () -> fail(Status.Code.CANCELLED, "the client was closed");
         caller.channels().register(closing);
@@ -231,7 +240,7 @@ public final class Taking {
                 reason -> fail(Status.Code.FAILED_PRECONDITION, reason));
     }
 
-    /** A new item, one that has come back, or the end of this consumer's own place. */
+    /** Whether the event is a new item, a released item, or the loss of this consumer's permit. */
     private boolean matters(Event event) {
         ByteString key = event.getKv().getKey();
         if (event.getType() == Event.EventType.PUT) {

@@ -9,7 +9,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
-/** Starts and stops the threads of a queue worker. Each start has new ones. Any thread; nothing waits under the lock. */
+/**
+ * Starts and stops the threads of a queue worker. Each start creates new threads. Thread safe; nothing blocks under the
+ * lock.
+ */
 public final class Worker {
     private final Job job;
     private final Channels channels;
@@ -25,7 +28,7 @@ public final class Worker {
         void handle(Taken item) throws Exception;
     }
 
-    /** What all threads of a worker do. */
+    /** The queue, lease, settings and handler that all threads of a worker share. */
     public record Job(Taking.Source source, ManagedLease lease, WorkerRules rules, Handler handler) {}
 
     public Worker(String queue, Job job) {
@@ -53,7 +56,7 @@ public final class Worker {
         return !threads.isEmpty();
     }
 
-    /** A handler that stops its own worker is not waited for, and ends as usual. */
+    /** Stops the threads. A handler that stops its own worker is not waited for, and finishes normally. */
     public void stop() {
         List<WorkerThread> others =
                 retire().stream().filter(thread -> !thread.isCurrent()).toList();

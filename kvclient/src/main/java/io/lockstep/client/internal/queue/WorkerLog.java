@@ -7,7 +7,10 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Warns of each kind of trouble at most once a minute, and logs the rest for debugging. Shared by a worker's threads. */
+/**
+ * Logs each kind of problem as a warning at most once a minute, and otherwise at debug level. A worker's threads share
+ * it.
+ */
 final class WorkerLog {
     private static final System.Logger LOG = System.getLogger(QueueWorker.class.getName());
     private static final long QUIET_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -27,7 +30,7 @@ final class WorkerLog {
         this.queue = queue;
     }
 
-    /** The text must not contain an item's value, which may be a secret. */
+    /** Logs a problem. The text must not contain an item's value, which may be a secret. */
     void warn(Kind kind, String text, @Nullable Throwable cause) {
         long skipped = admit(kind, System.nanoTime());
         String more = skipped > 0 ? " (and " + skipped + " more since the last warning)" : "";

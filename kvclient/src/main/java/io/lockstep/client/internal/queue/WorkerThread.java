@@ -13,11 +13,12 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One thread of a worker. It takes an item, runs the handler and settles the item, again and again.
+ * One thread of a worker. In a loop, it takes an item, runs the handler and settles the item.
  *
- * <p>Other threads reach it by an interrupt: the event loop when the lease is lost, and whoever stops the worker. They change the fields
- * and interrupt under this object's lock, and the thread clears its flag under the same lock. So an interrupt that was meant for one item
- * never hits the next. A handler that was interrupted may return as if all was well, so its item is never finished.
+ * <p>It is interrupted by the event loop when the lease is lost, and by the thread that stops the worker. Both change
+ * the fields and interrupt under this object's lock, and the worker's thread clears its interrupt flag under the same
+ * lock. So an interrupt that was meant for one item never hits the next item. An interrupted handler may return
+ * normally without having done its work, so its item is never marked as finished.
  */
 final class WorkerThread {
     private static final Duration TAKE_TIMEOUT = Duration.ofMinutes(1);
@@ -66,7 +67,7 @@ final class WorkerThread {
         TimeUnit.NANOSECONDS.timedJoin(thread, endNanos - System.nanoTime());
     }
 
-    /** Interrupts a handler that is still running, and releases its item. That is not the item's fault, so it costs no attempt. */
+    /** Interrupts a handler that is still running, and releases its item without counting the attempt. */
     CompletableFuture<?> abandon() {
         Taken item;
         synchronized (this) {
@@ -107,7 +108,10 @@ final class WorkerThread {
         }
     }
 
-    /** A lease that ends meanwhile is no trouble by itself. The client is being closed, or the next lease shows what is wrong. */
+    /**
+     * Takes an item, and ignores a failure if the lease has ended meanwhile: either the client is closing, or opening
+     * the next lease will report the problem.
+     */
     private Optional<Taken> take(KeptLease lease) {
         try {
             return Blocking.await(() -> Taking.start(job.source(), lease, TAKE_TIMEOUT));
@@ -146,7 +150,7 @@ final class WorkerThread {
         try {
             Thread.sleep(ThreadLocalRandom.current().nextLong(millis / 2, millis));
         } catch (InterruptedException interrupted) {
-            // The loop finds out why.
+            // The worker was stopped or the lease was lost. The main loop handles both.
         }
     }
 
@@ -176,7 +180,9 @@ final class WorkerThread {
         return true;
     }
 
-    /** Returns what the handler has thrown. An error, such as a stack overflow, may be the item's fault just as well. */
+    /**
+     * Runs the handler, and returns what it threw, or null. Errors count too, since an item can cause a stack overflow.
+     */
     private @Nullable Throwable handle(Taken item) {
         try {
             job.handler().handle(item);
@@ -186,7 +192,9 @@ final class WorkerThread {
         }
     }
 
-    /** Returns whether the handler's result counts. */
+    /**
+     * Ends the handling, and returns whether the handler's result counts. It does not if the handler was interrupted.
+     */
     private synchronized boolean end() {
         var unused = Thread.interrupted();
         boolean wanted = handling;
@@ -194,7 +202,7 @@ final class WorkerThread {
         return wanted;
     }
 
-    /** Waits for a copy, so that an interrupt does not cancel the settlement. */
+    /** Waits for a copy of the future, so that an interrupt does not cancel the settlement itself. */
     private static void await(CompletableFuture<?> settlement) {
         var unused = Blocking.await(settlement::copy);
     }

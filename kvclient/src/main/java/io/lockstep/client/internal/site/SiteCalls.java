@@ -12,9 +12,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * The calls to one site that a switch and a promotion are made of. The futures complete on the event loop.
+ * The calls to one site that a switch or a promotion needs. The futures complete on the event loop.
  *
- * @param form converts the message of a status. The API package keeps its conversions to itself, since these messages are not part of it
+ * @param form converts a status message. It is passed in because the API package must not expose these messages
  * @param wire converts a site to its message
  */
 public record SiteCalls(
@@ -32,7 +32,7 @@ public record SiteCalls(
                 .thenApply(form);
     }
 
-    /** Returns the status with everything that this site has committed, and with its leader's link. */
+    /** Returns the site's status linearizably, including the state of its leader's link to the source. */
     public CompletableFuture<SiteStatusResponse> current() {
         return caller.localRead(SitesGrpc.getStatusMethod(), CURRENT);
     }

@@ -29,15 +29,21 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A planned switch: looks how both sites stand, asks the one that leads to yield once the other one has nearly caught
- * up, and then the other one to lead. Each step may happen twice without harm, so after a failure that may pass it
- * looks again. Runs on the event loop, one step at a time.
+ * A planned switch between two sites. It reads the status of both, asks the leading site to yield once the standby has
+ * nearly caught up, and then asks the standby to lead. Each step is idempotent, so after a transient failure it starts
+ * again with the status. Runs on the event loop, one step at a time.
  */
 public final class SiteSwitch {
-    /** Applied within a second or so. With more, writers would wait for too long. */
+    /**
+     * The most revisions that the standby may lag when the leading site yields. It applies this many in about a second,
+     * during which writers must wait.
+     */
     public static final long MAX_BEHIND = 10_000;
 
-    /** Longer than an election takes. A site that is silent for longer may be lost, and then a switch can't succeed. */
+    /**
+     * How long the other site may be silent before the switch is refused, since that site may be lost. This is longer
+     * than an election takes.
+     */
     private static final long MAX_SILENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private static final Set<Status.Code> PASSING =
@@ -48,12 +54,12 @@ public final class SiteSwitch {
     private final long endNanos;
     private final CompletableFuture<Switched> done = new CompletableFuture<>();
 
-    /** When the other site was asked to yield; null: it was not, or had yielded before. */
+    /** When the other site was asked to yield; null if it was not asked, or had yielded before this call. */
     private @Nullable Long askedNanos;
 
     private boolean mayHaveYielded;
 
-    /** Since when this client or this site does not reach the other one; null: both do. */
+    /** Since when this client or this site has been unable to reach the other site; null if both reach it. */
     private @Nullable Long silentNanos;
 
     public SiteSwitch(SiteCalls from, SiteCalls to, Duration timeout) {
@@ -86,7 +92,7 @@ public final class SiteSwitch {
                 if (other != null) {
                     decide(here, other, lookedNanos);
                 } else if (mayHaveYielded || isEtcd(unheard)) {
-                    finish(here); // an etcd can't yield: its writers have been stopped
+                    finish(here); // an etcd can't yield; the operator has stopped its writers
                 } else if (passes(unheard)) {
                     onSilence(
                             lookedNanos,
@@ -138,7 +144,7 @@ public final class SiteSwitch {
                 .isPresent();
     }
 
-    /** Looks again, unless the other site has been out of reach for too long. */
+    /** Retries after a pause, unless the other site has been unreachable for too long. */
     private void onSilence(long lookedNanos, String why) {
         silentNanos = silentNanos == null ? lookedNanos : silentNanos;
         if (System.nanoTime() - silentNanos < MAX_SILENCE_NANOS) {
@@ -219,7 +225,7 @@ public final class SiteSwitch {
         done.complete(new Switched(revision, withoutWrites));
     }
 
-    /** Looks at both sites again after a pause, if the failure may pass and there is time. */
+    /** Reads the status of both sites again after a pause, if the failure is transient and there is time left. */
     private void again(Throwable failure) {
         boolean late = endNanos - System.nanoTime() < Channels.PAUSE_NANOS;
         if (!passes(failure) || late || to.caller().channels().later(Channels.PAUSE_NANOS, this::look) == null) {
@@ -239,7 +245,9 @@ public final class SiteSwitch {
         done.completeExceptionally(outcome(to.caller().refusal(Status.Code.FAILED_PRECONDITION, why)));
     }
 
-    /** As the caller sees it: once the other site may have yielded, no failure is definite. */
+    /**
+     * Returns the failure for the caller. Once the other site may have yielded, every failure is an unknown outcome.
+     */
     private Throwable outcome(Throwable failure) {
         if (!mayHaveYielded || !(failure instanceof ClientException known)) {
             return failure;

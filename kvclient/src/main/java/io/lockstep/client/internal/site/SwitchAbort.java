@@ -11,8 +11,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * Takes back an unfinished switch. The successor declines first, so that it can't take over any more. Then the site that
- * has yielded leads again; it also does that by itself.
+ * Aborts an unfinished switch. First the successor declines, so that it can no longer take over. Then the site that has
+ * yielded is asked to lead again, which it would also do by itself.
  */
 public final class SwitchAbort {
     private record Side(SiteCalls site, SiteStatusResponse status) {

@@ -1,4 +1,4 @@
-/** The steps of a planned switch between two sites, and of taking it back. The event loop runs each step. */
+/** The steps of a planned switch between two sites, and of aborting it. The event loop runs each step. */
 @NullMarked
 package io.lockstep.client.internal.site;
 

@@ -16,22 +16,23 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out the state of the connection, with a round of probes each second, for as long as somebody wants to know it. A round asks the
- * endpoint that served the round before; if there is none, it asks all endpoints at once. {@link RecentRounds} judges the results.
+ * Determines the state of the connection with one round of probes a second, as long as there is a listener or a waiting
+ * caller. A round probes the endpoint that succeeded in the previous round or, if none did, all endpoints at once.
+ * {@link RecentRounds} derives the state from the results.
  *
- * <p>Locked between the event loop and the user's threads.
+ * <p>The lock is shared by the event loop and the user's threads.
  */
 public final class ConnectionMonitor {
     private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** Listeners that are this far behind skip states until they have caught up. */
+    /** Listeners that are this many notifications behind skip states until they have caught up. */
     private static final int MAX_QUEUED = 64;
 
     private final Channels channels;
     private final Listeners<ConnectionState> listeners;
     private final RecentRounds rounds = new RecentRounds();
 
-    /** Completes when the state is known; null: no rounds are made. */
+    /** Completes when the state is known; null while no probes are running. */
     private @Nullable CompletableFuture<ConnectionState> known;
 
     private @Nullable ConnectionState published;
@@ -51,7 +52,9 @@ public final class ConnectionMonitor {
         return added;
     }
 
-    /** Starts the rounds if necessary. The future completes on the event loop, and never fails. */
+    /**
+     * Returns the state, and starts the probes if necessary. The future completes on the event loop, and never fails.
+     */
     public synchronized CompletableFuture<ConnectionState> state() {
         Optional<ConnectionState> state = closed ? Optional.of(ConnectionState.DISCONNECTED) : rounds.state();
         if (state.isPresent()) {
@@ -74,7 +77,7 @@ public final class ConnectionMonitor {
         });
     }
 
-    /** Completes with the first endpoint that serves, or when all have failed. */
+    /** Probes the endpoints, and completes when the first probe succeeds or all have failed. */
     private CompletableFuture<Result> ask(List<Slot> slots) {
         CompletableFuture<Result> result = new CompletableFuture<>();
         List<ConnectionState> failed = new ArrayList<>();
@@ -95,7 +98,7 @@ public final class ConnectionMonitor {
         return result;
     }
 
-    /** Returns whether another round is needed. */
+    /** Records the result of a round, and returns whether another round is needed. */
     private synchronized boolean note(ConnectionState result) {
         if (closed || known == null) {
             return false;

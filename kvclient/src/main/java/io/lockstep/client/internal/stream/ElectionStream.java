@@ -18,8 +18,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Observes an election over one stream after the other. The listener is notified of each value once, in order, on a thread that it may
- * block. Locked between the event loop, that thread, and the one that closes it.
+ * Observes an election, and opens a new stream whenever the current stream ends. The listener is notified of each value
+ * once, in order, on a thread that it may block. The lock is shared by the event loop, the listener's thread and the
+ * closing thread.
  */
 public final class ElectionStream implements AutoCloseable {
     private final Channels channels;
@@ -29,15 +30,18 @@ public final class ElectionStream implements AutoCloseable {
     private final @Nullable Consumer<String> refused;
     private final Runnable closing = this::close;
     private @Nullable ClientCall<LeaderRequest, LeaderResponse> call;
-    /** Later leaders have a higher create revision, and later values of a leader a higher mod revision. */
+    /**
+     * The create and mod revisions of the last notification. Later leaders have a higher create revision, and later
+     * values of one leader a higher mod revision.
+     */
     private long toldLeader;
 
     private long toldRevision;
     private boolean closed;
-    /** Completes when the listener has returned. A stream waits for that before it asks for the next answer or is replaced. */
+    /** Completes when the listener has returned. Only then is the next answer requested, or the stream replaced. */
     private CompletableFuture<Void> delivered = CompletableFuture.completedFuture(null);
 
-    /** In a row. */
+    /** How many tokens in a row were refused. */
     private final AtomicInteger refusedTokens = new AtomicInteger();
 
     public ElectionStream(
@@ -70,7 +74,7 @@ public final class ElectionStream implements AutoCloseable {
 
     private void goOn(Slot slot, Status status) {
         if (isClosed()) {
-            return; // by its own will: the member is well
+            return; // the observer was closed, so the member is not at fault
         }
         Consumer<String> told = refused;
         if (channels.dropsToken(status.getDescription())
@@ -155,7 +159,7 @@ public final class ElectionStream implements AutoCloseable {
         return closed;
     }
 
-    /** Ends the notifications. One that runs at present continues. */
+    /** Stops the notifications. A notification that is already running is not interrupted. */
     @Override
     public void close() {
         ClientCall<LeaderRequest, LeaderResponse> last;

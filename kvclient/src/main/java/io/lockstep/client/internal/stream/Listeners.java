@@ -12,12 +12,13 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Notifies the user's listeners, one event at a time and in order, on a thread that they may block. A listener gets the events that
- * are published after it was added. What it throws goes to the thread's uncaught exception handler.
+ * Notifies the user's listeners, one event at a time and in order, on a thread that they may block. A listener gets the
+ * events that are published after it was added. Its exceptions go to the thread's uncaught exception handler.
  *
- * <p>Publishing never blocks, so a source can do it under its own lock. The source keeps the queue bounded by asking for space first.
+ * <p>Publishing never blocks, so a source can publish under its own lock. The source keeps the queue bounded by
+ * checking for space first.
  *
- * <p>Locked between the source's threads, the one that notifies, and the user's.
+ * <p>The lock is shared by the source's threads, the notifying thread and the user's threads.
  */
 public final class Listeners<E> {
     private final Executor executor;
@@ -32,14 +33,18 @@ public final class Listeners<E> {
 
     private record Notice<E>(E event, List<? extends Consumer<E>> recipients) {}
 
-    /** @param maxWeight the queue is full when the weights of its events add up to this */
+    /**
+     * @param maxWeight the queue is full when the weights of its events add up to this limit
+     */
     public Listeners(Executor executor, ToLongFunction<E> weight, long maxWeight) {
         this.executor = executor;
         this.weight = weight;
         this.maxWeight = maxWeight;
     }
 
-    /** @param first an event for this listener alone; null: none */
+    /**
+     * @param first an initial event for this listener alone, or null
+     */
     public synchronized Registration add(Consumer<E> listener, @Nullable E first) {
         Entry entry = new Entry(Objects.requireNonNull(listener, "listener"));
         if (!closed) {
@@ -76,7 +81,7 @@ public final class Listeners<E> {
         }
     }
 
-    /** Removes all listeners, and drops the events that they have not got yet. */
+    /** Removes all listeners, and drops the undelivered events. */
     public synchronized void close() {
         closed = true;
         entries.clear();

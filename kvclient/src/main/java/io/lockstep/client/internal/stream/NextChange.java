@@ -9,7 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/** Waits for one change of some keys, and calls back once. */
+/** Waits for one relevant change of the watched keys, and calls back once. */
 public final class NextChange implements WatchListener {
     private final Predicate<Event> matters;
     private final Consumer<String> refused;
@@ -21,11 +21,11 @@ public final class NextChange implements WatchListener {
     }
 
     /**
-     * Watches until an event matters, or until the wait is over.
+     * Watches until an event is relevant, or until the wait is over.
      *
-     * @param over ends the watch
-     * @param look is called after a change that matters, or that may have been missed, unless the wait is over
-     * @param refused gets the server's reason if it refuses the watch
+     * @param over ends the watch when it completes
+     * @param look is called after a relevant change, or when a change may have been missed, unless the wait is over
+     * @param refused gets the server's reason if the server refuses the watch
      */
     public static void await(
             Caller caller,
@@ -39,7 +39,7 @@ public final class NextChange implements WatchListener {
         try {
             watch = WatchStream.start(caller, request, next);
         } catch (RuntimeException mistake) {
-            caller.channels().restart(look); // an interceptor of the user's has thrown
+            caller.channels().restart(look); // a user's interceptor has thrown
             return;
         }
         over.whenComplete((done, failure) -> next.changed.complete(null));
@@ -60,7 +60,7 @@ public final class NextChange implements WatchListener {
 
     @Override
     public void onCompacted(WatchResponse answer) {
-        changed.complete(null); // perhaps nothing has changed: the next look will see
+        changed.complete(null); // a change may have been missed, so the caller must read again
     }
 
     @Override

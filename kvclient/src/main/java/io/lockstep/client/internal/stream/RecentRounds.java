@@ -7,8 +7,8 @@ import java.util.Deque;
 import java.util.Optional;
 
 /**
- * Derives the state of the connection from rounds of probes: it is the best result of the latest four. So a recovery counts at once, and
- * the loss of one member or an election does not count at all.
+ * Derives the state of the connection from rounds of probes: it is the best result of the latest four rounds. So a
+ * recovery shows at once, and the loss of one member or an election does not show at all.
  */
 final class RecentRounds {
     private static final int ROUNDS = 4;
@@ -22,7 +22,7 @@ final class RecentRounds {
         results.add(result);
     }
 
-    /** It is empty while the first rounds fail. */
+    /** Returns the state, or empty if there are fewer than four rounds and all have failed. */
     Optional<ConnectionState> state() {
         boolean known = results.size() == ROUNDS || results.contains(ConnectionState.CONNECTED);
         return known ? Optional.of(Collections.min(results)) : Optional.empty();

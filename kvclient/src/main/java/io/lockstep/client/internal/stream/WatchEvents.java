@@ -13,11 +13,11 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hands the changes of a watch to the user's functions, one at a time. What such a function throws goes to the thread's
- * uncaught exception handler, and the next event is delivered all the same.
+ * Passes the changes of a watch to the user's callbacks, one at a time. If a callback throws, the exception goes to the
+ * thread's uncaught exception handler, and delivery continues with the next event.
  */
 public final class WatchEvents implements WatchListener {
-    /** As etcd says it. */
+    /** etcd's error text for a compacted revision. */
     static final String COMPACTED = "etcdserver: mvcc: required revision has been compacted";
 
     private final Caller caller;
@@ -25,7 +25,7 @@ public final class WatchEvents implements WatchListener {
     private final LongConsumer progress;
     private final Consumer<ClientException> ended;
 
-    /** Written by the thread that starts the watch, before anybody can close it; read by the one that delivers. */
+    /** Written by the thread that starts the watch, before the watch can be closed; read by the delivering thread. */
     private volatile @Nullable WatchStream watch;
 
     public WatchEvents(
@@ -44,7 +44,10 @@ public final class WatchEvents implements WatchListener {
         return started;
     }
 
-    /** What happens to a failure that nobody has asked for: by default, the thread's handler prints it. */
+    /**
+     * Passes a failure that has no other receiver to the thread's uncaught exception handler, which by default prints
+     * it.
+     */
     public static void report(Throwable failure) {
         Thread thread = Thread.currentThread();
         thread.getUncaughtExceptionHandler().uncaughtException(thread, failure);
@@ -65,7 +68,7 @@ public final class WatchEvents implements WatchListener {
     private void deliver(Runnable call) {
         WatchStream own = watch;
         if (own != null && own.isOver()) {
-            return; // closed while the events of this answer were delivered
+            return; // the watch was closed in the middle of this answer's events
         }
         try {
             call.run();

@@ -11,7 +11,7 @@ import java.util.function.Consumer;
 /**
  * Starts a watch for each subscriber, which gets its subscription when the watch has started.
  *
- * @param waits whether {@link #subscribe} blocks until then
+ * @param waits whether {@link #subscribe} blocks until the watch has started
  */
 public record WatchPublisher(Source source, Channels channels, Executor executor, boolean waits)
         implements Flow.Publisher<WatchEvent> {

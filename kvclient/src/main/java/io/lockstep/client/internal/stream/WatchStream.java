@@ -28,20 +28,23 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One watch, over one stream after the other. When a stream ends, or its member freezes or loses its leader, the watch continues at the
- * next endpoint, from the revision after the last one that the listener has seen. So the listener gets each event exactly once. Only a
- * compaction, a refusal and {@link #close} end the watch.
+ * One watch, which survives the loss of its gRPC streams. When a stream ends, or its member freezes or loses its
+ * leader, the watch continues at the next endpoint, from the revision after the last revision that the listener has
+ * seen. So the listener gets each event exactly once. Only a compaction, a refusal or {@link #close} ends the watch.
  *
- * <p>A watch without a start revision has <em>started</em> when a member has created it. That member has applied some revision r, and
- * every write that begins later gets a higher one. So the watch sees it, wherever it continues.
+ * <p>A watch without a start revision has <em>started</em> when a member has created it. That member has applied some
+ * revision r, and every write that begins later gets a higher revision. So the watch sees that write, wherever it
+ * continues.
  *
- * <p>An idle watch asks for its progress. Otherwise it would continue from its last event, which may long be compacted. It asks only
- * while idle, because the answer of an etcd before 3.5.13 can overtake events.
+ * <p>An idle watch requests its progress. Otherwise it would resume from its last event, which may have been compacted
+ * long ago. It does so only while idle, because in etcd before 3.5.13 the answer can overtake events.
  *
- * <p>A member that creates the watch below a revision that it has seen may only lag. But if a linearizable read is below it too, the
- * cluster was restored or wiped. The watch would then miss changes in silence, so it ends as after a compaction.
+ * <p>If a member creates the watch at a lower revision than the watch has already seen, the member may just be lagging.
+ * But if a linearizable read returns a lower revision too, the cluster was restored or wiped. The watch would then
+ * silently miss changes, so it ends as it would after a compaction.
  *
- * <p>One answer is processed at a time. Locked between the event loop, the thread that runs the listener, and the user's threads.
+ * <p>One answer is processed at a time. The lock is shared by the event loop, the listener's thread and the user's
+ * threads.
  */
 public final class WatchStream implements AutoCloseable {
     static final int MAX_REFUSED_TOKENS = 3;
@@ -51,13 +54,13 @@ public final class WatchStream implements AutoCloseable {
             Status.Code.PERMISSION_DENIED,
             Status.Code.UNAUTHENTICATED);
 
-    /** Elections answer with etcd's texts, but without their codes. */
+    /** The election service sends these refusals with etcd's usual texts, but with the code {@code UNKNOWN}. */
     private static final Set<String> REFUSED_ELECTIONS =
             Set.of("etcdserver: permission denied", "etcdserver: user name is empty", "etcdserver: invalid auth token");
 
     private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-    /** The watch id in the answer to a progress request. A notification that the watch has subscribed to has the watch's own. */
+    /** The watch id in the answer to a progress request. Periodic progress notifications carry the watch's own id. */
     private static final long WHOLE_STREAM = -1;
 
     private static final WatchRequest PROGRESS = WatchRequest.newBuilder()
@@ -71,7 +74,7 @@ public final class WatchStream implements AutoCloseable {
     private final Runnable closing = this::close;
     private final CompletableFuture<WatchStream> started = new CompletableFuture<>();
 
-    /** The first revision that the listener has not seen; 0: not known before the first answer. */
+    /** The first revision that the listener has not seen; 0 until the first answer, if there is no start revision. */
     private long next;
 
     /** The newest revision that any member has reported. */
@@ -80,7 +83,7 @@ public final class WatchStream implements AutoCloseable {
     private @Nullable Stream stream;
     private String lastFailure = "no answer";
     private boolean over;
-    /** In a row. */
+    /** How many tokens in a row were refused. */
     private int refusedTokens;
 
     private WatchStream(Caller caller, WatchCreateRequest request, WatchListener listener) {
@@ -92,9 +95,9 @@ public final class WatchStream implements AutoCloseable {
     }
 
     /**
-     * Returns without waiting for the server.
+     * Starts a watch, without waiting for the server.
      *
-     * @param request with the first revision to be notified of; 0: what happens after the watch has started
+     * @param request the keys and the start revision; revision 0 selects the writes after the watch has started
      */
     public static WatchStream start(Caller caller, WatchCreateRequest request, WatchListener listener) {
         WatchStream watch = new WatchStream(caller, request, listener);
@@ -119,7 +122,10 @@ public final class WatchStream implements AutoCloseable {
         return started.isDone() && !started.isCompletedExceptionally();
     }
 
-    /** Completes when the watch has started. Fails if it ends before, or after the caller's timeout; the watch keeps trying then. */
+    /**
+     * Completes when the watch has started. Fails if the watch ends first, or after the caller's timeout. After a
+     * timeout, the watch keeps trying.
+     */
     CompletableFuture<WatchStream> whenStarted() {
         CompletableFuture<WatchStream> result = started.copy();
         ScheduledFuture<?> timer = channels.later(
@@ -190,8 +196,8 @@ public final class WatchStream implements AutoCloseable {
     }
 
     /**
-     * Asks how far the watch is, without blocking. If it is up to date, the listener gets an answer without events. Otherwise,
-     * and before the server has created the watch, nothing comes: ask again.
+     * Requests the watch's progress, without blocking. If the watch is up to date, the listener gets an answer without
+     * events. If it is behind, or the server has not created it yet, there is no answer, and the caller must ask again.
      */
     public synchronized void askProgress() {
         if (stream != null) {
@@ -199,16 +205,16 @@ public final class WatchStream implements AutoCloseable {
         }
     }
 
-    /** Ends the notifications. One that runs at present continues. */
+    /** Stops the notifications. A notification that is already running is not interrupted. */
     @Override
     public void close() {
         end(Status.Code.CANCELLED, "the client was closed");
     }
 
     /**
-     * Returns whether this call has ended the watch.
+     * Ends the watch. Returns false if it had already ended.
      *
-     * @param why for those who wait for its start
+     * @param why the failure's text for callers that wait for the watch to start
      */
     private boolean end(Status.Code code, String why) {
         Stream last;
@@ -229,28 +235,30 @@ public final class WatchStream implements AutoCloseable {
         return true;
     }
 
-    /** One call at one endpoint. The watch's lock guards it. */
+    /** One gRPC stream of the watch, at one endpoint. Guarded by the watch's lock. */
     private final class Stream extends ClientCall.Listener<WatchResponse> {
         private final Slot slot;
         private final Heartbeat heartbeat;
         private final ClientCall<WatchRequest, WatchResponse> call;
         private final Runnable onSilence = () -> leave("the member does not answer");
 
-        /** The call may be cancelled. Before that, grpc would throw at the thread that starts it. */
+        /**
+         * Whether the request was sent. Cancelling the call earlier would make gRPC throw in the thread that starts it.
+         */
         private boolean sent;
 
         private boolean created;
         private boolean left;
         private boolean idle;
 
-        /** The cluster must have this revision, but this member did not when it created the watch; 0: there is no doubt. */
+        /** A revision that the watch has seen, but that this member lacked when it created the watch; otherwise 0. */
         private long doubted;
 
-        /** The latest progress request was the listener's, so it gets the answers. */
+        /** Whether the listener made the latest progress request, and so gets the answer. */
         private boolean showsProgress = true;
 
         private @Nullable ScheduledFuture<?> idleTimer;
-        /** The listener runs, or is about to. */
+        /** Whether the listener is running, or about to run. */
         private boolean busy;
         /** Runs when the listener returns. */
         private @Nullable Runnable afterwards;
@@ -284,7 +292,7 @@ public final class WatchStream implements AutoCloseable {
             }
         }
 
-        /** Returns whether the call still has to be cancelled. */
+        /** Marks the stream as abandoned, and returns whether its call still has to be cancelled. */
         private boolean stop() {
             synchronized (WatchStream.this) {
                 boolean running = sent && !left;
@@ -309,7 +317,10 @@ public final class WatchStream implements AutoCloseable {
             settleDoubt();
         }
 
-        /** If the read fails, the next tick repeats it. */
+        /**
+         * Checks with a linearizable read whether the cluster has the doubted revision. If the read fails, the next
+         * tick repeats it.
+         */
         private void settleDoubt() {
             long revision;
             synchronized (WatchStream.this) {
@@ -334,7 +345,10 @@ public final class WatchStream implements AutoCloseable {
             });
         }
 
-        /** The listener gets one answer at a time, so a busy one has to wait for the next tick. */
+        /**
+         * Ends the watch, because the cluster's revision has gone back. If the listener is busy, the next tick tries
+         * again.
+         */
         private void wentBack(ResponseHeader now) {
             synchronized (WatchStream.this) {
                 if (busy || left) {
@@ -441,7 +455,7 @@ public final class WatchStream implements AutoCloseable {
         }
     }
 
-    /** Whether another endpoint would refuse it too. */
+    /** Whether the status is a refusal that every other endpoint would send too. */
     static boolean isRefusal(Status status) {
         return REFUSALS.contains(status.getCode())
                 || (status.getCode() == Status.Code.UNKNOWN && REFUSED_ELECTIONS.contains(reason(status)));
@@ -453,7 +467,7 @@ public final class WatchStream implements AutoCloseable {
 
     private void goOn(Slot slot, Status status) {
         if (isOver()) {
-            return; // by its own will: the member is well
+            return; // the watch was closed, so the member is not at fault
         }
         if (mayLogInAgain(status.getDescription())) {
             channels.restart(this::begin);
@@ -471,7 +485,10 @@ public final class WatchStream implements AutoCloseable {
         channels.restart(this::begin);
     }
 
-    /** Only a few times in a row: if new tokens are refused too, there is another reason. */
+    /**
+     * Whether to log in again after a refused token. This is limited, since expiry can't be the reason if fresh tokens
+     * are refused too.
+     */
     private synchronized boolean mayLogInAgain(@Nullable String reason) {
         return !over && channels.dropsToken(reason) && ++refusedTokens <= MAX_REFUSED_TOKENS;
     }

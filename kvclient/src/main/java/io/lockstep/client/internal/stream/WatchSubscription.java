@@ -5,13 +5,14 @@ import java.util.concurrent.Flow;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hands the events of a watch to a subscriber, as many as it has requested. While it requests none, the watch's thread waits here,
- * and the client requests nothing more of the server. So one answer of the server is in memory, and no queue is needed.
+ * Passes the events of a watch to a subscriber, as many as it has requested. Without demand, the watch's thread waits
+ * here, and the client requests nothing more from the server. So only one answer is in memory, and no queue is needed.
  *
- * <p>The rules of reactive streams want one signal at a time, also if the subscriber or the client ends the subscription on another
- * thread. So there is one {@linkplain #busy right to signal}: whoever has it hands over what has come meanwhile.
+ * <p>Reactive Streams allows only one signal at a time, even if the subscriber or the client ends the subscription on
+ * another thread. So only the thread that has set {@link #busy} may signal, and it also delivers a final signal that
+ * arrives meanwhile.
  *
- * <p>Locked between the watch's thread, those of the subscriber, and the one that closes the client.
+ * <p>The lock is shared by the watch's thread, the subscriber's threads and the thread that closes the client.
  */
 final class WatchSubscription implements Flow.Subscription {
     private final Flow.Subscriber<? super WatchEvent> subscriber;
@@ -19,15 +20,15 @@ final class WatchSubscription implements Flow.Subscription {
     private final Runnable clientCloses = () -> end(Flow.Subscriber::onComplete);
 
     private long requested;
-    /** A signal is on its way to the subscriber. */
+    /** Whether a signal is being delivered to the subscriber. */
     private boolean busy = true;
-    /** No further event is wanted. */
+    /** Whether the subscription has ended, so that no further event is delivered. */
     private boolean over;
 
     private @Nullable Last last;
     private @Nullable WatchStream watch;
 
-    /** The signal after which there is no other. */
+    /** The final signal: {@code onComplete} or {@code onError}. */
     private interface Last {
         void to(Flow.Subscriber<?> subscriber);
     }
@@ -58,7 +59,7 @@ final class WatchSubscription implements Flow.Subscription {
         }
     }
 
-    /** The first signal. Events wait for it. */
+    /** Calls {@code onSubscribe}, which must precede all events. */
     private void subscribe() {
         try {
             subscriber.onSubscribe(this);
@@ -70,7 +71,7 @@ final class WatchSubscription implements Flow.Subscription {
         }
     }
 
-    /** Runs on the watch's thread, which may wait. */
+    /** Delivers an event once there is demand. Runs on the watch's thread, which may block. */
     private void next(WatchEvent event) {
         if (!awaitTurn()) {
             return;
@@ -85,14 +86,14 @@ final class WatchSubscription implements Flow.Subscription {
         }
     }
 
-    /** False: the subscription has ended. */
+    /** Waits for demand and for the right to signal. Returns false if the subscription has ended. */
     private synchronized boolean awaitTurn() {
         boolean interrupted = false;
         while (!over && (busy || requested == 0)) {
             try {
                 wait();
             } catch (InterruptedException unheeded) {
-                interrupted = true; // The event must not be lost.
+                interrupted = true; // keep waiting, since the event must not be lost
             }
         }
         if (interrupted) {
@@ -108,7 +109,7 @@ final class WatchSubscription implements Flow.Subscription {
         return true;
     }
 
-    /** A signal was delivered. */
+    /** Gives up the right to signal, and delivers the final signal if it has arrived meanwhile. */
     private void release() {
         Last next;
         synchronized (this) {
@@ -158,7 +159,7 @@ final class WatchSubscription implements Flow.Subscription {
         }
         closeWatch();
         if (atOnce) {
-            // Not here: the subscriber may be in the middle of its own call of request.
+            // Signal on another thread, since the subscriber may be inside its own call of request().
             publisher.executor().execute(() -> signal.to(subscriber));
         }
     }
