@@ -187,14 +187,17 @@ public final class AsyncKeyspace {
     }
 
     /**
-     * See {@link Keyspace#watch(String, Consumer)}. The future completes when the watch has started. If the server refuses the watch or does
-     * not answer within the client's timeout, the future fails and the watch is closed.
+     * See {@link Keyspace#watch(String, Consumer)}. The future completes when the watch has started. If the server
+     * refuses the watch or does not answer within the client's timeout, the future fails and the watch is closed.
      */
     public CompletableFuture<Watch> watch(String prefix, Consumer<WatchEvent> listener) {
         return watch(WatchOptions.prefix(prefix), listener, WatchEvents::report);
     }
 
-    /** See {@link Keyspace#watch(WatchOptions, Consumer, Consumer)}, and {@link #watch(String, Consumer)} for the future. */
+    /**
+     * See {@link Keyspace#watch(WatchOptions, Consumer, Consumer)}, and {@link #watch(String, Consumer)} for the
+     * future.
+     */
     public CompletableFuture<Watch> watch(
             WatchOptions options, Consumer<WatchEvent> listener, Consumer<ClientException> ended) {
         return delivery.of(stream(options, listener, ended).startedOrClosed(), Watch::new, WatchStream::close);

@@ -41,9 +41,9 @@ import io.lockstep.client.internal.call.Caller;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Manages users, roles and permissions. Once auth is on, only users with the role root may change or list them; any user may ask
- * about itself and its roles. Futures work as in an {@link AsyncKeyspace}. The client never repeats a change that may have
- * happened, so check the result after an {@link UnknownOutcome}.
+ * Manages users, roles and permissions. Once auth is on, only users with the role root may change or list them; any
+ * user may ask about itself and its roles. Futures work as in an {@link AsyncKeyspace}. The client never repeats a
+ * change that may have happened, so check the result after an {@link UnknownOutcome}.
  */
 public final class Auth {
     private final Caller caller;

@@ -20,7 +20,9 @@ public interface Codec<V> {
     /** Returns the value of these stored bytes. */
     V decode(byte[] bytes);
 
-    /** Returns a codec for values that have a text form, such as numbers, dates and enums. The text is stored as UTF-8. */
+    /**
+     * Returns a codec for values that have a text form, such as numbers, dates and enums. The text is stored as UTF-8.
+     */
     static <V> Codec<V> ofText(Function<V, String> write, Function<String, V> read) {
         return new Codec<>() {
             @Override

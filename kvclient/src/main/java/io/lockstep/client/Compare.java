@@ -94,7 +94,9 @@ public final class Compare {
         return exists(ByteString.copyFromUtf8(key));
     }
 
-    /** Applies the condition to every key that has its key as a prefix. If there is none, it applies to a missing key. */
+    /**
+     * Applies the condition to every key that has its key as a prefix. If there is none, it applies to a missing key.
+     */
     public Compare forPrefix() {
         KeyRange range = KeyRange.prefix(message.getKey());
         return new Compare(

@@ -6,8 +6,8 @@ import io.lockstep.client.internal.keys.Port;
 import io.lockstep.client.internal.once.Additions;
 
 /**
- * A number that many clients add to. It is stored as decimal text under its own name, so every client can read it. To add
- * exactly once, a client also writes short-lived keys with the prefix {@code NAME.counter/}. Thread safe.
+ * A number that many clients add to. It is stored as decimal text under its own name, so every client can read it. To
+ * add exactly once, a client also writes short-lived keys with the prefix {@code NAME.counter/}. Thread safe.
  */
 public final class Counter {
     private final Keyspace keys;

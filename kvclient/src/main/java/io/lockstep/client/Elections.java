@@ -21,8 +21,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The calls of etcd's election service with its own messages, for tools such as the command line. Applications use
- * {@link Keyspace#latch(String)}, {@link Keyspace#campaign} and {@link Keyspace#observeLeader(String, Consumer)}. As in etcd, the
- * service regards the oldest key below the name as the leader, even if it has no lease. Thread safe; nothing blocks.
+ * {@link Keyspace#latch(String)}, {@link Keyspace#campaign} and {@link Keyspace#observeLeader(String, Consumer)}. As in
+ * etcd, the service regards the oldest key below the name as the leader, even if it has no lease. Thread safe; nothing
+ * blocks.
  */
 public final class Elections {
     private static final String NOBODY = "election: no leader";
@@ -92,7 +93,9 @@ public final class Elections {
         return new Observer(observer::close);
     }
 
-    /** Changes the value that others see of this leader. Fails with "election: not leader" if its leadership has ended. */
+    /**
+     * Changes the value that others see of this leader. Fails with "election: not leader" if its leadership has ended.
+     */
     public CompletableFuture<ProclaimResponse> proclaim(LeaderKey leader, ByteString value) {
         return caller.outer(proclaimInner(leader, value));
     }

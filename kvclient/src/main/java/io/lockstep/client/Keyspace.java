@@ -13,7 +13,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Keys, watches, locks and queues, with blocking calls. {@link #async} has the same calls with futures. Text is UTF-8. Thread safe.
+ * Keys, watches, locks and queues, with blocking calls. {@link #async} has the same calls with futures. Text is UTF-8.
+ * Thread safe.
  *
  * <pre>{@code
  * Keyspace keys = client.keys();
@@ -21,8 +22,9 @@ import java.util.function.Function;
  * String greeting = keys.get("greeting").orElse("nothing");
  * }</pre>
  *
- * <p>A call that fails throws a {@link DefiniteFailure} or an {@link UnknownOutcome}. An interrupt cancels the call, keeps the thread's
- * flag and throws {@link CancellationException}; a write may still happen. Codecs and actions run on the caller's thread.
+ * <p>A call that fails throws a {@link DefiniteFailure} or an {@link UnknownOutcome}. An interrupt cancels the call,
+ * keeps the thread's flag and throws {@link CancellationException}; a write may still happen. Codecs and actions run on
+ * the caller's thread.
  */
 public final class Keyspace {
     private final Parts parts;
@@ -43,8 +45,9 @@ public final class Keyspace {
     }
 
     /**
-     * Returns the keys with this prefix, for a part of the application that must not see the others. Neither calls nor results mention
-     * the prefix: in {@code keys.withPrefix("team-a/")}, the key {@code jobs} is stored as {@code team-a/jobs}.
+     * Returns the keys with this prefix, for a part of the application that must not see the others. Neither calls nor
+     * results mention the prefix: in {@code keys.withPrefix("team-a/")}, the key {@code jobs} is stored as
+     * {@code team-a/jobs}.
      */
     public Keyspace withPrefix(String prefix) {
         return async().withPrefix(prefix).blocking();
@@ -90,7 +93,9 @@ public final class Keyspace {
         return await(keys -> keys.list(prefix));
     }
 
-    /** Passes all keys with this prefix to the action, linearizably: see {@link #scan(String, GetOptions, Consumer)}. */
+    /**
+     * Passes all keys with this prefix to the action, linearizably: see {@link #scan(String, GetOptions, Consumer)}.
+     */
     public Served scan(String prefix, Consumer<KeyValue> action) {
         return await(keys -> keys.scan(prefix, action));
     }
@@ -182,14 +187,14 @@ public final class Keyspace {
     }
 
     /**
-     * Watches all keys with this prefix, from now on. The listener runs on a thread that it may block. It gets each change once and in
-     * order, also when the watch has to continue at another member.
+     * Watches all keys with this prefix, from now on. The listener runs on a thread that it may block. It gets each
+     * change once and in order, even when the watch has to continue at another member.
      *
-     * <p>The watch sees every write that begins after this call has returned. If the cluster does not answer within the client's timeout,
-     * the call returns a watch that {@linkplain Watch#isStarted has not started} and keeps trying.
+     * <p>The watch sees every write that begins after this call has returned. If the cluster does not answer within the
+     * client's timeout, the call returns a watch that {@linkplain Watch#isStarted has not started} and keeps trying.
      *
-     * <p>If the watch ends other than by {@link Watch#close}, its failure goes to that thread's uncaught exception handler, which prints it
-     * by default. {@link #watch(WatchOptions, Consumer, Consumer)} passes it to you.
+     * <p>If the watch ends other than by {@link Watch#close}, its failure goes to that thread's uncaught exception
+     * handler, which prints it by default. {@link #watch(WatchOptions, Consumer, Consumer)} passes it to you.
      */
     public Watch watch(String prefix, Consumer<WatchEvent> listener) {
         return watch(WatchOptions.prefix(prefix), listener, WatchEvents::report);
@@ -207,37 +212,40 @@ public final class Keyspace {
     }
 
     /**
-     * Returns a watch for reactive libraries and Kotlin's flows. Each subscriber has a watch of its own, from the time when it subscribes.
-     * It gets as many events as it requests. While it requests none, a thread waits for it, and the events stay at the server.
+     * Returns a watch for reactive libraries and Kotlin's flows. Each subscriber has its own watch, from the time when
+     * it subscribes. It gets as many events as it requests. While it requests none, a thread waits for it, and the
+     * events stay at the server.
      *
-     * <p>Subscribing waits for the watch to start, as {@link #watch(String, Consumer)} does. On a thread that must not block, use
-     * {@link AsyncKeyspace#events}.
+     * <p>Subscribing waits for the watch to start, as {@link #watch(String, Consumer)} does. On a thread that must not
+     * block, use {@link AsyncKeyspace#events}.
      *
-     * <p>The stream fails with a {@link ClientException} when the watch does, see {@link #watch(WatchOptions, Consumer, Consumer)}. It
-     * completes when the client is closed.
+     * <p>The stream fails with a {@link ClientException} when the watch does; see {@link #watch(WatchOptions, Consumer,
+     * Consumer)}. It completes when the client is closed.
      */
     public Flow.Publisher<WatchEvent> events(WatchOptions options) {
         return async().events(options, true);
     }
 
     /**
-     * Loads all keys with this prefix into memory, and follows their changes until the replica or the client is closed. The keys must fit
-     * into this process's memory.
+     * Loads all keys with this prefix into memory, and follows their changes until the replica or the client is closed.
+     * The keys must fit into this process's memory.
      */
     public Replica replica(String prefix) {
         return await(keys -> keys.replica(prefix));
     }
 
     /**
-     * Like {@link #replica}, but returns at once and never fails, so that an application can start while the cluster is down. The replica
-     * is empty until it {@linkplain Replica#isLoaded is loaded}, and {@link Replica#failure} says why.
+     * Like {@link #replica}, but returns at once and never fails, so that an application can start while the cluster is
+     * down. The replica is empty until it {@linkplain Replica#isLoaded is loaded}, and {@link Replica#failure} says
+     * why.
      */
     public Replica replicaInBackground(String prefix) {
         return async().replicaInBackground(prefix);
     }
 
     /**
-     * Grants a lease, and keeps it alive until it is closed or {@linkplain Lease#lost lost}. It works in every keyspace of this client.
+     * Grants a lease, and keeps it alive until it is closed or {@linkplain Lease#lost lost}. It works in every keyspace
+     * of this client.
      *
      * @param ttl how long its keys outlive this client, in whole seconds; the cluster raises this to its minimum
      */
@@ -255,7 +263,9 @@ public final class Keyspace {
         return async().latch(name);
     }
 
-    /** Like {@link #latch(String)}, with a value that {@link #leader} shows while this latch leads, such as an address. */
+    /**
+     * Like {@link #latch(String)}, with a value that {@link #leader} shows while this latch leads, such as an address.
+     */
     public LeaderLatch latch(String name, String value) {
         return async().latch(name, value);
     }
@@ -309,8 +319,8 @@ public final class Keyspace {
     }
 
     /**
-     * Waits until this caller is the leader of an election. Candidates may use etcd's client libraries too. Like {@link #lock}, it is
-     * re-entrant for a thread, and throws {@link Busy} after the timeout.
+     * Waits until this caller is the leader of an election. Candidates may use etcd's client libraries too. Like
+     * {@link #lock}, it is re-entrant for a thread, and throws {@link Busy} after the timeout.
      *
      * @param value what the others see of the leader
      * @param lease the leadership, or the candidacy, ends with this lease at the latest
@@ -335,7 +345,10 @@ public final class Keyspace {
         return async().observeLeader(name, listener);
     }
 
-    /** Like {@link #observeLeader(String, Consumer)}, but passes a refusal, which ends the observation, to {@code ended}. */
+    /**
+     * Like {@link #observeLeader(String, Consumer)}, but passes a refusal, which ends the observation, to
+     * {@code ended}.
+     */
     public Observer observeLeader(String name, Consumer<Optional<KeyValue>> listener, Consumer<ClientException> ended) {
         return async().observeLeader(name, listener, ended);
     }

@@ -27,8 +27,8 @@ import java.util.concurrent.Flow;
 import java.util.function.Consumer;
 
 /**
- * A client of a cluster. Create one, share it between threads, and close it at the end: it has a connection to each endpoint in use.
- * Applications use its {@link #keys}. The other parts are for operators and tools.
+ * A client of a cluster. Create one, share it between threads, and close it at the end: it has a connection to each
+ * endpoint in use. Applications use its {@link #keys}. The other parts are for operators and tools.
  *
  * <pre>{@code
  * try (KvClient client = KvClient.builder().endpoints("localhost:2379").build()) {
@@ -114,8 +114,8 @@ public final class KvClient implements AutoCloseable {
     }
 
     /**
-     * Returns the endpoints of this client, in the order given. Your own channels are named {@code channel:1}, {@code channel:2} and so
-     * on, and these names work like other endpoints.
+     * Returns the endpoints of this client, in the order given. Your own channels are named {@code channel:1},
+     * {@code channel:2} and so on, and these names work like other endpoints.
      */
     public List<Endpoint> endpoints() {
         return endpoints;
@@ -134,8 +134,8 @@ public final class KvClient implements AutoCloseable {
     }
 
     /**
-     * Returns the state of the connection. While there is a {@linkplain #onConnectionChange listener}, it is known at once. Otherwise this
-     * blocks to ask the cluster, for up to 6 s if that is down.
+     * Returns the state of the connection. While there is a {@linkplain #onConnectionChange listener}, it is known at
+     * once. Otherwise this blocks to ask the cluster, for up to 6 s if that is down.
      */
     public ConnectionState connectionState() {
         return Blocking.await(connection::state);

@@ -76,9 +76,9 @@ public final class KvClientBuilder {
     }
 
     /**
-     * Uses your own channels instead of endpoints, one for each member, such as in-process ones. Closing the client ends its calls, but
-     * does not close the channels. They must pass on their call options with the stream tracers, as grpc's channels do: the tracers tell
-     * the client whether a failed write was ever sent.
+     * Uses your own channels instead of endpoints, one for each member, such as in-process ones. Closing the client
+     * ends its calls, but does not close the channels. They must pass on their call options with the stream tracers, as
+     * gRPC's channels do: the tracers tell the client whether a failed write was ever sent.
      */
     public KvClientBuilder channels(List<? extends Channel> channels) {
         this.channels = List.copyOf(channels);
@@ -86,8 +86,8 @@ public final class KvClientBuilder {
     }
 
     /**
-     * Sets interceptors for all calls, including the client's own probes. The last one is the outermost. They must pass on their call
-     * options, and must not block.
+     * Sets interceptors for all calls, including the client's own probes. The last one is the outermost. They must pass
+     * on their call options, and must not block.
      */
     public KvClientBuilder interceptors(ClientInterceptor... interceptors) {
         this.interceptors = List.of(interceptors);
@@ -127,8 +127,8 @@ public final class KvClientBuilder {
     }
 
     /**
-     * Sets how often a connection with calls in flight is pinged, and how long the answer may take. The default is 10 s. Watches leave a
-     * member that does not answer after about 4 s in any case. Zero turns both checks off.
+     * Sets how often a connection with calls in flight is pinged, and how long the answer may take. The default is 10
+     * s. Watches leave a member that does not answer after about 4 s in any case. Zero turns both checks off.
      */
     public KvClientBuilder keepAlive(Duration keepAlive) {
         if (!keepAlive.isZero() && keepAlive.compareTo(MIN_KEEP_ALIVE) < 0) {
@@ -145,13 +145,19 @@ public final class KvClientBuilder {
         return this;
     }
 
-    /** Sets the certificates for {@code https} endpoints. The default is the JVM's trust store, without a client certificate. */
+    /**
+     * Sets the certificates for {@code https} endpoints. The default is the JVM's trust store, without a client
+     * certificate.
+     */
     public KvClientBuilder tls(ClientTls tls) {
         this.tls = tls;
         return this;
     }
 
-    /** Sets whether epoll is used where it is available, which is the default. Without it the client uses NIO, and starts faster. */
+    /**
+     * Sets whether epoll is used where it is available, which is the default. Without it the client uses NIO, and
+     * starts faster.
+     */
     public KvClientBuilder nativeTransport(boolean nativeTransport) {
         this.nativeTransport = nativeTransport;
         return this;
@@ -205,8 +211,8 @@ public final class KvClientBuilder {
     }
 
     /**
-     * Sets the user of all calls. The client logs in by itself, and again when its token is no longer valid. Has no effect
-     * where auth is off.
+     * Sets the user of all calls. The client logs in by itself, and again when its token is no longer valid. Has no
+     * effect where auth is off.
      */
     public KvClientBuilder credentials(String user, String password) {
         if (user.isEmpty()) {

@@ -11,8 +11,8 @@ import java.util.Objects;
 import java.util.function.Consumer;
 
 /**
- * A candidate of an election that campaigns for as long as it runs, and again after each loss. Of all latches with the same name, one
- * leads. The client manages the lease, see {@link KvClientBuilder#leaseTtl}.
+ * A candidate of an election that campaigns for as long as it runs, and again after each loss. Of all latches with the
+ * same name, one leads. The client manages the lease; see {@link KvClientBuilder#leaseTtl}.
  *
  * <pre>{@code
  * LeaderLatch latch = keys.latch("reporter").start();
@@ -21,8 +21,9 @@ import java.util.function.Consumer;
  * }
  * }</pre>
  *
- * <p>If the cluster refuses the campaign, for example for lack of a permission, the latch keeps trying. It passes the failure once to the
- * uncaught exception handler of a client thread, which prints it by default. Closing the client stops the latch. Thread safe.
+ * <p>If the cluster refuses the campaign, for example for lack of a permission, the latch keeps trying. It passes the
+ * failure once to the uncaught exception handler of a client thread, which prints it by default. Closing the client
+ * stops the latch. Thread safe.
  */
 public final class LeaderLatch implements AutoCloseable {
     private final Candidate candidate;
@@ -38,7 +39,10 @@ public final class LeaderLatch implements AutoCloseable {
                 .whole();
     }
 
-    /** Starts to campaign, unless it runs already, and returns this latch. It neither blocks nor fails while the cluster is down. */
+    /**
+     * Starts to campaign, unless it runs already, and returns this latch. It neither blocks nor fails while the cluster
+     * is down.
+     */
     public LeaderLatch start() {
         candidate.start();
         return this;
@@ -72,8 +76,8 @@ public final class LeaderLatch implements AutoCloseable {
     }
 
     /**
-     * Returns a condition that is true until the present leadership ends. If this latch does not lead now, the condition is never true. It
-     * works in the transactions of every keyspace.
+     * Returns a condition that is true until the current leadership ends. If this latch does not lead now, the
+     * condition is never true. It works in the transactions of every keyspace.
      */
     public Compare leads() {
         QueuePlace place = candidate.leading();
@@ -87,9 +91,9 @@ public final class LeaderLatch implements AutoCloseable {
     }
 
     /**
-     * Adds a listener, and returns this latch. It gets true when the latch becomes the leader, or leads already, and false when that ends.
-     * Each listener gets every change in order, on a thread that it may block. What it throws goes to that thread's uncaught exception
-     * handler.
+     * Adds a listener, and returns this latch. It gets true when the latch becomes the leader, or leads already, and
+     * false when that ends. Each listener gets every change in order, on a thread that it may block. What it throws
+     * goes to that thread's uncaught exception handler.
      */
     public LeaderLatch onChange(Consumer<Boolean> listener) {
         candidate.onChange(Objects.requireNonNull(listener, "listener"));

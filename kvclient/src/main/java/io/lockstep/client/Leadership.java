@@ -29,8 +29,8 @@ public final class Leadership implements AutoCloseable {
     }
 
     /**
-     * Returns the stored key that exists as long as this caller leads, and the revision that created it, which rises from leader to
-     * leader.
+     * Returns the stored key that exists as long as this caller leads, and the revision that created it, which rises
+     * from leader to leader.
      */
     public LeaderKey key() {
         return leader;
@@ -49,7 +49,9 @@ public final class Leadership implements AutoCloseable {
         return place.lostForUser();
     }
 
-    /** Returns a condition that is true as long as this caller leads. It works in the transactions of every keyspace. */
+    /**
+     * Returns a condition that is true as long as this caller leads. It works in the transactions of every keyspace.
+     */
     public Compare leads() {
         return place.held().whole();
     }

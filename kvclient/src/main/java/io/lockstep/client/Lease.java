@@ -6,8 +6,8 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A lease that this client keeps alive. The client renews it about three times per TTL, at another endpoint if one does not answer, until
- * it is closed or lost. Closing the client revokes it. Thread safe.
+ * A lease that this client keeps alive. The client renews it about three times per TTL, at another endpoint if one does
+ * not answer, until it is closed or lost. Closing the client revokes it. Thread safe.
  */
 public final class Lease implements AutoCloseable {
     private final KeptLease kept;

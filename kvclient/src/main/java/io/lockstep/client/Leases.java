@@ -11,8 +11,8 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The calls of etcd's lease service, for tools that manage leases by their ids. Applications use {@link Keyspace#openLease}, which keeps
- * a lease alive. Thread safe; nothing blocks.
+ * The calls of etcd's lease service, for tools that manage leases by their ids. Applications use
+ * {@link Keyspace#openLease}, which keeps a lease alive. Thread safe; nothing blocks.
  */
 public final class Leases {
     private final Caller caller;

@@ -7,8 +7,9 @@ import io.lockstep.client.internal.lock.QueuePlace;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A lock, a read or write lock, or a permit of a semaphore, from when it is acquired until it is closed. If a slow process must not write
- * after it has lost the lock, add the condition {@link #held} to its transactions. Any thread may use and close it.
+ * A lock, a read or write lock, or a permit of a semaphore, from when it is acquired until it is closed. If a slow
+ * process must not write after it has lost the lock, add the condition {@link #held} to its transactions. Any thread
+ * may use and close it.
  */
 public final class Lock implements AutoCloseable {
     private final QueuePlace place;
@@ -25,8 +26,8 @@ public final class Lock implements AutoCloseable {
     }
 
     /**
-     * Returns a fencing token for other systems: the revision at which the lock was acquired. It rises from holder to holder. Holders of
-     * read locks or permits overlap, so a system must not refuse their smaller tokens.
+     * Returns a fencing token for other systems: the revision at which the lock was acquired. It rises from holder to
+     * holder. Holders of read locks or permits overlap, so a system must not refuse their smaller tokens.
      */
     public long revision() {
         return place.seen().revision();

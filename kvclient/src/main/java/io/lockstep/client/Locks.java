@@ -18,7 +18,10 @@ public final class Locks {
         this.keys = keys;
     }
 
-    /** Like {@link AsyncKeyspace#lock}, but re-entrant: calls that one thread makes with the same lease hold the lock together. */
+    /**
+     * Like {@link AsyncKeyspace#lock}, but re-entrant: calls that one thread makes with the same lease hold the lock
+     * together.
+     */
     public CompletableFuture<Lock> acquire(ByteString name, Lease lease, Duration timeout) {
         return keys.take(Contest.exclusive(name, lease.kept(), ByteString.EMPTY, Thread.currentThread()), timeout);
     }

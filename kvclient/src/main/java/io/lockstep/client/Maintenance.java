@@ -52,7 +52,10 @@ public final class Maintenance {
         return caller.outer(caller.write(MaintenanceGrpc.getAlarmMethod(), request));
     }
 
-    /** Asks this member to rewrite its files without obsolete data, and completes when it is done. The call is tried once. */
+    /**
+     * Asks this member to rewrite its files without obsolete data, and completes when it is done. The call is tried
+     * once.
+     */
     public CompletableFuture<DefragmentResponse> defragment(Endpoint member) {
         return caller.outer(caller.at(
                 member,

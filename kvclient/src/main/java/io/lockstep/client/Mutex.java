@@ -15,7 +15,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 
 /**
- * A lock that one thread of all processes holds at a time. The client manages its lease, see {@link KvClientBuilder#leaseTtl}.
+ * A lock that one thread of all processes holds at a time. The client manages its lease; see
+ * {@link KvClientBuilder#leaseTtl}.
  *
  * <pre>{@code
  * Mutex mutex = keys.mutex("stock");
@@ -27,12 +28,12 @@ import java.util.concurrent.locks.Condition;
  * }
  * }</pre>
  *
- * <p>It is re-entrant. All mutexes of one client with the same name are the same lock, so you need not keep the object. Unlike a lock in
- * memory, it can be lost: when the process is paused or cut off for longer than the lease's TTL, or when somebody deletes its key.
- * {@link #held} protects writes against that, and {@link #unlock} reports it.
+ * <p>It is re-entrant. All mutexes of one client with the same name are the same lock, so you need not keep the object.
+ * Unlike a lock in memory, it can be lost: when the process is paused or cut off for longer than the lease's TTL, or
+ * when somebody deletes its key. {@link #held} protects writes against that, and {@link #unlock} reports it.
  *
- * <p>The methods that acquire it throw a {@link ClientException} if the cluster refuses the lock or the client is closed, and
- * {@link LockLost} if this thread has lost the lock and not unlocked it yet. Thread safe.
+ * <p>The methods that acquire it throw a {@link ClientException} if the cluster refuses the lock or the client is
+ * closed, and {@link LockLost} if this thread has lost the lock and not unlocked it yet. Thread safe.
  */
 public final class Mutex implements java.util.concurrent.locks.Lock {
     private final Parts parts;
@@ -47,7 +48,10 @@ public final class Mutex implements java.util.concurrent.locks.Lock {
         this.stored = port.prefix().nonEmptyName(name);
     }
 
-    /** Waits for the lock without a time limit, also while the cluster is down. An interrupt only sets the thread's flag. */
+    /**
+     * Waits for the lock without a time limit, even while the cluster is down. An interrupt only sets the thread's
+     * flag.
+     */
     @Override
     public void lock() {
         var unused = acquireUninterruptibly(Durations.FOREVER);
@@ -202,8 +206,8 @@ public final class Mutex implements java.util.concurrent.locks.Lock {
     }
 
     /**
-     * Returns a condition that is true until this thread unlocks or loses the lock. It works in the transactions of every keyspace and
-     * thread.
+     * Returns a condition that is true until this thread unlocks or loses the lock. It works in the transactions of
+     * every keyspace and thread.
      *
      * @throws IllegalMonitorStateException if this thread has not locked it
      */

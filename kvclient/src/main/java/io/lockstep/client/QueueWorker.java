@@ -3,9 +3,9 @@ package io.lockstep.client;
 import io.lockstep.client.internal.queue.Worker;
 
 /**
- * Takes the items of a {@link WorkQueue} and passes them to a handler, on daemon threads of its own. It retries items that fail, and moves
- * them to the {@linkplain WorkQueue#deadLetters dead letters} after their last attempt. It keeps running through outages, until it is
- * stopped or the client is closed. Thread safe.
+ * Takes the items of a {@link WorkQueue} and passes them to a handler, on daemon threads of its own. It retries items
+ * that fail, and moves them to the {@linkplain WorkQueue#deadLetters dead letters} after their last attempt. It keeps
+ * running through outages, until it is stopped or the client is closed. Thread safe.
  *
  * <pre>{@code
  * QueueWorker worker = keys.queue("mails").worker(WorkerOptions.DEFAULT, mail -> send(mail.value())).start();
@@ -22,11 +22,11 @@ public final class QueueWorker implements AutoCloseable {
     @FunctionalInterface
     public interface Handler {
         /**
-         * Handles one item. Returning finishes it, and throwing counts as a failed attempt. If the handler calls {@link
-         * WorkQueue.Item#done(Txn)} and that does not finish the item, returning counts as a failed attempt too.
+         * Handles one item. Returning finishes it, and throwing counts as a failed attempt. If the handler calls
+         * {@link WorkQueue.Item#done(Txn)} and that does not finish the item, returning counts as a failed attempt too.
          *
-         * <p>If the worker's lease is lost, the thread is interrupted, and another worker may get the item. So a handler may run more than
-         * once for an item, but only one run can commit {@link WorkQueue.Item#done(Txn)}.
+         * <p>If the worker's lease is lost, the thread is interrupted, and another worker may get the item. So a
+         * handler may run more than once for an item, but only one run can commit {@link WorkQueue.Item#done(Txn)}.
          */
         void handle(WorkQueue.Item item) throws Exception;
     }
@@ -42,8 +42,9 @@ public final class QueueWorker implements AutoCloseable {
     }
 
     /**
-     * Stops taking items, and waits up to the {@linkplain WorkerOptions#stopTimeout stop timeout} for running handlers. Then it interrupts
-     * them and releases their items, which takes at most five more seconds and costs no attempt. The worker may be started again.
+     * Stops taking items, and waits up to the {@linkplain WorkerOptions#stopTimeout stop timeout} for running handlers.
+     * Then it interrupts them and releases their items, which takes at most five more seconds and costs no attempt. The
+     * worker may be started again.
      */
     public void stop() {
         worker.stop();

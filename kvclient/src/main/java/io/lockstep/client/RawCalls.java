@@ -16,8 +16,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * Calls on keys with etcd's own messages, for tools that need every field. Applications use {@link KvClient#keys}. Retries, failures and
- * futures work as in an {@link AsyncKeyspace}. Thread safe.
+ * Calls on keys with etcd's own messages, for tools that need every field. Applications use {@link KvClient#keys}.
+ * Retries, failures and futures work as in an {@link AsyncKeyspace}. Thread safe.
  */
 public final class RawCalls {
     private final Caller caller;

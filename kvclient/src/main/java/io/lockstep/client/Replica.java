@@ -7,9 +7,9 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * An in-memory copy of all keys with a prefix. It follows their changes, and applies each revision atomically. Reading it needs no network
- * and never fails: while the cluster can't be reached, the copy stays as it is, and its {@link #age} grows. It recovers by itself, also
- * after a compaction or when the cluster was restored from a backup.
+ * An in-memory copy of all keys with a prefix. It follows their changes, and applies each revision atomically. Reading
+ * it needs no network and never fails: while the cluster can't be reached, the copy stays as it is, and its
+ * {@link #age} grows. It recovers by itself, also after a compaction or when the cluster was restored from a backup.
  *
  * <p>Thread safe. Each replica costs one small linearizable read a second, which proves its age.
  */
@@ -25,7 +25,10 @@ public final class Replica implements AutoCloseable {
         return find(key).map(KeyValue::value);
     }
 
-    /** Returns the value of a key as one of your own types, decoded at each call. It is empty if the copy does not have the key. */
+    /**
+     * Returns the value of a key as one of your own types, decoded at each call. It is empty if the copy does not have
+     * the key.
+     */
     public <V> Optional<V> get(String key, Codec<V> codec) {
         return find(key).map(found -> found.value(codec));
     }
@@ -55,7 +58,10 @@ public final class Replica implements AutoCloseable {
         return feed.onChange(listener);
     }
 
-    /** Returns whether the keys were loaded. Only a {@linkplain Keyspace#replicaInBackground background replica} starts without them. */
+    /**
+     * Returns whether the keys were loaded. Only a {@linkplain Keyspace#replicaInBackground background replica} starts
+     * without them.
+     */
     public boolean isLoaded() {
         return revision() > 0;
     }
@@ -70,8 +76,8 @@ public final class Replica implements AutoCloseable {
     }
 
     /**
-     * Returns how stale the copy may be: it contains every write that was acknowledged at least this long ago. That is about a second or
-     * less while all is well, and {@link Long#MAX_VALUE} nanoseconds before the keys are loaded.
+     * Returns how stale the copy may be: it contains every write that was acknowledged at least this long ago. That is
+     * about a second or less while all is well, and {@link Long#MAX_VALUE} nanoseconds before the keys are loaded.
      */
     public Duration age() {
         return feed.age();

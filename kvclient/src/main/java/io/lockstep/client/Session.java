@@ -51,7 +51,9 @@ public final class Session {
             throw new IllegalArgumentException("\"" + text + "\" is no session token: one looks like cafe:42");
         }
 
-        /** Returns the cluster's id in hexadecimal and the revision, such as {@code cafe:42}, for a cookie or a header. */
+        /**
+         * Returns the cluster's id in hexadecimal and the revision, such as {@code cafe:42}, for a cookie or a header.
+         */
         @Override
         public String toString() {
             return Long.toHexString(clusterId) + ":" + revision;

@@ -3,8 +3,8 @@ package io.lockstep.client;
 import io.lockstep.client.internal.stream.WatchStream;
 
 /**
- * A running watch. Its listener gets each change once and in order, also when the watch has to continue at another member. Only a
- * compaction of changes that it has missed, a refusal and {@link #close} end it. Thread safe.
+ * A running watch. Its listener gets each change once and in order, even when the watch has to continue at another
+ * member. Only a compaction of changes that it has missed, a refusal and {@link #close} end it. Thread safe.
  */
 public final class Watch implements AutoCloseable {
     private final WatchStream stream;
@@ -24,8 +24,9 @@ public final class Watch implements AutoCloseable {
     }
 
     /**
-     * Asks up to which revision the watch has delivered all changes, without blocking. If it is up to date, the listener gets an answer
-     * without events. Otherwise, and while the watch is not connected, there is no answer: ask again.
+     * Asks up to which revision the watch has delivered all changes, without blocking. If it is up to date, the
+     * listener gets an answer without events. Otherwise, and while the watch is not connected, there is no answer: ask
+     * again.
      */
     public void askProgress() {
         stream.askProgress();

@@ -48,8 +48,8 @@ public final class WatchOptions {
     }
 
     /**
-     * Calls the function with the revision up to which all changes were delivered: after the events of each revision, and
-     * from time to time while nothing changes (every ten minutes, with the servers' default).
+     * Calls the function with the revision up to which all changes were delivered: after the events of each revision,
+     * and from time to time while nothing changes (every ten minutes, with the servers' default).
      */
     public WatchOptions progress(LongConsumer upTo) {
         return new WatchOptions(

@@ -23,9 +23,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * A queue that gives each item to one consumer at a time, the oldest first. An item stays in the queue until its consumer has finished it,
- * and comes back if the consumer's lease ends before that. All keys of the queue have the prefix {@code NAME.queue/}. The calls block.
- * Thread safe.
+ * A queue that gives each item to one consumer at a time, the oldest first. An item stays in the queue until its
+ * consumer has finished it, and comes back if the consumer's lease ends before that. All keys of the queue have the
+ * prefix {@code NAME.queue/}. The calls block. Thread safe.
  *
  * <pre>{@code
  * queue.add("sweep");
@@ -58,7 +58,8 @@ public final class WorkQueue {
      * Why an item became a dead letter.
      *
      * @param attempts how often it was tried
-     * @param error the class and message of the last attempt's exception, or why that attempt ended without one; at most 1,000 characters
+     * @param error the class and message of the last attempt's exception, or why that attempt ended without one; at
+     *     most 1,000 characters
      */
     public record Failure(int attempts, String error) {}
 
@@ -93,7 +94,10 @@ public final class WorkQueue {
             return taken.attempt();
         }
 
-        /** Returns why the item has failed, if it was taken from the {@link WorkQueue#deadLetters}. Otherwise it is empty. */
+        /**
+         * Returns why the item has failed, if it was taken from the {@link WorkQueue#deadLetters}. Otherwise it is
+         * empty.
+         */
         public Optional<Failure> failure() {
             return taken.failure();
         }
@@ -146,16 +150,18 @@ public final class WorkQueue {
         }
 
         /**
-         * Releases the item unfinished, with a delay, so that an item that always fails does not block the others. The delay is that of
-         * {@link WorkerOptions#DEFAULT}: a second after the first attempt, doubling up to five minutes.
+         * Releases the item unfinished, with a delay, so that an item that always fails does not block the others. The
+         * delay is that of {@link WorkerOptions#DEFAULT}: a second after the first attempt, doubling up to five
+         * minutes.
          */
         public void release() {
             release(WorkerOptions.DEFAULT.rules().delayAfter(attempt()));
         }
 
         /**
-         * Releases the item unfinished. It keeps its place, but nobody can take it during the delay; see {@link WorkQueue#add(ByteString,
-         * Duration)}. This waits for at most a few seconds, and then continues in the background.
+         * Releases the item unfinished. It keeps its place, but nobody can take it during the delay; see
+         * {@link WorkQueue#add(ByteString, Duration)}. This waits for at most a few seconds, and then continues in the
+         * background.
          */
         public void release(Duration delay) {
             Blocking.farewell(taken.release(WorkerRules.checkDelay(delay)));
@@ -193,10 +199,11 @@ public final class WorkQueue {
     }
 
     /**
-     * Like {@link #add(ByteString)}, but nobody can take the item during the delay. It does not block the items behind it.
+     * Like {@link #add(ByteString)}, but nobody can take the item during the delay. It does not block the items behind
+     * it.
      *
-     * @param delay at most 365 days. The cluster measures it with a lease, so it is rounded up to whole seconds, and to the cluster's
-     *     shortest lease
+     * @param delay at most 365 days. The cluster measures it with a lease, so it is rounded up to whole seconds, and to
+     *     the cluster's shortest lease
      */
     public void add(ByteString value, Duration delay) {
         boolean waits = !WorkerRules.checkDelay(delay).isZero();
@@ -232,11 +239,12 @@ public final class WorkQueue {
     }
 
     /**
-     * Returns a step that adds an item, for a transaction of any keyspace. This method blocks for one read, which places the item behind
-     * all that were added before. Steps keep the order in which they were created.
+     * Returns a step that adds an item, for a transaction of any keyspace. This method blocks for one read, which
+     * places the item behind all that were added before. Steps keep the order in which they were created.
      *
-     * <p>A step stands for one item, so create a new one for each. Committing it again adds nothing while the item is in the queue, and
-     * adds the item again once it is finished. {@link Keyspace#commitOnce} saves you from committing twice.
+     * <p>A step stands for one item, so create a new one for each. Committing it again adds nothing while the item is
+     * in the queue, and adds the item again once it is finished. {@link Keyspace#commitOnce} saves you from committing
+     * twice.
      */
     public Op adding(ByteString value) {
         return Op.put(keys.item(newId()), value).in(Prefix.NONE);
@@ -271,7 +279,8 @@ public final class WorkQueue {
     }
 
     /**
-     * Takes the oldest free item. An item that has come back keeps its place. Most applications use a {@link #worker} instead.
+     * Takes the oldest free item. An item that has come back keeps its place. Most applications use a {@link #worker}
+     * instead.
      *
      * @param lease the item comes back when this lease ends
      * @param timeout how long to wait for an item. With zero, it takes one only if one is free
@@ -290,8 +299,8 @@ public final class WorkQueue {
     }
 
     /**
-     * Moves the dead letters to the end of this queue, where each gets all its attempts again, and returns how many it has moved. It skips
-     * those that a consumer has taken. If it fails, each item is in one of the two queues.
+     * Moves the dead letters to the end of this queue, where each gets all its attempts again, and returns how many it
+     * has moved. It skips those that a consumer has taken. If it fails, each item is in one of the two queues.
      */
     public long retryDeadLetters() {
         WorkQueue dead = deadLetters();

@@ -21,15 +21,19 @@ public final class WorkerOptions {
                 new WorkerRules(threads, rules.attempts(), rules.firstDelay(), rules.maxDelay(), rules.stopTimeout()));
     }
 
-    /** Sets how often an item is tried, the first time included, before it becomes a {@linkplain WorkQueue#deadLetters dead letter}. */
+    /**
+     * Sets how often an item is tried, the first time included, before it becomes a {@linkplain WorkQueue#deadLetters
+     * dead letter}.
+     */
     public WorkerOptions attempts(int attempts) {
         return new WorkerOptions(
                 new WorkerRules(rules.threads(), attempts, rules.firstDelay(), rules.maxDelay(), rules.stopTimeout()));
     }
 
     /**
-     * Sets how long an item waits after a failed attempt. The delay doubles with each attempt, up to the longest. The cluster measures it
-     * with a lease, so it is rounded up to whole seconds, and to the cluster's shortest lease. Zero retries at once.
+     * Sets how long an item waits after a failed attempt. The delay doubles with each attempt, up to the longest. The
+     * cluster measures it with a lease, so it is rounded up to whole seconds, and to the cluster's shortest lease. Zero
+     * retries at once.
      */
     public WorkerOptions delays(Duration first, Duration longest) {
         return new WorkerOptions(

@@ -16,8 +16,8 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 
 /**
- * Creates a {@link KvClient} and its {@link Keyspace} from {@link LockstepProperties}, unless the application has its own. The client is
- * closed with the application context.
+ * Creates a {@link KvClient} and its {@link Keyspace} from {@link LockstepProperties}, unless the application has its
+ * own. The client is closed with the application context.
  */
 @AutoConfiguration
 @EnableConfigurationProperties(LockstepProperties.class)

@@ -20,9 +20,10 @@ import java.util.concurrent.atomic.AtomicInteger;
  *
  * <table>
  * <caption>Meters</caption>
- * <tr><td>{@code lockstep.client.calls}</td><td>a timer with the tags {@code method} and {@code outcome}; waits count too</td></tr>
+ * <tr><td>{@code lockstep.client.calls}</td><td>
+ *     the duration of calls, including waits, by {@code method} and {@code outcome}</td></tr>
  * <tr><td>{@code lockstep.client.attempts}</td><td>how often a call was tried, by {@code method}</td></tr>
- * <tr><td>{@code lockstep.client.staleness}</td><td>how old the answers to reads may have been, where members proved that</td></tr>
+ * <tr><td>{@code lockstep.client.staleness}</td><td>the proven bound on the staleness of reads</td></tr>
  * <tr><td>{@code lockstep.client.active}</td><td>how many calls have begun and not ended</td></tr>
  * </table>
  */

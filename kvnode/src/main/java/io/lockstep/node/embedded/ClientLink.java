@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * One client's own network path to an {@link EmbeddedCluster}, which a test can cut while other clients continue. Get it
- * from {@link EmbeddedCluster#link}, and give its {@link #endpoints} to the client. Thread-safe.
+ * One client's own network path to an {@link EmbeddedCluster}, which a test can cut while other clients continue. Get
+ * it from {@link EmbeddedCluster#link}, and give its {@link #endpoints} to the client. Thread-safe.
  */
 public final class ClientLink {
     private final List<Relay> relays = new ArrayList<>();
@@ -25,8 +25,8 @@ public final class ClientLink {
     }
 
     /**
-     * Cuts the client off from all nodes, as a network partition does: neither side gets a message or an error, so calls
-     * time out and leases expire. As with TCP, what is sent meanwhile may still arrive once the link has healed.
+     * Cuts the client off from all nodes, as a network partition does: neither side gets a message or an error, so
+     * calls time out and leases expire. As with TCP, what is sent meanwhile may still arrive once the link has healed.
      */
     public void cut() {
         relays.forEach(Relay::cut);

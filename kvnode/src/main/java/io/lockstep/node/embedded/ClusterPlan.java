@@ -62,7 +62,7 @@ record ClusterPlan(String token, List<Integer> peerPorts, List<Integer> clientPo
             if (isFree(port)) {
                 free.add(port);
             } else if (tries > MAX_TRIES) {
-                throw new IOException("no free port from " + FIRST_PORT + " on was found");
+                throw new IOException("found no free port between " + FIRST_PORT + " and " + (FIRST_PORT + PORTS));
             }
         }
         return free;
@@ -85,7 +85,7 @@ record ClusterPlan(String token, List<Integer> peerPorts, List<Integer> clientPo
         ClusterPlan plan = new ClusterPlan(
                 stored.getProperty("token"), ports(stored, "peer-ports"), ports(stored, "client-ports"));
         if (plan.peerPorts().size() != nodes) {
-            throw new IOException("it holds a cluster of " + plan.peerPorts().size() + ", not of " + nodes + ", nodes");
+            throw new IOException("it holds a cluster of " + plan.peerPorts().size() + " nodes, not " + nodes);
         }
         return plan;
     }

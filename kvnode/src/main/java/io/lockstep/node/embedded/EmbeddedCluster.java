@@ -37,7 +37,7 @@ import java.util.stream.IntStream;
  * level for {@code io.lockstep} or {@code com.alipay.sofa.jraft}.
  */
 public final class EmbeddedCluster implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration READY_TIMEOUT = Duration.ofSeconds(30);
 
     private final Path directory;
     private final boolean temporary;
@@ -60,7 +60,7 @@ public final class EmbeddedCluster implements AutoCloseable {
         this.readiness = new Readiness(this.slots);
         slots.forEach(slot -> unreachable.add(new HashSet<>()));
         try {
-            awaitReady(PATIENCE);
+            awaitReady(READY_TIMEOUT);
         } catch (RuntimeException e) {
             close();
             throw e;
@@ -78,10 +78,12 @@ public final class EmbeddedCluster implements AutoCloseable {
         return builder(nodes).start();
     }
 
+    /** Returns a builder for a cluster of 1, 3 or 5 nodes with other settings than the defaults. */
     public static EmbeddedClusterBuilder builder(int nodes) {
         return new EmbeddedClusterBuilder(nodes);
     }
 
+    /** Returns the number of nodes, including stopped nodes. */
     public int size() {
         return slots.size();
     }
@@ -91,13 +93,14 @@ public final class EmbeddedCluster implements AutoCloseable {
         return slots.stream().map(NodeSlot::clientUrl).toList();
     }
 
+    /** Returns the client URL of this node. It stays the same across restarts. */
     public String endpoint(int node) {
         return slot(node).clientUrl();
     }
 
     /**
-     * Returns the link with this name, and opens it if it is new. A client that uses the link's endpoints can be cut off
-     * on its own. In a Spring Boot test, the application uses the link {@code "application"}.
+     * Returns the link with this name, and opens it if it is new. A client that uses the link's endpoints can be cut
+     * off on its own. In a Spring Boot test, the application uses the link {@code "application"}.
      *
      * @throws IllegalStateException if the cluster is closed
      */
@@ -156,7 +159,7 @@ public final class EmbeddedCluster implements AutoCloseable {
      * @throws ClusterStartException if there is no leader within 30 s
      */
     public int awaitLeader() {
-        return readiness.awaitLeader(this::inMajority, PATIENCE);
+        return readiness.awaitLeader(this::inMajority, READY_TIMEOUT);
     }
 
     /**
@@ -241,7 +244,7 @@ public final class EmbeddedCluster implements AutoCloseable {
                 }
             }
         }
-        awaitReady(PATIENCE);
+        awaitReady(READY_TIMEOUT);
     }
 
     private Set<Integer> everybody() {
@@ -268,9 +271,10 @@ public final class EmbeddedCluster implements AutoCloseable {
     }
 
     private NodeSlot slot(int node) {
-        QuietLog.install(); // Every fault calls this method, and the test may have reset its logging since the cluster started.
+        // Every fault calls this method, and the test may have reset its logging since the cluster started.
+        QuietLog.install();
         if (node < 0 || node >= slots.size()) {
-            throw new IllegalArgumentException("there is no node " + node + ": they are 0 to " + (slots.size() - 1));
+            throw new IllegalArgumentException("there is no node " + node + ": the nodes are numbered from 0 to " + (slots.size() - 1));
         }
         return slots.get(node);
     }

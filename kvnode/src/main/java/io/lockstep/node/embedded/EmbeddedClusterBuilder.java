@@ -56,6 +56,7 @@ public final class EmbeddedClusterBuilder {
         return this;
     }
 
+    /** Sets each node's limits, such as the size of a request. */
     public EmbeddedClusterBuilder limits(NodeLimits limits) {
         this.limits = limits;
         return this;

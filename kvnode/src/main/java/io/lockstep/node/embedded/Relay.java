@@ -13,8 +13,8 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * A port that forwards TCP connections to one node's client port, with two threads for each connection. While it is cut,
- * it holds everything back, including the end of a connection.
+ * A port that forwards TCP connections to one node's client port, with two threads for each connection. While it is
+ * cut, it holds everything back, including the end of a connection.
  */
 final class Relay {
     /** Connections beyond this limit are closed at once. */

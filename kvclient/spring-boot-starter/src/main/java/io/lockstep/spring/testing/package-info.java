@@ -1,4 +1,7 @@
-/** Connects the application of a {@code @SpringBootTest} to the cluster of {@code @Lockstep}. Called by Spring's test framework. */
+/**
+ * Connects the application of a {@code @SpringBootTest} to the cluster of {@code @Lockstep}. Called by Spring's test
+ * framework.
+ */
 @NullMarked
 package io.lockstep.spring.testing;
 

@@ -21,8 +21,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 /**
- * Starts calls with one timeout. Any thread may use it. Its futures complete on the event loop, so they reach users only through
- * {@link #outer} or a {@link Delivery}. Cancelling one cancels the call.
+ * Starts calls with one timeout. Any thread may use it. Its futures complete on the event loop, so they reach users
+ * only through {@link #outer} or a {@link Delivery}. Cancelling one cancels the call.
  */
 public record Caller(Call.Setting calls, Callbacks callbacks, Duration timeout) {
     public Caller withTimeout(Duration other) {

@@ -3,8 +3,8 @@ package io.lockstep.client.internal.call;
 import java.time.Duration;
 
 /**
- * Makes the user's timeouts and TTLs safe to calculate with. {@link Duration#toNanos} throws above 292 years, and users write
- * {@code Duration.ofSeconds(Long.MAX_VALUE)} to mean "no limit".
+ * Makes the user's timeouts and TTLs safe to calculate with. {@link Duration#toNanos} throws above 292 years, and users
+ * write {@code Duration.ofSeconds(Long.MAX_VALUE)} to mean "no limit".
  */
 public final class Durations {
     /**

@@ -29,8 +29,9 @@ public final class ManagedLease {
     }
 
     /**
-     * Returns a live lease, at once or on the event loop. If none is granted within the client's timeout, the future fails with a
-     * {@code DefiniteFailure}, and the next call tries again. Callers must not revoke the lease, but may cancel the future.
+     * Returns a live lease, at once or on the event loop. If none is granted within the client's timeout, the future
+     * fails with a {@code DefiniteFailure}, and the next call tries again. Callers must not revoke the lease, but may
+     * cancel the future.
      */
     public CompletableFuture<KeptLease> get() {
         CompletableFuture<KeptLease> shared;
@@ -96,7 +97,7 @@ public final class ManagedLease {
         }
         if (before != null) {
             before.lose(); // first, so that a late renewal can't revive it
-            // A new leader extends all leases, so its keys could keep everybody waiting for another TTL.
+            // A new leader extends all leases, so the old lease's keys could block others for another TTL.
             var unused = new LeaseCalls(caller).revoke(before.id());
         }
     }

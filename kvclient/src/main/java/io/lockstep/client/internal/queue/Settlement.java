@@ -6,7 +6,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Decides what becomes of an item after an attempt: it is finished, waits for the next attempt, or becomes a dead letter. */
+/**
+ * Decides what becomes of an item after an attempt: it is finished, waits for the next attempt, or becomes a dead
+ * letter.
+ */
 record Settlement(Taken item, WorkerRules rules, WorkerLog log) {
     private static final int MAX_ERROR_CHARS = 1000;
     private static final Duration DELAY_IF_NOT_MOVED = Duration.ofMinutes(5);

@@ -145,7 +145,10 @@ public final class WatchStream implements AutoCloseable {
         return result;
     }
 
-    /** Blocks until the watch has started or ended, for at most the caller's timeout, and not at all on the event loop. Never fails. */
+    /**
+     * Blocks until the watch has started or ended, for at most the caller's timeout, and not at all on the event loop.
+     * Never fails.
+     */
     public WatchStream awaitStart() {
         long nanos = EventLoop.isCurrentThread() ? 0 : TimeUnit.NANOSECONDS.convert(caller.timeout());
         try {

@@ -64,10 +64,12 @@ public final class LockstepExtension
         this.builder = builder;
     }
 
+    /** Returns an extension whose clusters have one node. */
     public static LockstepExtension ofOne() {
         return of(EmbeddedCluster.builder(1));
     }
 
+    /** Returns an extension whose clusters have three nodes. */
     public static LockstepExtension ofThree() {
         return of(EmbeddedCluster.builder(3));
     }
@@ -114,10 +116,10 @@ public final class LockstepExtension
 
     @Override
     public void beforeAll(ExtensionContext context) {
-        Optional<Lockstep> wish = AnnotationSupport.findAnnotation(context.getRequiredTestClass(), Lockstep.class);
-        boolean shared = builder != null || wish.map(w -> !w.perMethod()).orElse(false);
+        Optional<Lockstep> annotation = AnnotationSupport.findAnnotation(context.getRequiredTestClass(), Lockstep.class);
+        boolean shared = builder != null || annotation.map(w -> !w.perMethod()).orElse(false);
         if (shared && inherited(context) == null) {
-            start(context, wish);
+            start(context, annotation);
         }
     }
 
@@ -159,8 +161,8 @@ public final class LockstepExtension
         }
     }
 
-    private void start(ExtensionContext context, Optional<Lockstep> wish) {
-        EmbeddedCluster cluster = launch(context, wish);
+    private void start(ExtensionContext context, Optional<Lockstep> annotation) {
+        EmbeddedCluster cluster = launch(context, annotation);
         Optional<Class<?>> sharing =
                 context.getTestMethod().isPresent() ? Optional.empty() : Optional.of(context.getRequiredTestClass());
         sharing.ifPresent(tests -> SHARED.put(tests, cluster));
@@ -168,11 +170,11 @@ public final class LockstepExtension
         current = cluster;
     }
 
-    private EmbeddedCluster launch(ExtensionContext context, Optional<Lockstep> wish) {
+    private EmbeddedCluster launch(ExtensionContext context, Optional<Lockstep> annotation) {
         try {
             return builder != null
                     ? builder.start()
-                    : EmbeddedCluster.start(wish.map(Lockstep::nodes).orElse(3));
+                    : EmbeddedCluster.start(annotation.map(Lockstep::nodes).orElse(3));
         } catch (RuntimeException e) {
             throw new ExtensionConfigurationException(
                     "no cluster for " + context.getDisplayName() + ": " + e.getMessage(), e);
