@@ -69,7 +69,7 @@ public final class Barrier {
             var unused = Blocking.await(arrived::entered);
         } catch (ClientException failure) {
             // Wait for the withdrawal, so that the others don't count this attempt if the caller retries.
-            Blocking.farewell(arrived.place().givenUp());
+            Blocking.awaitRelease(arrived.place().givenUp());
             throw failure;
         } catch (CancellationException interrupted) {
             arrived.entered().cancel(false);

@@ -53,7 +53,7 @@ public final class LeaderLatch implements AutoCloseable {
      * at most; the client then keeps trying to resign until the lease ends.
      */
     public void stop() {
-        Blocking.farewell(candidate.stop());
+        Blocking.awaitRelease(candidate.stop());
     }
 
     /** The same as {@link #stop}. */

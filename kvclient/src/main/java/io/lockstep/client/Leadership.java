@@ -74,6 +74,6 @@ public final class Leadership implements AutoCloseable {
     /** Resigns. Blocks for a few seconds at most; the client then keeps trying until the lease ends. */
     @Override
     public void close() {
-        Blocking.farewell(place.leave());
+        Blocking.awaitRelease(place.leave());
     }
 }

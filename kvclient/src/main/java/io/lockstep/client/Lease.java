@@ -57,7 +57,7 @@ public final class Lease implements AutoCloseable {
      */
     @Override
     public void close() {
-        Blocking.farewell(kept.revoke());
+        Blocking.awaitRelease(kept.revoke());
     }
 
     KeptLease kept() {

@@ -54,6 +54,6 @@ public final class Lock implements AutoCloseable {
     /** Releases the lock. Blocks for a few seconds at most; the client then keeps trying until the lease ends. */
     @Override
     public void close() {
-        Blocking.farewell(place.leave());
+        Blocking.awaitRelease(place.leave());
     }
 }

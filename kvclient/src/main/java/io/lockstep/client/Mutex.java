@@ -188,7 +188,7 @@ public final class Mutex implements java.util.concurrent.locks.Lock {
         CompletableFuture<Void> released = place.leave();
         gate.exit();
         if (held) {
-            Blocking.farewell(released);
+            Blocking.awaitRelease(released);
         }
         if (!held || place.wasDeleted()) {
             throw new LockLost(name, place.whyLost());

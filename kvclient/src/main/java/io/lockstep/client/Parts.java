@@ -42,7 +42,7 @@ record Parts(
 
     void close() {
         gates.close();
-        Blocking.farewell(managedLease.endUsers());
+        Blocking.awaitRelease(managedLease.endUsers());
         keepAliver.close(caller);
         caller.channels().close();
         caller.callbacks().close();

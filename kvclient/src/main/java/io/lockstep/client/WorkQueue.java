@@ -164,7 +164,7 @@ public final class WorkQueue {
          * background.
          */
         public void release(Duration delay) {
-            Blocking.farewell(taken.release(WorkerRules.checkDelay(delay)));
+            Blocking.awaitRelease(taken.release(WorkerRules.checkDelay(delay)));
         }
     }
 

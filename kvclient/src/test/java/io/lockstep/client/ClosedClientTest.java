@@ -11,6 +11,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
@@ -63,6 +65,34 @@ final class ClosedClientTest {
         thread.start();
         await().atMost(TIMEOUT).until(() -> thread.getState() == Thread.State.WAITING);
         return wait;
+    }
+
+    @Test
+    void close_insideAWatchListener_returnsAndEndsTheWatchAndTheLeases() throws Exception {
+        List<String> seen = new CopyOnWriteArrayList<>();
+        CompletableFuture<Thread> closedBy = new CompletableFuture<>();
+        keys.put("leased", "v", PutOptions.DEFAULT.lease(keys.openLease(Duration.ofHours(1))));
+        keys.watch("k", event -> {
+            seen.add(event.key());
+            client.close();
+            closedBy.complete(Thread.currentThread());
+        });
+
+        try (KvClient other = KvClient.builder()
+                .endpoints(cluster.endpoint(0))
+                .timeout(TIMEOUT)
+                .build()) {
+            Keyspace same = other.keys().withPrefix(prefix);
+            same.commit(Txn.of(Op.put("k1", "v"), Op.put("k2", "v")));
+
+            Thread listener = closedBy.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+            await().atMost(TIMEOUT).until(() -> !listener.isAlive());
+            await().atMost(TIMEOUT).until(() -> same.get("leased").isEmpty());
+        }
+        assertThat(seen).containsExactly("k1");
+        assertThatThrownBy(() -> keys.get("k1"))
+                .isInstanceOf(DefiniteFailure.class)
+                .hasMessageContaining("the client was closed");
     }
 
     @Test

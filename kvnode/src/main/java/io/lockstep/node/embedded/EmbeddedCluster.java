@@ -274,7 +274,8 @@ public final class EmbeddedCluster implements AutoCloseable {
         // Every fault calls this method, and the test may have reset its logging since the cluster started.
         QuietLog.install();
         if (node < 0 || node >= slots.size()) {
-            throw new IllegalArgumentException("there is no node " + node + ": the nodes are numbered from 0 to " + (slots.size() - 1));
+            throw new IllegalArgumentException(
+                    "there is no node " + node + ": the nodes are numbered from 0 to " + (slots.size() - 1));
         }
         return slots.get(node);
     }

@@ -19,7 +19,7 @@ import java.util.function.Supplier;
  * <p>An interrupt cancels the call, keeps the thread's flag and throws {@link CancellationException}.
  */
 public final class Blocking {
-    private static final long FAREWELL_SECONDS = 5;
+    private static final long RELEASE_SECONDS = 5;
 
     /**
      * Filled by the event loop, emptied by the caller. It holds at most two tasks: the call's current task, and the
@@ -51,9 +51,9 @@ public final class Blocking {
      * Waits a few seconds at most for the release of a lock or lease, and ignores a failure: whatever was not released
      * ends with its lease.
      */
-    public static void farewell(CompletableFuture<?> done) {
+    public static void awaitRelease(CompletableFuture<?> done) {
         try {
-            var unused = done.get(EventLoop.isCurrentThread() ? 0 : FAREWELL_SECONDS, TimeUnit.SECONDS);
+            var unused = done.get(EventLoop.isCurrentThread() ? 0 : RELEASE_SECONDS, TimeUnit.SECONDS);
         } catch (ExecutionException | TimeoutException endsWithItsLease) {
             // The key or lease is no longer renewed, so it will expire.
         } catch (InterruptedException interrupted) {

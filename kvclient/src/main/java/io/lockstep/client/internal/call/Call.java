@@ -228,7 +228,7 @@ public final class Call<Q, A> {
 
     /** Fails the call because the client was closed. Earlier attempts were definite failures, as they are repeated. */
     void clientClosed() {
-        Failure before = plan.mostTelling();
+        Failure before = plan.mostInformative();
         String why = before == null ? "" : " (before that: " + before.text() + ")";
         refuse(Status.Code.CANCELLED, "the client was closed" + why);
     }

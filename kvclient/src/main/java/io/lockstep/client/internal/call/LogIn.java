@@ -32,7 +32,7 @@ public final class LogIn implements ClientInterceptor {
 
     private static final String AUTH_IS_OFF = "etcdserver: authentication is not enabled";
 
-    private static final long PATIENCE_SECONDS = 5;
+    private static final long TIMEOUT_SECONDS = 5;
 
     private final String user;
     private final String password;
@@ -112,7 +112,7 @@ public final class LogIn implements ClientInterceptor {
         try {
             ClientCall<AuthenticateRequest, AuthenticateResponse> call = channel.newCall(
                     AuthGrpc.getAuthenticateMethod(),
-                    CallOptions.DEFAULT.withDeadlineAfter(PATIENCE_SECONDS, TimeUnit.SECONDS));
+                    CallOptions.DEFAULT.withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS));
             call.start(new Listener(mine), headers);
             call.request(2);
             call.sendMessage(AuthenticateRequest.newBuilder()

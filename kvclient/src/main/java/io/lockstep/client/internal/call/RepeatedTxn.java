@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /** Runs idempotent transactions, and retries each until there is an answer, even after an unknown outcome. */
 public final class RepeatedTxn {
     /** The codes of transient failures, such as a lost member or leader. */
-    private static final Set<Status.Code> PASSING =
+    private static final Set<Status.Code> TRANSIENT =
             Set.of(Status.Code.UNAVAILABLE, Status.Code.DEADLINE_EXCEEDED, Status.Code.CANCELLED, Status.Code.INTERNAL);
 
     private final Caller caller;
@@ -42,7 +42,7 @@ public final class RepeatedTxn {
             lastFailure = failure;
             if (answer != null) {
                 done.complete(answer);
-            } else if (!passes(failure)
+            } else if (!isTransient(failure)
                     || !isNeeded.getAsBoolean()
                     || caller.channels().later(Channels.PAUSE_NANOS, () -> attempt(txn, isNeeded, done)) == null) {
                 done.completeExceptionally(failure);
@@ -51,14 +51,14 @@ public final class RepeatedTxn {
     }
 
     /** Whether the failure is transient: a member or a leader was lost, or there were too many requests. */
-    public boolean passes(@Nullable Throwable failure) {
+    public boolean isTransient(@Nullable Throwable failure) {
         if (!(failure instanceof ClientException known) || caller.channels().isClosed()) {
             return false;
         }
         // Refused by the client's own limits, or by the server's.
         boolean tooMany = (known.attempts() == 0 && known.code() == Status.Code.RESOURCE_EXHAUSTED)
                 || Failure.TOO_MANY_REQUESTS.equals(known.getMessage());
-        return tooMany || PASSING.contains(known.code());
+        return tooMany || TRANSIENT.contains(known.code());
     }
 
     /** Returns the failure of the latest attempt, or null if it was answered or no attempt has ended yet. */

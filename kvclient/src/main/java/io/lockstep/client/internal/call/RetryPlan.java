@@ -53,7 +53,7 @@ final class RetryPlan {
     /** The endpoints that were unreachable at their latest attempt. */
     private final List<Endpoint> unreachable = new ArrayList<>();
 
-    private @Nullable Failed mostTelling;
+    private @Nullable Failed mostInformative;
 
     /**
      * A failed attempt.
@@ -122,10 +122,10 @@ final class RetryPlan {
             asked.clear();
             firstRound = false;
         }
-        Failed before = mostTelling;
+        Failed before = mostInformative;
         if (before == null
                 || attempt.failure().evidence().compareTo(before.failure().evidence()) >= 0) {
-            mostTelling = attempt;
+            mostInformative = attempt;
         }
     }
 
@@ -142,7 +142,7 @@ final class RetryPlan {
      */
     private GiveUp giveUp(Failed attempt) {
         boolean unknown = attempt.failure().effect() == Failure.Effect.UNKNOWN;
-        return new GiveUp(unknown || mostTelling == null ? attempt : mostTelling);
+        return new GiveUp(unknown || mostInformative == null ? attempt : mostInformative);
     }
 
     /** Returns how many attempts have failed. */
@@ -177,8 +177,8 @@ final class RetryPlan {
 
     /** Returns the most informative failure so far, or null if no attempt has failed. */
     @Nullable
-    Failure mostTelling() {
-        return mostTelling == null ? null : mostTelling.failure();
+    Failure mostInformative() {
+        return mostInformative == null ? null : mostInformative.failure();
     }
 
     /**

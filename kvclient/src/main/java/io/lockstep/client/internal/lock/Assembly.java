@@ -10,6 +10,7 @@ import io.lockstep.client.GetOptions;
 import io.lockstep.client.KeyRange;
 import io.lockstep.client.Op;
 import io.lockstep.client.Txn;
+import io.lockstep.client.internal.call.Answers;
 import java.util.List;
 import java.util.Set;
 
@@ -64,8 +65,7 @@ public record Assembly(KeyRange parties, ByteString door, int size) implements T
             ByteString inside = all.get(all.size() - waiting.size() - 1).getKey();
             return new AwaitDeletion(KeyRange.single(inside), Set.of(inside));
         }
-        RangeResponse found = look.reads().get(0);
-        long doorRevision = found.getKvsCount() == 0 ? 0 : found.getKvs(0).getModRevision();
+        long doorRevision = Answers.key(look.reads().get(0)).getModRevision();
         String opened = Long.toString(waiting.get(size - 1).getCreateRevision());
         return new Change(
                 Compare.modRevision(door).equalTo(doorRevision), Op.put(door, ByteString.copyFromUtf8(opened)));

@@ -5,6 +5,7 @@ import io.lockstep.client.Busy;
 import io.lockstep.client.internal.call.Caller;
 import io.lockstep.client.internal.call.Durations;
 import io.lockstep.client.internal.call.RepeatedTxn;
+import io.lockstep.client.internal.call.Wait;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -80,7 +81,7 @@ public record Claim(Caller caller, ManagedLease leases, ByteString name, ByteStr
         }
 
         private void failed(Throwable failure, boolean leaseEnded) {
-            if (failure instanceof Busy || !(leaseEnded || new RepeatedTxn(caller).passes(failure))) {
+            if (failure instanceof Busy || !(leaseEnded || new RepeatedTxn(caller).isTransient(failure))) {
                 wait.result().completeExceptionally(failure);
             } else {
                 last = failure;

@@ -84,7 +84,7 @@ public final class KeepAliver {
         // Mark the leases as lost before revoking them, so that no holder trusts a lock that another process has.
         lost.forEach(KeptLease::lose);
         LeaseCalls calls = new LeaseCalls(caller.withTimeout(caller.timeout().dividedBy(2)));
-        Blocking.farewell(CompletableFuture.allOf(
+        Blocking.awaitRelease(CompletableFuture.allOf(
                 lost.stream().map(lease -> calls.revoke(lease.id())).toArray(CompletableFuture<?>[]::new)));
     }
 

@@ -7,6 +7,7 @@ import io.lockstep.client.internal.call.Caller;
 import io.lockstep.client.internal.call.Channels;
 import io.lockstep.client.internal.call.Durations;
 import io.lockstep.client.internal.call.RepeatedTxn;
+import io.lockstep.client.internal.call.Wait;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
@@ -80,7 +81,7 @@ public final class KeptLease {
                 }
             } else if (!(failure instanceof UnknownOutcome unknown)) {
                 wait.result().completeExceptionally(failure);
-            } else if (afterPause.toNanos() > 0 && new RepeatedTxn(caller).passes(unknown)) {
+            } else if (afterPause.toNanos() > 0 && new RepeatedTxn(caller).isTransient(unknown)) {
                 wait.after(Channels.PAUSE_NANOS, () -> grant(wait, keepAliver, ttl, afterPause));
             } else {
                 wait.fail(unknown.code(), String.valueOf(unknown.getMessage()));

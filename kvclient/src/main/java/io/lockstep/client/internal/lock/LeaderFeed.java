@@ -12,6 +12,7 @@ import io.lockstep.client.KeyRange;
 import io.lockstep.client.internal.call.Caller;
 import io.lockstep.client.internal.call.Futures;
 import io.lockstep.client.internal.call.RepeatedTxn;
+import io.lockstep.client.internal.call.Wait;
 import io.lockstep.client.internal.keys.Port;
 import io.lockstep.client.internal.stream.WatchEvents;
 import java.util.Objects;
@@ -113,7 +114,7 @@ public final class LeaderFeed {
         }
 
         private boolean isRefusal(ClientException failure) {
-            return failure.code() != Status.Code.CANCELLED && !new RepeatedTxn(caller).passes(failure);
+            return failure.code() != Status.Code.CANCELLED && !new RepeatedTxn(caller).isTransient(failure);
         }
 
         private void end(ClientException failure) {

@@ -10,6 +10,7 @@ import io.lockstep.client.Compare;
 import io.lockstep.client.Op;
 import io.lockstep.client.PutOptions;
 import io.lockstep.client.Txn;
+import io.lockstep.client.internal.call.Answers;
 import io.lockstep.client.internal.call.Caller;
 import io.lockstep.client.internal.call.RepeatedTxn;
 import java.time.Duration;
@@ -288,10 +289,7 @@ public final class QueuePlace {
                     if (answer != null
                             && !answer.getSucceeded()
                             && answer.getResponses(0).getResponseRange().getKvsCount() > 0) {
-                        created = answer.getResponses(0)
-                                .getResponseRange()
-                                .getKvs(0)
-                                .getCreateRevision();
+                        created = Answers.key(answer, 0).getCreateRevision();
                         return delete();
                     }
                     boolean inDoubt = steps.mayStillArrive(); // an earlier attempt may have deleted the key

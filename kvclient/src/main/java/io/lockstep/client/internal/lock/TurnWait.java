@@ -14,6 +14,7 @@ import io.lockstep.client.internal.call.Caller;
 import io.lockstep.client.internal.call.Durations;
 import io.lockstep.client.internal.call.Failure;
 import io.lockstep.client.internal.call.RepeatedTxn;
+import io.lockstep.client.internal.call.Wait;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -168,7 +169,7 @@ public final class TurnWait<R> {
                 // Don't retry the step blindly: the queue may have changed. The next read shows the outcome.
                 if (done != null) {
                     again.run();
-                } else if (steps.passes(failure)) {
+                } else if (steps.isTransient(failure)) {
                     caller.channels().restart(again);
                 } else {
                     fail(failure);

@@ -1,13 +1,13 @@
 package io.lockstep.client.internal.once;
 
 import com.google.protobuf.ByteString;
-import io.lockstep.api.RangeResponse;
 import io.lockstep.api.mvcc.KeyValue;
 import io.lockstep.client.Compare;
 import io.lockstep.client.DefiniteFailure;
 import io.lockstep.client.GetOptions;
 import io.lockstep.client.Op;
 import io.lockstep.client.Txn;
+import io.lockstep.client.internal.call.Answers;
 import io.lockstep.client.internal.call.Caller;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,13 +49,9 @@ final class Adding {
             if (answer == null) {
                 fail(failure);
             } else {
-                calculate(stored(answer));
+                calculate(Answers.key(answer));
             }
         });
-    }
-
-    private static KeyValue stored(RangeResponse answer) {
-        return answer.getKvsCount() == 0 ? KeyValue.getDefaultInstance() : answer.getKvs(0);
     }
 
     private void calculate(KeyValue before) {

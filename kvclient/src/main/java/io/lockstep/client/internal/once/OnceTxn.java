@@ -9,6 +9,7 @@ import io.lockstep.client.ClientException;
 import io.lockstep.client.DefiniteFailure;
 import io.lockstep.client.Txn;
 import io.lockstep.client.UnknownOutcome;
+import io.lockstep.client.internal.call.Answers;
 import io.lockstep.client.internal.call.Caller;
 import io.lockstep.client.internal.call.Failure;
 import io.lockstep.client.internal.call.RepeatedTxn;
@@ -132,7 +133,7 @@ public final class OnceTxn {
 
         /** Handles a failed copy. An earlier copy may still have taken effect, so in case of doubt the mark decides. */
         private void rejected(Throwable failure) {
-            if (isInDoubt() && failure instanceof DefiniteFailure && !steps.passes(failure)) {
+            if (isInDoubt() && failure instanceof DefiniteFailure && !steps.isTransient(failure)) {
                 stopCopies(() -> outcome.completeExceptionally(failure));
             } else {
                 failed(failure);
@@ -198,9 +199,7 @@ public final class OnceTxn {
     }
 
     private static KeyValue shown(TxnResponse answer) {
-        return answer.getResponses(answer.getResponsesCount() - 1).getResponseRange().getKvsList().stream()
-                .findFirst()
-                .orElse(KeyValue.getDefaultInstance());
+        return Answers.key(answer, answer.getResponsesCount() - 1);
     }
 
     /**

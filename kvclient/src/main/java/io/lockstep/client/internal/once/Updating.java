@@ -2,7 +2,6 @@ package io.lockstep.client.internal.once;
 
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
-import io.lockstep.api.RangeResponse;
 import io.lockstep.api.TxnResponse;
 import io.lockstep.api.mvcc.KeyValue;
 import io.lockstep.client.Codec;
@@ -11,6 +10,7 @@ import io.lockstep.client.GetOptions;
 import io.lockstep.client.Op;
 import io.lockstep.client.PutOptions;
 import io.lockstep.client.Txn;
+import io.lockstep.client.internal.call.Answers;
 import io.lockstep.client.internal.call.Caller;
 import io.lockstep.client.internal.call.Futures;
 import io.lockstep.client.internal.keys.Port;
@@ -74,12 +74,8 @@ public final class Updating<V> {
             attemptedNanos = System.nanoTime();
             after(
                     caller.range(GetOptions.DEFAULT.toRequest(key)),
-                    answer -> calculate(stored(answer), answer.getHeader().getRevision()));
+                    answer -> calculate(Answers.key(answer), answer.getHeader().getRevision()));
         }
-    }
-
-    private static KeyValue stored(RangeResponse answer) {
-        return answer.getKvsCount() == 0 ? KeyValue.getDefaultInstance() : answer.getKvs(0);
     }
 
     private void calculate(KeyValue before, long revision) {
@@ -140,9 +136,7 @@ public final class Updating<V> {
                     "the key " + order.key() + " was changed during each of " + conflicts
                             + " attempts to update it: check that the function does not write this key itself"));
         } else if (Conflicts.skipsPause(conflicts)) {
-            calculate(
-                    stored(answer.getResponses(0).getResponseRange()),
-                    answer.getHeader().getRevision());
+            calculate(Answers.key(answer, 0), answer.getHeader().getRevision());
         } else {
             long pauseNanos = Conflicts.pauseNanos(conflicts, System.nanoTime() - attemptedNanos);
             var unused = caller.channels().later(pauseNanos, this::read);

@@ -2,10 +2,10 @@ package io.lockstep.client.internal.queue;
 
 import com.google.protobuf.ByteString;
 import io.lockstep.api.TxnResponse;
-import io.lockstep.api.mvcc.KeyValue;
 import io.lockstep.client.Op;
 import io.lockstep.client.Txn;
 import io.lockstep.client.WorkQueue;
+import io.lockstep.client.internal.call.Answers;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -30,10 +30,10 @@ public final class Taken {
 
     private Taken(Hold hold, TxnResponse answer) {
         this.hold = hold;
-        this.value = read(answer, 0).getValue();
-        this.attempt =
-                (int) Math.min(read(answer, 1).getVersion() - read(answer, 2).getVersion(), Integer.MAX_VALUE);
-        this.failure = read(answer, 3).getValue();
+        this.value = Answers.key(answer, 0).getValue();
+        this.attempt = (int) Math.min(
+                Answers.key(answer, 1).getVersion() - Answers.key(answer, 2).getVersion(), Integer.MAX_VALUE);
+        this.failure = Answers.key(answer, 3).getValue();
     }
 
     /** Returns the read whose answer {@link #of} needs. */
@@ -49,14 +49,8 @@ public final class Taken {
 
     /** Returns the item in the answer, or empty if the claim or the item is gone. */
     static Optional<Taken> of(Hold hold, TxnResponse answer) {
-        boolean there = answer.getSucceeded() && read(answer, 0).getModRevision() != 0;
+        boolean there = answer.getSucceeded() && Answers.key(answer, 0).getModRevision() != 0;
         return there ? Optional.of(new Taken(hold, answer)) : Optional.empty();
-    }
-
-    private static KeyValue read(TxnResponse answer, int step) {
-        return answer.getResponses(step).getResponseRange().getKvsList().stream()
-                .findFirst()
-                .orElse(KeyValue.getDefaultInstance());
     }
 
     static ByteString encode(WorkQueue.Failure failure) {

@@ -12,6 +12,7 @@ import io.lockstep.client.Txn;
 import io.lockstep.client.internal.call.Caller;
 import io.lockstep.client.internal.call.Durations;
 import io.lockstep.client.internal.call.RepeatedTxn;
+import io.lockstep.client.internal.call.Wait;
 import io.lockstep.client.internal.lock.Contest;
 import io.lockstep.client.internal.lock.KeptLease;
 import io.lockstep.client.internal.lock.QueuePlace;
@@ -23,7 +24,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -52,7 +52,8 @@ public final class Taking {
     private final KeptLease lease;
     private final long endNanos;
     private final RepeatedTxn reads;
-    private final CompletableFuture<Optional<Taken>> result = new CompletableFuture<>();
+    private final Wait<Optional<Taken>> wait;
+    private final CompletableFuture<Optional<Taken>> result;
 
     /** This consumer's permit of the semaphore, or null until it has the permit. Used on the event loop. */
     private volatile @Nullable QueuePlace first;
@@ -65,6 +66,8 @@ public final class Taking {
         this.lease = lease;
         this.endNanos = System.nanoTime() + Durations.nanos(timeout);
         this.reads = new RepeatedTxn(caller);
+        this.wait = Wait.start(caller);
+        this.result = wait.result();
     }
 
     /**
@@ -85,7 +88,7 @@ public final class Taking {
      */
     public static CompletableFuture<Optional<Taken>> start(Source source, KeptLease lease, Duration timeout) {
         Taking taking = new Taking(source, lease, timeout);
-        taking.endAtLast();
+        taking.failIfUnanswered();
         taking.look();
         return taking.result;
     }
@@ -107,7 +110,7 @@ public final class Taking {
             return;
         }
         if (!lease.isAlive()) {
-            fail(Status.Code.FAILED_PRECONDITION, "the lease has ended");
+            wait.fail(Status.Code.FAILED_PRECONDITION, "the lease has ended");
             return;
         }
         reads.run(look.question(), this::isWanted).whenComplete((answer, failure) -> {
@@ -192,7 +195,7 @@ public final class Taking {
                 result.whenComplete((item, over) -> {
                     var unused = lock.leave();
                 });
-                after(leftNanos(), () -> result.complete(Optional.empty()));
+                wait.after(leftNanos(), () -> result.complete(Optional.empty()));
                 look();
             } else if (leftNanos() <= 0) {
                 result.complete(Optional.empty());
@@ -202,27 +205,10 @@ public final class Taking {
         });
     }
 
-    /** Makes sure that the call ends if the client is closed or the cluster does not answer. */
-    private void endAtLast() {
-        Runnable closing = () -> fail(Status.Code.CANCELLED, "the client was closed");
-        caller.channels().register(closing);
-        result.whenComplete((item, failure) -> caller.channels().unregister(closing));
-        after(
-                leftNanos() + Math.max(GRACE_NANOS, Durations.nanos(caller.timeout())),
-                () -> fail(Status.Code.DEADLINE_EXCEEDED, "the cluster did not say in time whether there is an item"));
-    }
-
-    private void after(long nanos, Runnable end) {
-        ScheduledFuture<?> timer = caller.channels().later(Math.max(0, nanos), end);
-        if (timer != null) {
-            result.whenComplete((item, failure) -> timer.cancel(false));
-        }
-    }
-
-    private void fail(Status.Code code, String why) {
-        if (!result.isDone()) {
-            result.completeExceptionally(caller.refusal(code, why));
-        }
+    private void failIfUnanswered() {
+        long graceNanos = Math.max(GRACE_NANOS, Durations.nanos(caller.timeout()));
+        String why = "the cluster did not say in time whether there is an item";
+        wait.after(leftNanos() + graceNanos, () -> wait.fail(Status.Code.DEADLINE_EXCEEDED, why));
     }
 
     private void await(long fromRevision) {
@@ -237,7 +223,7 @@ public final class Taking {
                 this::matters,
                 result,
                 () -> look(),
-                reason -> fail(Status.Code.FAILED_PRECONDITION, reason));
+                reason -> wait.fail(Status.Code.FAILED_PRECONDITION, reason));
     }
 
     /** Whether the event is a new item, a released item, or the loss of this consumer's permit. */

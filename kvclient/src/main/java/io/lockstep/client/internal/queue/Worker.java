@@ -68,7 +68,7 @@ public final class Worker {
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         }
-        Blocking.farewell(abandon(others));
+        Blocking.awaitRelease(abandon(others));
     }
 
     private static CompletableFuture<?> abandon(List<WorkerThread> threads) {

@@ -157,7 +157,7 @@ final class WorkerThread {
     private void work(Taken item) {
         Settlement settlement = new Settlement(item, job.rules(), log);
         if (!begin(item, !settlement.isExhausted())) {
-            Blocking.farewell(item.hold().refund());
+            Blocking.awaitRelease(item.hold().refund());
         } else if (settlement.isExhausted()) {
             await(settlement.exhausted());
         } else {

@@ -46,7 +46,7 @@ public final class SiteSwitch {
      */
     private static final long MAX_SILENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    private static final Set<Status.Code> PASSING =
+    private static final Set<Status.Code> TRANSIENT =
             Set.of(Status.Code.UNAVAILABLE, Status.Code.DEADLINE_EXCEEDED, Status.Code.CANCELLED, Status.Code.UNKNOWN);
 
     private final SiteCalls from;
@@ -93,7 +93,7 @@ public final class SiteSwitch {
                     decide(here, other, lookedNanos);
                 } else if (mayHaveYielded || isEtcd(unheard)) {
                     finish(here); // an etcd can't yield; the operator has stopped its writers
-                } else if (passes(unheard)) {
+                } else if (isTransient(unheard)) {
                     onSilence(
                             lookedNanos,
                             "the other site does not answer, so it can't hand over; if it is lost, promote this one");
@@ -228,13 +228,13 @@ public final class SiteSwitch {
     /** Reads the status of both sites again after a pause, if the failure is transient and there is time left. */
     private void again(Throwable failure) {
         boolean late = endNanos - System.nanoTime() < Channels.PAUSE_NANOS;
-        if (!passes(failure) || late || to.caller().channels().later(Channels.PAUSE_NANOS, this::look) == null) {
+        if (!isTransient(failure) || late || to.caller().channels().later(Channels.PAUSE_NANOS, this::look) == null) {
             done.completeExceptionally(outcome(Futures.cause(failure)));
         }
     }
 
-    private static boolean passes(Throwable failure) {
-        return Futures.cause(failure) instanceof ClientException known && PASSING.contains(known.code());
+    private static boolean isTransient(Throwable failure) {
+        return Futures.cause(failure) instanceof ClientException known && TRANSIENT.contains(known.code());
     }
 
     private ClientException notYet(String why) {

@@ -34,9 +34,9 @@ public final class ElectionStream implements AutoCloseable {
      * The create and mod revisions of the last notification. Later leaders have a higher create revision, and later
      * values of one leader a higher mod revision.
      */
-    private long toldLeader;
+    private long notifiedLeader;
 
-    private long toldRevision;
+    private long notifiedRevision;
     private boolean closed;
     /** Completes when the listener has returned. Only then is the next answer requested, or the stream replaced. */
     private CompletableFuture<Void> delivered = CompletableFuture.completedFuture(null);
@@ -67,22 +67,22 @@ public final class ElectionStream implements AutoCloseable {
             if (status.isOk()) {
                 open(slot);
             } else {
-                var unused = inOrder(() -> goOn(slot, status));
+                var unused = inOrder(() -> recover(slot, status));
             }
         });
     }
 
-    private void goOn(Slot slot, Status status) {
+    private void recover(Slot slot, Status status) {
         if (isClosed()) {
             return; // the observer was closed, so the member is not at fault
         }
-        Consumer<String> told = refused;
+        Consumer<String> onRefused = refused;
         if (channels.dropsToken(status.getDescription())
                 && refusedTokens.incrementAndGet() <= WatchStream.MAX_REFUSED_TOKENS) {
             channels.restart(this::begin);
-        } else if (told != null && WatchStream.isRefusal(status)) {
+        } else if (onRefused != null && WatchStream.isRefusal(status)) {
             close();
-            told.accept(WatchStream.reason(status));
+            onRefused.accept(WatchStream.reason(status));
         } else {
             channels.moveOn(slot, status.getDescription());
             channels.restart(this::begin);
@@ -104,13 +104,13 @@ public final class ElectionStream implements AutoCloseable {
                     @Override
                     public void onMessage(LeaderResponse answer) {
                         refusedTokens.set(0);
-                        inOrder(() -> tell(answer)).thenRun(() -> next.request(1));
+                        inOrder(() -> deliver(answer)).thenRun(() -> next.request(1));
                     }
 
                     @Override
                     public void onClose(Status status, Metadata trailers) {
                         ended.complete(null);
-                        var unused = inOrder(() -> goOn(slot, status));
+                        var unused = inOrder(() -> recover(slot, status));
                     }
                 },
                 new Metadata());
@@ -142,15 +142,15 @@ public final class ElectionStream implements AutoCloseable {
         return done;
     }
 
-    private void tell(LeaderResponse answer) {
+    private void deliver(LeaderResponse answer) {
         synchronized (this) {
             long leader = answer.getKv().getCreateRevision();
             long revision = answer.getKv().getModRevision();
-            if (closed || leader < toldLeader || (leader == toldLeader && revision <= toldRevision)) {
+            if (closed || leader < notifiedLeader || (leader == notifiedLeader && revision <= notifiedRevision)) {
                 return;
             }
-            toldLeader = leader;
-            toldRevision = revision;
+            notifiedLeader = leader;
+            notifiedRevision = revision;
         }
         listener.accept(answer);
     }

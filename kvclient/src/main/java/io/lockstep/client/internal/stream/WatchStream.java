@@ -179,7 +179,7 @@ public final class WatchStream implements AutoCloseable {
             if (status.isOk()) {
                 open(slot);
             } else {
-                caller.listening().execute(() -> goOn(slot, status));
+                caller.listening().execute(() -> recover(slot, status));
             }
         });
     }
@@ -444,7 +444,7 @@ public final class WatchStream implements AutoCloseable {
         @Override
         public void onClose(Status status, Metadata trailers) {
             stop();
-            Runnable then = () -> goOn(slot, status);
+            Runnable then = () -> recover(slot, status);
             synchronized (WatchStream.this) {
                 if (over) {
                     return;
@@ -468,7 +468,7 @@ public final class WatchStream implements AutoCloseable {
         return status.getDescription() == null ? status.getCode().name() : status.getDescription();
     }
 
-    private void goOn(Slot slot, Status status) {
+    private void recover(Slot slot, Status status) {
         if (isOver()) {
             return; // the watch was closed, so the member is not at fault
         }

@@ -116,7 +116,8 @@ public final class LockstepExtension
 
     @Override
     public void beforeAll(ExtensionContext context) {
-        Optional<Lockstep> annotation = AnnotationSupport.findAnnotation(context.getRequiredTestClass(), Lockstep.class);
+        Optional<Lockstep> annotation =
+                AnnotationSupport.findAnnotation(context.getRequiredTestClass(), Lockstep.class);
         boolean shared = builder != null || annotation.map(w -> !w.perMethod()).orElse(false);
         if (shared && inherited(context) == null) {
             start(context, annotation);

@@ -1,7 +1,6 @@
-package io.lockstep.client.internal.lock;
+package io.lockstep.client.internal.call;
 
 import io.grpc.Status;
-import io.lockstep.client.internal.call.Caller;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledFuture;
 import org.jspecify.annotations.Nullable;
@@ -10,10 +9,10 @@ import org.jspecify.annotations.Nullable;
  * The result of an operation that takes several calls. It fails when the client is closed, and its timers are cancelled
  * when it completes. Thread safe.
  */
-record Wait<R>(Caller caller, CompletableFuture<R> result) {
-    static final String CLOSED = "the client was closed";
+public record Wait<R>(Caller caller, CompletableFuture<R> result) {
+    public static final String CLOSED = "the client was closed";
 
-    static <R> Wait<R> start(Caller caller) {
+    public static <R> Wait<R> start(Caller caller) {
         Wait<R> wait = new Wait<>(caller, new CompletableFuture<>());
         Runnable closing = () -> wait.fail(Status.Code.CANCELLED, CLOSED);
         caller.channels().register(closing);
@@ -22,18 +21,18 @@ record Wait<R>(Caller caller, CompletableFuture<R> result) {
     }
 
     /** Runs the task on the event loop after this time, unless the wait is over. */
-    void after(long nanos, Runnable task) {
+    public void after(long nanos, Runnable task) {
         ScheduledFuture<?> timer = caller.channels().later(nanos, task);
         if (timer != null) {
             result.whenComplete((got, failure) -> timer.cancel(false));
         }
     }
 
-    boolean isDone() {
+    public boolean isDone() {
         return result.isDone();
     }
 
-    void fail(Status.Code code, String why) {
+    public void fail(Status.Code code, String why) {
         if (!result.isDone()) {
             result.completeExceptionally(caller.refusal(code, why));
         }
@@ -44,7 +43,7 @@ record Wait<R>(Caller caller, CompletableFuture<R> result) {
      *
      * @param last the latest failure of a call, or null if there was none
      */
-    void failUnanswered(@Nullable Throwable last) {
+    public void failUnanswered(@Nullable Throwable last) {
         String cause = last == null ? "" : ": " + last.getMessage();
         fail(Status.Code.DEADLINE_EXCEEDED, "the cluster did not answer before the wait was over" + cause);
     }
