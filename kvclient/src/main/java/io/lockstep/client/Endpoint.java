@@ -27,7 +27,7 @@ public record Endpoint(String host, int port, boolean tls) {
         }
         if (port != UNIX_SOCKET && !isHost(host)) {
             throw new IllegalArgumentException(
-                    "\"" + host + "\" is no valid host: one has letters, digits, dots and hyphens");
+                    "\"" + host + "\" is not a valid host: use only letters, digits, dots and hyphens");
         }
         if (port != UNIX_SOCKET && tls && host.indexOf('_') >= 0) {
             throw new IllegalArgumentException("Java can't check a certificate for \"" + host
@@ -84,7 +84,7 @@ public record Endpoint(String host, int port, boolean tls) {
             host = host.substring(1, host.length() - 1);
         }
         if (host.isEmpty() || !isHost(host)) {
-            throw bad(text, "it has no valid host: one has letters, digits, dots and hyphens");
+            throw bad(text, "it has no valid host: use only letters, digits, dots and hyphens");
         }
         int number = DEFAULT_PORT;
         if (colon >= 0 && !bareIpv6) {

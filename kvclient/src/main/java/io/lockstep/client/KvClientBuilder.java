@@ -191,7 +191,7 @@ public final class KvClientBuilder {
             throw new IllegalArgumentException(
                     channels.isEmpty()
                             ? "a client needs at least one endpoint, such as localhost:2379"
-                            : "a client has either endpoints or channels of its own: both are given");
+                            : "both endpoints and channels are set: give only one of them");
         }
         Callbacks callbacks = new Callbacks(callbackExecutor);
         EventLoop eventLoop = EventLoop.start(ioThreads, nativeTransport);
@@ -239,7 +239,7 @@ public final class KvClientBuilder {
 
     static Duration checkTimeout(Duration timeout) {
         if (timeout.isZero() || timeout.isNegative()) {
-            throw new IllegalArgumentException("the time-out is " + timeout + "; it must be above 0");
+            throw new IllegalArgumentException("the timeout is " + timeout + "; it must be above 0");
         }
         return Durations.bounded(timeout);
     }

@@ -127,7 +127,7 @@ public final class Maintenance {
     public void snapshot(Endpoint member, OutputStream out, LongConsumer remaining) throws IOException {
         Status logIn = caller.logIn(member).join();
         if (!logIn.isOk()) {
-            throw new IOException(member + " gives no backup: " + logIn.getDescription());
+            throw new IOException("cannot get a backup from " + member + ": " + logIn.getDescription());
         }
         try {
             Iterator<SnapshotResponse> pieces = ClientCalls.blockingServerStreamingCall(
@@ -147,7 +147,9 @@ public final class Maintenance {
             }
         } catch (StatusRuntimeException failed) {
             throw new IOException(
-                    member + " gives no backup: " + failed.getStatus().getDescription(), failed);
+                    "cannot get a backup from " + member + ": "
+                            + failed.getStatus().getDescription(),
+                    failed);
         }
     }
 }

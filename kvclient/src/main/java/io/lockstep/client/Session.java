@@ -48,7 +48,7 @@ public final class Session {
             } catch (NumberFormatException notANumber) {
                 // Reported below.
             }
-            throw new IllegalArgumentException("\"" + text + "\" is no session token: one looks like cafe:42");
+            throw new IllegalArgumentException("\"" + text + "\" is not a session token, such as cafe:42");
         }
 
         /**

@@ -44,7 +44,7 @@ class ClientRecipesTest extends OnThreeNodes {
             CompletableFuture<Lock> writer = client.locks().writeLock("rw", other, PATIENCE);
             await().atMost(PATIENCE).until(() -> keys("rw/") == 3);
             assertThatThrownBy(() -> kv.readLock("rw", lease, SHORT))
-                    .hasMessageContaining("others were before this one");
+                    .hasMessageContaining("waited behind other callers");
             one.close();
             assertThat(writer).isNotDone();
             two.close();

@@ -128,7 +128,7 @@ class KeyspaceTest extends OnThreeNodes {
             assertThat(ofA.isHeld()).isTrue();
             b.lock("jobs", other, PATIENCE).close();
             assertThatThrownBy(() -> a.lock("jobs", other, Duration.ofMillis(200)))
-                    .hasMessageContaining("others were before this one");
+                    .hasMessageContaining("waited behind other callers");
         }
     }
 

@@ -121,7 +121,7 @@ final class LockTrapsTest extends WithRivals {
 
         assertThatThrownBy(() -> keys.lock("l", other, Duration.ofMillis(20)))
                 .isInstanceOf(Busy.class)
-                .hasMessage("others were before this one for 20 ms; the holder has the key \"" + prefix
+                .hasMessage("waited behind other callers for 20 ms; the holder has the key \"" + prefix
                         + holder.key().toStringUtf8() + "\" and the lease " + Long.toHexString(lease.id()));
     }
 

@@ -123,6 +123,6 @@ final class OwnChannelsTest {
     void build_endpointsAndChannels_isRefused() {
         assertThatThrownBy(() -> builder().endpoints("127.0.0.1:1").build())
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("both are given");
+                .hasMessageContaining("both endpoints and channels are set");
     }
 }

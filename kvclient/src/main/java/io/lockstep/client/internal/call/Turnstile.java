@@ -61,7 +61,7 @@ public final class Turnstile {
                 call.refuse(
                         Status.Code.RESOURCE_EXHAUSTED,
                         "the client has " + limits.maxCalls() + " calls or " + limits.maxBytes()
-                                + " bytes under way and no place to wait: nothing was sent; slow down, or raise the"
+                                + " bytes in flight, and no more may wait: nothing was sent; slow down, or raise the"
                                 + " limits");
             case CLOSED -> call.clientClosed();
         }
@@ -88,7 +88,7 @@ public final class Turnstile {
             if (isWaiting(call)) {
                 call.refuse(
                         Status.Code.DEADLINE_EXCEEDED,
-                        "other calls were under way until the deadline: nothing was sent");
+                        "the call waited behind other calls until its deadline: nothing was sent");
             }
         });
         if (timer != null && !keeps(call, timer)) {

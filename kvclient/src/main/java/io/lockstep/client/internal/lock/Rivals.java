@@ -16,7 +16,7 @@ import java.util.Set;
  */
 public record Rivals(KeyRange range, String obstacle) implements Turn {
     Rivals(KeyRange range) {
-        this(range, "others were before this one");
+        this(range, "waited behind other callers");
     }
 
     /** Returns the rule for the lock or election with this name. */

@@ -33,7 +33,7 @@ public final class Additions {
             try {
                 return Long.parseLong(value.toStringUtf8());
             } catch (NumberFormatException other) {
-                throw refusal(caller, "is no number, but \"" + value.toStringUtf8() + "\"");
+                throw refusal(caller, "is not a number: \"" + value.toStringUtf8() + "\"");
             }
         }
 

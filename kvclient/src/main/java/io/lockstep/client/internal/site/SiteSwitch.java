@@ -117,7 +117,7 @@ public final class SiteSwitch {
         } else if (!isOf(here, there)) {
             refuse("this site does not follow the other one, so it can't take over from it");
         } else if (here.copiedRevision() > 0) {
-            again(notYet("this site is still being made a copy of the other one"));
+            again(notYet("this site is still copying the other one"));
         } else if (isCutOff(here)) {
             onSilence(
                     lookedNanos,
