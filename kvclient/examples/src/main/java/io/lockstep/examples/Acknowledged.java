@@ -5,19 +5,16 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 
-/**
- * Which revision had been acknowledged when, on this process's clock: so that what a stale read promises can be checked.
- * Writers add, readers look.
- */
+/** Records when each revision was acknowledged, so that the staleness of a read can be checked. Thread-safe. */
 final class Acknowledged {
-    /** Older ones than this are dropped, but for the newest of them: more stale than this no checked read is. */
+    /** Entries older than this are dropped, except the newest of them. Staler reads are not checked. */
     private static final long KEPT_NANOS = Duration.ofMinutes(1).toNanos();
 
     private final long start = System.nanoTime();
-    /** By nanoseconds since the start; the revisions rise with them. */
+    /** Revisions by the nanoseconds since the start at which they were acknowledged. Both ascend. */
     private final ConcurrentNavigableMap<Long, Long> revisions = new ConcurrentSkipListMap<>();
 
-    /** To be called once the answer is there: the write was acknowledged before. */
+    /** Records a write whose response has arrived. */
     synchronized void add(long revision) {
         long now = now();
         Map.Entry<Long, Long> last = revisions.lastEntry();
@@ -34,7 +31,7 @@ final class Acknowledged {
         return System.nanoTime() - start;
     }
 
-    /** The revision that a read must contain which was sent then, and is at most so stale. */
+    /** Returns the lowest revision that a read may show if it was sent at this time and claims this staleness. */
     long owed(long sentNanos, Duration staleness) {
         Map.Entry<Long, Long> entry = revisions.floorEntry(sentNanos - staleness.toNanos());
         return entry == null ? 0 : entry.getValue();

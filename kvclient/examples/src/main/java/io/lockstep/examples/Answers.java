@@ -8,11 +8,11 @@ import io.lockstep.client.KvClient;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
-/** Waits for the calls that have only a future: an operator's, and reads at a chosen member. */
+/** Blocking forms of the calls that only return a future: site operations, and reads at a chosen member. */
 final class Answers {
     private Answers() {}
 
-    /** Reads at this member, and nowhere else. */
+    /** Reads at the given member, without failing over to another. */
     static Found at(KvClient client, Endpoint member, RangeRequest request) {
         return Found.of(of(client.raw().range(member, request)));
     }

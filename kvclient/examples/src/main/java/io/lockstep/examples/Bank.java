@@ -26,10 +26,10 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A bank whose customers send each other money while auditors add up all accounts. A transfer reads both accounts stale,
- * from the member at hand, and writes them in a transaction that compares: if either has changed since, nothing is written.
- * An audit is one range, so it sees one state of the store: an old one if it is stale, but never half a transfer. The sum
- * is the same at all times, on all members, at every consistency.
+ * A bank whose customers transfer money while auditors add up all accounts. A transfer reads both accounts stale, and
+ * writes them in a transaction that fails if either has changed. An audit is one range read, so it sees one state of
+ * the store: possibly an old one, but never half a transfer. The sum is therefore the same on every member and at every
+ * consistency.
  */
 public final class Bank {
     private final KvClient client;
@@ -44,9 +44,9 @@ public final class Bank {
     private long founded;
 
     /**
-     * @param accounts 2 to 100
-     * @param balance of each at the start
-     * @param customers who transfer at the same time
+     * @param accounts the number of accounts, 2 to 100
+     * @param balance the initial balance of each account
+     * @param customers the number of concurrent customers
      */
     public record Options(int accounts, long balance, int customers, Duration time) {
         public Options {
@@ -56,26 +56,26 @@ public final class Bank {
             }
         }
 
-        /** What every audit must come to. */
+        /** Returns the sum that every audit must find. */
         public long sum() {
             return accounts * balance;
         }
     }
 
     /**
-     * What one auditor saw.
+     * The findings of one auditor.
      *
-     * @param wrong sums other than the one that all have
-     * @param firstWrong the first of them and where it was read
+     * @param wrong the number of audits that found a wrong sum
+     * @param firstWrong the first wrong sum, and where it was read
      */
     public record Audits(String consistency, StalenessSummary staleness, long wrong, Optional<String> firstWrong) {}
 
     /**
-     * @param transfers done
-     * @param conflicts transfers that found an account changed, and were given up
-     * @param failed calls that definitely did nothing
-     * @param unknown transfers whose outcome was not learned
-     * @param finalSum of all accounts, linearizably, when everybody had gone
+     * @param transfers transfers that succeeded
+     * @param conflicts transfers that were abandoned because an account had changed
+     * @param failed calls that definitely had no effect
+     * @param unknown transfers whose outcome is unknown
+     * @param finalSum the sum of all accounts at the end, read linearizably
      */
     public record Result(
             List<Audits> audits,
@@ -86,7 +86,7 @@ public final class Bank {
             long expectedSum,
             long finalSum,
             Duration took) {
-        /** Whether every sum was the one. */
+        /** Whether every audit found the expected sum. */
         public boolean holds() {
             return finalSum == expectedSum && audits.stream().allMatch(each -> each.wrong() == 0);
         }
@@ -119,9 +119,9 @@ public final class Bank {
     }
 
     /**
-     * Opens the accounts, transfers and audits until the time is up. Blocks.
+     * Opens the accounts, then transfers and audits until the time is up. Blocks.
      *
-     * @throws ClientException if the accounts can't be opened, or nobody can be asked for the final sum
+     * @throws ClientException if opening the accounts or reading the final sum fails
      */
     public static Result run(KvClient client, Options options) {
         return new Bank(client, options).run();
@@ -175,7 +175,7 @@ public final class Bank {
         Found payer = client.keys().read(from, near);
         Found payee = client.keys().read(to, near);
         if (payer.count() == 0 || payee.count() == 0) {
-            return; // this member has not heard of the bank yet
+            return; // this member has not applied the opening of the accounts yet
         }
         long has = balance(payer.first().orElseThrow());
         long amount = Math.min(has, ThreadLocalRandom.current().nextLong(1, 1 + options.balance()));
@@ -200,7 +200,7 @@ public final class Bank {
         return Names.number(account.valueBytes());
     }
 
-    /** At one member after the other. */
+    /** Audits the members in turn. */
     private void auditAll(Auditor auditor, BooleanSupplier open) {
         RangeRequest all = auditor.how().toRequest(names.all());
         for (int turn = 0; open.getAsBoolean(); turn++) {

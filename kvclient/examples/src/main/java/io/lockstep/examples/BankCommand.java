@@ -8,26 +8,34 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "bank",
-        description = "Transfers between accounts, and auditors at each consistency: the sum is the same at all times.",
+        description = "Transfer money between accounts while auditors check that the sum never changes.",
         footer = {
             "",
             "Examples:",
             "  kv example bank",
-            "  kv example bank --accounts 3 --customers 20       many who want the same accounts",
-            "  kv example bank --seconds 60                      time to kill a member meanwhile: kv kill leader"
+            "  kv example bank --accounts 3 --customers 20       many conflicts over few accounts",
+            "  kv example bank --seconds 60                      leaves time to run \"kv kill leader\""
         })
 final class BankCommand extends Show {
-    @Option(names = "--accounts", defaultValue = "20", paramLabel = "N", description = "How many. Default: 20.")
+    @Option(
+            names = "--accounts",
+            defaultValue = "20",
+            paramLabel = "N",
+            description = "Number of accounts, 2 to 100. Default: 20.")
     int accounts;
 
-    @Option(names = "--balance", defaultValue = "1000", paramLabel = "N", description = "Of each. Default: 1000.")
+    @Option(
+            names = "--balance",
+            defaultValue = "1000",
+            paramLabel = "N",
+            description = "Initial balance of each account. Default: 1000.")
     long balance;
 
     @Option(
             names = "--customers",
             defaultValue = "8",
             paramLabel = "N",
-            description = "Who transfer at the same time. Default: 8.")
+            description = "Number of concurrent customers. Default: 8.")
     int customers;
 
     @Override

@@ -15,55 +15,58 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** What each example asks for: where the cluster is, who calls, and how long to go on. */
+/** The options that all examples share: the cluster's address, the credentials, and the duration. */
 final class Cluster {
     @Option(
             names = "--endpoints",
             paramLabel = "HOST:PORT[,...]",
             defaultValue = "127.0.0.1:2379",
-            description =
-                    "Client ports of the members. Default: LOCKSTEP_ENDPOINTS, ETCDCTL_ENDPOINTS, the local cluster"
-                            + " in ./.lockstep, or 127.0.0.1:2379.")
+            description = "Client addresses of the members. Default: LOCKSTEP_ENDPOINTS, ETCDCTL_ENDPOINTS, the local"
+                    + " cluster in ./.lockstep, or 127.0.0.1:2379.")
     String endpoints = "127.0.0.1:2379";
 
     @Option(
             names = "--seconds",
             paramLabel = "N",
             defaultValue = "5",
-            description = "How long to go on at most. Default: 5.")
+            description = "Maximum duration of the run. Default: 5.")
     int seconds = 5;
 
-    @Option(names = "--cacert", paramLabel = "FILE", description = "Who signed the members' certificates (PEM).")
+    @Option(
+            names = "--cacert",
+            paramLabel = "FILE",
+            description = "CA certificate that signed the members' certificates (PEM).")
     @Nullable
     Path ca;
 
-    @Option(names = "--cert", paramLabel = "FILE", description = "The certificate to show (PEM).")
+    @Option(names = "--cert", paramLabel = "FILE", description = "Client certificate (PEM).")
     @Nullable
     Path certificate;
 
-    @Option(names = "--key", paramLabel = "FILE", description = "Its key (PEM, PKCS#8).")
+    @Option(names = "--key", paramLabel = "FILE", description = "Private key of the client certificate (PEM, PKCS#8).")
     @Nullable
     Path key;
 
-    @Option(names = "--user", paramLabel = "NAME:PASSWORD", description = "Who calls, where auth is on.")
+    @Option(
+            names = "--user",
+            paramLabel = "NAME:PASSWORD",
+            description = "User name and password, if authentication is enabled.")
     @Nullable
     String user;
 
-    /**
-     * @throws IllegalArgumentException with one line if an option is wrong
-     */
+    /** @throws IllegalArgumentException if an option is invalid */
     KvClient connect() {
         return connect(0);
     }
 
-    /** @param first by number: the member that is asked first, the others only if it is away */
+    /** @param first the index of the preferred member; the others are used only while it is down */
     KvClient connect(int first) {
         List<Endpoint> members = new ArrayList<>(members(endpoints));
         Collections.rotate(members, -first);
         return connect(members);
     }
 
-    /** @param endpoints as in the option, with commas */
+    /** @param endpoints addresses separated by commas */
     List<Endpoint> members(String endpoints) {
         boolean secure = tls().isPresent();
         return Stream.of(endpoints.split(","))
@@ -73,7 +76,7 @@ final class Cluster {
 
     KvClient connect(List<Endpoint> members) {
         Optional<ClientTls> tls = tls();
-        // A person who mistyped an address wants to know at once.
+        // Few retries, so that a mistyped address is reported quickly.
         RetryPolicy retries = RetryPolicy.DEFAULT.withMaxUnreached(2 * members.size());
         KvClientBuilder builder = KvClient.builder().endpoints(members).retries(retries);
         tls.ifPresent(builder::tls);
@@ -100,9 +103,7 @@ final class Cluster {
         return tls && !text.contains("://") ? new Endpoint(endpoint.host(), endpoint.port(), true) : endpoint;
     }
 
-    /**
-     * @throws IllegalArgumentException with one line if it is not one
-     */
+    /** @throws IllegalArgumentException if {@code --seconds} is out of range */
     Duration time() {
         if (seconds < 1 || seconds > 3600) {
             throw new IllegalArgumentException("--seconds is " + seconds + "; it must be 1 to 3600");

@@ -9,17 +9,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 
-/** People who do something at the same time, each on a thread, until they are done or the time is up. */
+/** Runs the simulated users of an example, each on its own thread, until all are done or the time is up. */
 final class Crowd {
     private final CountDownLatch closing = new CountDownLatch(1);
     private final AtomicReference<RuntimeException> failure = new AtomicReference<>();
     private final List<Thread> threads = new ArrayList<>();
 
-    /** What one of them does. */
+    /** The work of one user. */
     interface Person {
         /**
-         * @param number from 0
-         * @param open false once it is time to go home
+         * @param number the user's index, from 0
+         * @param open becomes false when the user must stop
          */
         void act(int number, BooleanSupplier open);
     }
@@ -47,7 +47,7 @@ final class Crowd {
         return closing.getCount() > 0;
     }
 
-    /** Runs them all; they end some time after {@code time} at the latest, by the deadlines of their calls. */
+    /** Runs all users and waits for them. After {@code time} they only finish the calls that are in flight. */
     void run(Duration time) {
         threads.forEach(Thread::start);
         long end = System.nanoTime() + time.toNanos();

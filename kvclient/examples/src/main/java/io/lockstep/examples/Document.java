@@ -24,14 +24,14 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 
 /**
- * A document that several people edit at once. Each has a {@link Replica} of it, edits a paragraph as it stands there, and
- * writes it in a transaction that compares: if the paragraph's revision is another one by now, nothing is written, the answer
- * has the paragraph as it is, and the edit is made once more on that. Nobody waits for a lock, and nobody's words are lost.
+ * A document that several people edit at once. Each editor has a {@link Replica}, and writes a paragraph in a
+ * transaction that compares its revision. If the paragraph has changed, the transaction returns the new text, and the
+ * editor repeats the edit on that text. Nobody waits for a lock, and no word is lost.
  *
- * <p>Done {@linkplain Way#BLIND wrongly}, what the others wrote since one looked is overwritten.
+ * <p>With {@link Way#BLIND}, an edit overwrites what others have written since the editor read the paragraph.
  */
 public final class Document {
-    /** A paragraph with so many words is left alone; another one is begun. */
+    /** A paragraph with this many words is full, and editors start a new one. */
     private static final int FULL_WORDS = 40;
 
     private static final Duration CATCH_UP = Duration.ofSeconds(20);
@@ -47,15 +47,15 @@ public final class Document {
 
     /** How an edit is written. */
     public enum Way {
-        /** The right one: a transaction that compares the paragraph's revision. */
+        /** Correct: a transaction that compares the paragraph's revision. */
         COMPARE,
-        /** The wrong one: over whatever is there. */
+        /** Incorrect: a put that overwrites any text. */
         BLIND
     }
 
     /**
-     * @param editors 1 to 8
-     * @param paragraphs that are edited at the same time: the fewer, the more conflicts
+     * @param editors the number of editors, 1 to 8
+     * @param paragraphs the number of paragraphs that are edited at a time; fewer paragraphs cause more conflicts
      */
     public record Options(Way way, int editors, int paragraphs, Duration time) {
         public Options {
@@ -67,22 +67,22 @@ public final class Document {
     }
 
     /**
-     * What became of one person's work.
+     * The outcome for one editor.
      *
-     * @param edits that are written
-     * @param conflicts found: somebody had changed the paragraph meanwhile
-     * @param seen changes that this person's replica has, everybody's
+     * @param edits edits that were written
+     * @param conflicts attempts that failed because somebody else had changed the paragraph
+     * @param seen changes by all editors that this editor's replica has received
      */
     public record Editor(String name, long edits, long conflicts, long seen) {}
 
     /**
-     * @param changes of the document, as its history in the store has them
-     * @param lost words that were written, by what was answered, and are not in the document
-     * @param doubled words that are in it more than once
-     * @param strange words in it that nobody was told are written
-     * @param different replicas that are not like the document
-     * @param failed calls that definitely did nothing
-     * @param unknown edits whose outcome was not learned
+     * @param changes the number of changes of the document, according to the store
+     * @param lost words whose write was acknowledged but that are not in the document
+     * @param doubled words that are in the document more than once
+     * @param strange words that are in the document although their write definitely failed
+     * @param different replicas that differ from the document
+     * @param failed calls that definitely had no effect
+     * @param unknown edits whose outcome is unknown
      */
     public record Result(
             Way way,
@@ -101,13 +101,13 @@ public final class Document {
             return lost == 0 && doubled == 0 && strange == 0 && different == 0;
         }
 
-        /** Of all editors. */
+        /** Returns the conflicts of all editors together. */
         public long conflicts() {
             return editors.stream().mapToLong(Editor::conflicts).sum();
         }
     }
 
-    /** @param keys the document's */
+    /** @param keys a view of the document's keys */
     private record Person(String name, Keyspace keys, Replica replica, LongAdder edits, LongAdder conflicts) {
         static Person named(String name, Keyspace keys) {
             return new Person(name, keys, keys.replica(""), new LongAdder(), new LongAdder());
@@ -120,10 +120,10 @@ public final class Document {
     }
 
     /**
-     * Lets people write until the time is up, waits until all have seen all, and compares. Blocks.
+     * Runs the editors until the time is up, waits for their replicas, and compares them with the document. Blocks.
      *
-     * @param clients the editors take them in turn; each may ask another member
-     * @throws ClientException if the document can't be begun, or nobody can be asked for it in the end
+     * @param clients assigned to the editors in turn; each client may prefer a different member
+     * @throws ClientException if creating the document or reading it at the end fails
      */
     public static Result run(List<KvClient> clients, Options options) {
         return new Document(clients, options).run();
@@ -196,7 +196,7 @@ public final class Document {
         person.edits().increment();
     }
 
-    /** One that is not full yet; if there are too few of them, a new one. As this person sees the document. */
+    /** Picks a paragraph that is not full, or a new one if too few such paragraphs are left. */
     private KeyValue choose(List<KeyValue> seen) {
         List<KeyValue> free =
                 seen.stream().filter(each -> words(each).size() < FULL_WORDS).toList();
@@ -247,7 +247,7 @@ public final class Document {
                 took);
     }
 
-    /** Paragraphs are never deleted, so each has all its changes in its version. */
+    /** Paragraphs are never deleted, so a paragraph's version counts all of its changes. */
     private static long changes(List<KeyValue> paragraphs) {
         return paragraphs.stream().mapToLong(KeyValue::version).sum();
     }

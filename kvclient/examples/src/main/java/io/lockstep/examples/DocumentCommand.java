@@ -10,14 +10,14 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "document",
-        description = "A document that several people edit at once: all see every change, and no word is lost.",
+        description = "Let several people edit one document at once: all see every change, and no word is lost.",
         footer = {
             "",
             "Examples:",
             "  kv example document",
-            "  kv example document --way blind              what others wrote meanwhile is overwritten",
+            "  kv example document --way blind              editors overwrite each other's words",
             "  kv example document --editors 8 --paragraphs 1",
-            "  kv example document --seconds 60             time to kill a member meanwhile: kv kill leader"
+            "  kv example document --seconds 60             leaves time to run \"kv kill leader\""
         })
 final class DocumentCommand extends Show {
     private static final int SHOWN_WORDS = 12;
@@ -26,17 +26,22 @@ final class DocumentCommand extends Show {
             names = "--way",
             defaultValue = "COMPARE",
             paramLabel = "WAY",
-            description = "compare: write only over what one saw. blind: over anything. Default: compare.")
+            description = "compare: write a paragraph only if it is unchanged. blind: always overwrite it. Default:"
+                    + " compare.")
     Document.Way way = Document.Way.COMPARE;
 
-    @Option(names = "--editors", defaultValue = "4", paramLabel = "N", description = "People, 1 to 8. Default: 4.")
+    @Option(
+            names = "--editors",
+            defaultValue = "4",
+            paramLabel = "N",
+            description = "Number of editors, 1 to 8. Default: 4.")
     int editors;
 
     @Option(
             names = "--paragraphs",
             defaultValue = "3",
             paramLabel = "N",
-            description = "Edited at the same time: the fewer, the more conflicts. Default: 3.")
+            description = "Number of paragraphs that are edited at a time; fewer cause more conflicts. Default: 3.")
     int paragraphs;
 
     @Override

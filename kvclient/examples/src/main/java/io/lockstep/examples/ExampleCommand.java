@@ -11,7 +11,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "example",
         synopsisSubcommandLabel = "EXAMPLE",
-        description = "Small programs that show what the dial is for, on the running cluster.",
+        description = "Run a small program on the running cluster that shows what the consistency levels are for.",
         subcommands = {ShopCommand.class, BankCommand.class, LeaderboardCommand.class, DocumentCommand.class},
         footer = {
             "",

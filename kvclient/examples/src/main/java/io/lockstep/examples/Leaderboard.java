@@ -23,9 +23,9 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 
 /**
- * Players who score, and a leaderboard at each member that reads the top ten stale: nobody minds a board that is a moment
- * old, and it is shown in a minority too. Each board says how old it may be, and that is checked: it must contain every
- * score that was acknowledged so long before.
+ * Players score points while a leaderboard at each member reads the top ten stale. A slightly old board is acceptable,
+ * and even a partitioned member can show it. Each read reports its maximum staleness, and the example checks it: the
+ * board must contain every score that was acknowledged at least that long ago.
  */
 public final class Leaderboard {
     private static final int TOP = 10;
@@ -44,7 +44,7 @@ public final class Leaderboard {
     private final LongAdder failed = new LongAdder();
     private final LongAdder unknown = new LongAdder();
 
-    /** @param players 10 to 1000; each scores on, one call after the other, on up to 16 threads */
+    /** @param players the number of players, 10 to 1000; up to 16 threads write their scores */
     public record Options(int players, Duration time) {
         public Options {
             if (players < TOP || players > 1000) {
@@ -57,22 +57,22 @@ public final class Leaderboard {
     public record Place(String player, long score) {}
 
     /**
-     * What one member's board showed.
+     * The last board that one member showed.
      *
-     * @param top the last one, the best first
-     * @param served how that one was served
+     * @param top the places, best first
+     * @param served how the board was read
      */
     public record Board(String endpoint, List<Place> top, Served served) {}
 
     /**
-     * @param boards the last of each member that answered
-     * @param reads of each endpoint, in the client's order
-     * @param finalTop linearizably, when the players had stopped
-     * @param expectedTop what the players know of their scores
-     * @param tooOld boards that lacked a score which their staleness promised
-     * @param wentBack boards older than one that the same member had shown before
-     * @param failed calls that definitely did nothing
-     * @param unknown scores whose outcome was not learned; with any, {@code expectedTop} is not compared
+     * @param boards the last board of each member that answered
+     * @param reads the staleness of the reads at each endpoint, in the client's order
+     * @param finalTop the top ten at the end, read linearizably
+     * @param expectedTop the top ten according to the players' own records
+     * @param tooOld boards that were staler than they reported
+     * @param wentBack boards that were older than an earlier board of the same member
+     * @param failed calls that definitely had no effect
+     * @param unknown writes whose outcome is unknown; if there are any, {@code expectedTop} is not compared
      */
     public record Result(
             List<Board> boards,
@@ -84,13 +84,13 @@ public final class Leaderboard {
             long wentBack,
             long failed,
             long unknown) {
-        /** Whether each board kept what it promised, and the scores of the final one are the players'. */
+        /** Whether every board was as fresh as it reported, and the final board matches the players' records. */
         public boolean holds() {
             boolean same = unknown > 0 || scores(finalTop).equals(scores(expectedTop));
             return same && tooOld == 0 && wentBack == 0;
         }
 
-        /** Players with equal scores may stand in any order. */
+        /** Only scores are compared, because players with equal scores may appear in any order. */
         private static List<Long> scores(List<Place> top) {
             return top.stream().map(Place::score).toList();
         }
@@ -106,9 +106,9 @@ public final class Leaderboard {
     }
 
     /**
-     * Lets the players score and the boards be read until the time is up. Blocks.
+     * Writes scores and reads the boards until the time is up. Blocks.
      *
-     * @throws ClientException if nobody can be asked for the final board
+     * @throws ClientException if reading the final board fails
      */
     public static Result run(KvClient client, Options options) {
         return new Leaderboard(client, options).run();
@@ -136,7 +136,7 @@ public final class Leaderboard {
                 unknown.sum());
     }
 
-    /** One thread for every sixteenth player, so that a player's scores are written one after the other. */
+    /** Each player belongs to one thread, so that a player's scores are written in order. */
     private void score(int first, BooleanSupplier open) {
         int step = Math.min(16, options.players());
         for (int player = first;
@@ -144,7 +144,7 @@ public final class Leaderboard {
                 player = player + step < options.players() ? player + step : first) {
             long score = scores.get(player) + ThreadLocalRandom.current().nextLong(1, 100);
             try {
-                // Text is sorted by its bytes: leading zeros make that the order of the numbers.
+                // Values are sorted by their bytes. Leading zeros make that the numeric order.
                 Acked acked = client.keys().put(names.prefix() + name(player), String.format("%012d", score));
                 scores.set(player, score);
                 acknowledged.add(acked.revision().orElseThrow());
@@ -174,7 +174,7 @@ public final class Leaderboard {
                 newest = served.revision();
             } catch (ClientException memberAway) {
                 failed.increment();
-                newest = 0; // a restarted member begins with what it has on disk
+                newest = 0; // a restarted member may show an older state
             }
         }
     }

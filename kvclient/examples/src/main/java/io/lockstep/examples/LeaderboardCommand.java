@@ -9,10 +9,14 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "leaderboard",
-        description = "Players score; each member's top ten is read stale, and says how old it may be.",
+        description = "Write scores, read each member's top ten stale, and check the staleness that it reports.",
         footer = {"", "Examples:", "  kv example leaderboard", "  kv example leaderboard --players 500 --seconds 20"})
 final class LeaderboardCommand extends Show {
-    @Option(names = "--players", defaultValue = "50", paramLabel = "N", description = "10 to 1000. Default: 50.")
+    @Option(
+            names = "--players",
+            defaultValue = "50",
+            paramLabel = "N",
+            description = "Number of players, 10 to 1000. Default: 50.")
     int players;
 
     @Override

@@ -6,7 +6,7 @@ import io.lockstep.client.KeyRange;
 import io.lockstep.client.KvClient;
 import java.util.concurrent.ThreadLocalRandom;
 
-/** The keys of one run, which no other run shares. */
+/** The keys of one run of an example, under a prefix that no other run uses. */
 record Names(String prefix) {
     static Names fresh(String example) {
         return new Names("example/" + example + "/"
@@ -22,9 +22,9 @@ record Names(String prefix) {
     }
 
     /**
-     * Returns once they are gone: whoever closes the client next would cancel a removal still under way.
+     * Deletes the run's keys and waits for the result, because closing the client would cancel the deletion.
      *
-     * @throws ClientException if they may still be there
+     * @throws ClientException if the keys may still exist
      */
     void removeAll(KvClient client) {
         client.keys().delete(KeyRange.prefix(all()));

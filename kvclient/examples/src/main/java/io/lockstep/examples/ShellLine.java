@@ -3,7 +3,7 @@ package io.lockstep.examples;
 import java.io.IOException;
 import java.util.concurrent.CancellationException;
 
-/** A command that the user gave, as the shell runs it. What it prints is not shown. */
+/** Runs the command of {@code --lose} in a shell, and discards its standard output. */
 record ShellLine(String command) implements Runnable {
     @Override
     public void run() {

@@ -23,12 +23,12 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 
 /**
- * A shop with a region at each member. Buyers look at the stock in their own region, which is near and may lag, and buy with
- * a transaction. That is safe although what they saw was old: the transaction takes the item only if its stock has not
- * changed since, and tells the present stock if it has. Orders and stock left always add up to the stock at the start.
+ * A shop with one region for each member. Buyers read the stock in their own region, which may lag, and buy with a
+ * transaction. An old read does no harm: the transaction takes the item only if the stock is unchanged, and otherwise
+ * returns the current stock. Orders and remaining stock always add up to the initial stock.
  *
- * <p>Done {@linkplain Way#BLIND wrongly}, the buyer writes what follows from the stock that it saw, changed since or not:
- * two who saw the same last item both get it.
+ * <p>With {@link Way#BLIND}, a buyer writes the stock that it saw minus one, without comparing. Two buyers who both saw
+ * the last item then both get it.
  */
 public final class Shop {
     private final KvClient client;
@@ -43,36 +43,28 @@ public final class Shop {
 
     /** How a purchase is done. */
     public enum Way {
-        /** The right one: a transaction that compares; the stock is read with a bound on its staleness. */
+        /** Correct: a read with bounded staleness, then a transaction that compares. */
         COMPARE,
-        /** The wrong one: a stale read, and then a write that compares nothing. */
+        /** Incorrect: a stale read, then a write that compares nothing. */
         BLIND
     }
 
     /**
-     * @param items how many different ones there are, 1 to 50
-     * @param stock how many of each there are at the start
-     * @param buyers how many buy at the same time; they are spread over the regions
-     * @param time after which the shop closes, sold out or not
-     * @param bound how stale a region may be, for {@link Way#COMPARE}
+     * @param items the number of different items, 1 to 50
+     * @param stock the initial stock of each item
+     * @param buyers the number of concurrent buyers, who are spread over the regions
+     * @param time when the shop closes if it is not sold out earlier
+     * @param bound the maximum staleness of a read with {@link Way#COMPARE}
      */
     public record Options(Way way, int items, int stock, int buyers, Duration time, Duration bound) {
         public Options {
-            if (items < 1 || items > 50 || stock < 1 || buyers < 1) {
-                throw new IllegalArgumentException("items is " + items + " (1 to 50), stock " + stock + " and buyers "
-                        + buyers + " (both at least 1)");
-            }
+            checkSizes(items, stock, buyers);
         }
     }
 
-    /**
-     * What became of one item.
-     *
-     * @param orders for it
-     * @param left in stock
-     */
+    /** The sales of one item: its initial stock, the number of orders, and the remaining stock. */
     public record Item(String name, long initial, long orders, long left) {
-        /** How many were sold that were not there. */
+        /** Returns how many units were sold or are still offered beyond the initial stock. */
         public long oversold() {
             return Math.max(0, orders + left - initial);
         }
@@ -83,23 +75,23 @@ public final class Shop {
         }
     }
 
-    /** What the buyers of one region read. */
+    /** The staleness of the reads in one region. */
     public record Region(String endpoint, StalenessSummary staleness) {}
 
     /**
-     * @param items as one state of the store has them, read linearizably after the shop had closed
-     * @param conflicts purchases that found the stock changed, and were tried again on the present one
-     * @param failed calls that definitely did nothing
-     * @param unknown purchases whose outcome was not learned; they are in {@code items} like the others
+     * @param items the sales, read in one transaction after the shop has closed
+     * @param conflicts purchases that were repeated because the stock had changed
+     * @param failed calls that definitely had no effect
+     * @param unknown purchases whose outcome is unknown; those that succeeded are counted in {@code items}
      */
     public record Result(
             Way way, List<Item> items, List<Region> regions, long conflicts, long failed, long unknown, Duration took) {
-        /** Orders of all items. */
+        /** Returns the orders of all items together. */
         public long orders() {
             return items.stream().mapToLong(Item::orders).sum();
         }
 
-        /** How many were sold that were not there. */
+        /** Returns how many units were sold or are still offered beyond the initial stock. */
         public long oversold() {
             return items.stream().mapToLong(Item::oversold).sum();
         }
@@ -107,6 +99,13 @@ public final class Shop {
         /** Whether for every item orders and stock left add up to the stock at the start. */
         public boolean holds() {
             return items.stream().allMatch(Item::holds);
+        }
+    }
+
+    static void checkSizes(int items, int stock, int buyers) {
+        if (items < 1 || items > 50 || stock < 1 || buyers < 1) {
+            throw new IllegalArgumentException("items is " + items + " (1 to 50), stock " + stock + " and buyers "
+                    + buyers + " (both at least 1)");
         }
     }
 
@@ -118,10 +117,10 @@ public final class Shop {
     }
 
     /**
-     * Stocks the shop, lets people buy until all is sold or the time is up, and counts. Blocks.
+     * Stocks the shop, runs the buyers until all is sold or the time is up, and counts the sales. Blocks.
      *
-     * @param client with an endpoint per region; faults of members are counted and got around
-     * @throws ClientException if the shop can't be stocked, or nobody can be asked for the final count
+     * @param client has one endpoint for each region; if a member fails, its buyers use another
+     * @throws ClientException if stocking the shop or the final count fails
      */
     public static Result run(KvClient client, Options options) {
         return new Shop(client, options).run();
@@ -176,18 +175,18 @@ public final class Shop {
         }
     }
 
-    /** @return false: it is sold out, as far as this region shows */
+    /** Returns false if the item is sold out, as far as this region shows. */
     private boolean buy(int item, int region) {
         Found seen = look(item, region);
         if (seen.count() == 0) {
-            return true; // not even stocked yet in this region
+            return true; // this region has not applied the stocking yet
         }
         return options.way() == Way.COMPARE
                 ? buyComparing(item, seen.first().orElseThrow())
                 : buyBlindly(item, seen.first().orElseThrow());
     }
 
-    /** In the buyer's own region; while its member is away, in another. */
+    /** Reads the stock in the buyer's region, or in another region while that member is down. */
     private Found look(int item, int region) {
         Consistency consistency =
                 options.way() == Way.COMPARE ? Consistency.atMost(options.bound()) : Consistency.stale();
@@ -230,7 +229,7 @@ public final class Shop {
         return true;
     }
 
-    /** In one transaction, so that stock and orders are of one state. */
+    /** Reads stock and orders in one transaction, so that they belong to the same revision. */
     private List<Item> count() {
         Op[] both = items().boxed()
                 .flatMap(item ->

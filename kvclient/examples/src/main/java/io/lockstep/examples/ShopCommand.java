@@ -1,28 +1,31 @@
 package io.lockstep.examples;
 
+import io.lockstep.client.Endpoint;
 import io.lockstep.client.KvClient;
 import io.lockstep.text.TextTable;
 import java.io.PrintWriter;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 @Command(
         name = "shop",
-        description = "A shop in several regions: bought with transactions it never oversells; bought blindly it does.",
+        description = "Sell from one stock in several regions: transactions never oversell, but blind writes do.",
         footer = {
             "",
             "Examples:",
-            "  kv example shop                        both ways, one after the other",
-            "  kv example shop --way blind            only the wrong one",
-            "  kv example shop --way sites            in two clusters: \"kv up\", then \"kv up --site b\"",
+            "  kv example shop                        first with transactions, then with blind writes",
+            "  kv example shop --way blind            only with blind writes",
+            "  kv example shop --way sites            needs two sites: \"kv up\", then \"kv up --site b\"",
             "  kv example shop --way sites --lose \"kv down --site b\"",
             "  kv example shop --buyers 50 --stock 1000 --seconds 20"
         })
 final class ShopCommand extends Show {
-    /** Which way to buy. */
+    /** The values of {@code --way}. */
     enum Ways {
         COMPARE,
         BLIND,
@@ -34,15 +37,21 @@ final class ShopCommand extends Show {
             names = "--way",
             defaultValue = "BOTH",
             paramLabel = "WAY",
-            description =
-                    "compare: transactions that compare. blind: read, then write. both. sites: in two clusters, of"
-                            + " which one follows the other, and takes over. Default: both.")
+            description = "compare: buy with transactions. blind: read, then write without comparing. both: first"
+                    + " compare, then blind. sites: buy in two clusters while the standby takes over. Default: both.")
     Ways way = Ways.BOTH;
 
-    @Option(names = "--items", defaultValue = "3", paramLabel = "N", description = "Different items. Default: 3.")
+    @Option(
+            names = "--items",
+            defaultValue = "3",
+            paramLabel = "N",
+            description = "Number of different items, 1 to 50. Default: 3.")
     int items;
 
-    @Option(names = "--stock", paramLabel = "N", description = "Of each item. Default: 50; at two sites 500.")
+    @Option(
+            names = "--stock",
+            paramLabel = "N",
+            description = "Initial stock of each item. Default: 50, or 500 with --way sites.")
     @Nullable
     Integer stock;
 
@@ -50,37 +59,36 @@ final class ShopCommand extends Show {
             names = "--buyers",
             defaultValue = "12",
             paramLabel = "N",
-            description = "Who buy at the same time, spread over the members. Default: 12.")
+            description = "Number of concurrent buyers, spread over the members. Default: 12.")
     int buyers;
 
     @Option(
             names = "--bound-millis",
             defaultValue = "500",
             paramLabel = "N",
-            description = "How stale a region may be. Default: 500.")
+            description = "Maximum staleness of the stock that a buyer sees. Default: 500.")
     int boundMillis;
 
     @Option(
             names = "--standby",
             paramLabel = "HOST:PORT[,...]",
             defaultValue = "127.0.0.1:12379,127.0.0.1:12479,127.0.0.1:12579",
-            description = "Client ports of the site that follows, for --way sites. Default: the local site b, or"
-                    + " 127.0.0.1:12379 and so on.")
+            description = "With --way sites: client addresses of the standby. Default: the local site b, or"
+                    + " 127.0.0.1:12379, :12479 and :12579.")
     String standby = "";
 
     @Option(
             names = "--lose",
             paramLabel = "COMMAND",
-            description =
-                    "With --way sites: the shell runs this to end the second site when it leads. Otherwise the first"
-                            + " one takes over again.")
+            description = "With --way sites: a shell command that stops the second site while it leads. Without this"
+                    + " option, the first site takes over again in a planned switch.")
     @Nullable
     String lose;
 
     @Override
     boolean run(KvClient client, PrintWriter out) {
         if (way == Ways.SITES) {
-            return new TwoSitesShow(cluster, standby, out).run(client, options());
+            return runAtTwoSites(client, out);
         }
         boolean holds = true;
         if (way != Ways.BLIND) {
@@ -105,6 +113,21 @@ final class ShopCommand extends Show {
                             : "not oversold this time, by luck: give it more --buyers or --stock");
         }
         return holds;
+    }
+
+    private boolean runAtTwoSites(KvClient first, PrintWriter out) {
+        List<Endpoint> others = cluster.members(standby);
+        List<Endpoint> all =
+                Stream.concat(first.endpoints().stream(), others.stream()).toList();
+        try (KvClient both = cluster.connect(all);
+                KvClient second = cluster.connect(others)) {
+            TwoSites.Result result = TwoSites.run(new TwoSites.Clients(both, first, second), options(), line -> {
+                out.println(line);
+                out.flush();
+            });
+            print(result, out);
+            return result.holds();
+        }
     }
 
     private TwoSites.Options options() {
@@ -141,5 +164,27 @@ final class ShopCommand extends Show {
         out.printf(
                 "  %,d orders in %.1f s; %,d tried again as the stock had changed; %,d calls failed, %,d unknown%n",
                 result.orders(), result.took().toMillis() / 1e3, result.conflicts(), result.failed(), result.unknown());
+    }
+
+    private static void print(TwoSites.Result result, PrintWriter out) {
+        TextTable reads = new TextTable("stock seen at", "read", "looked", "staleness: median", "highest");
+        for (TwoSites.Reads each : result.reads()) {
+            StalenessSummary staleness = each.staleness();
+            reads.row(
+                    each.site(),
+                    each.consistency(),
+                    staleness.reads(),
+                    staleness.medianMillis() + " ms",
+                    staleness.highestMillis() + " ms");
+        }
+        out.print(reads.toString().indent(2));
+        out.printf(
+                "  %,d items sold, %,d left; the longest time without a sale was %,d ms%n",
+                result.receipts(), result.left(), result.longestPause().toMillis());
+        out.printf(
+                "  %,d tried again as the stock had changed, %,d after a failure, %,d as the order was lost with its"
+                        + " site%n",
+                result.conflicts(), result.repeated(), result.lostOrders());
+        out.println(verdict(result.holds(), "no item was sold twice, and no receipt is lost"));
     }
 }

@@ -9,7 +9,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** One example as a command: connects, runs it, prints its tables; what fails is one line. */
+/** The base of the examples' commands: connects, runs the example, and reports a failure in one line. */
 abstract class Show implements Callable<Integer> {
     private static final int DONE = 0;
     private static final int FAILED = 1;
@@ -27,7 +27,7 @@ abstract class Show implements Callable<Integer> {
     @Spec
     CommandSpec spec = CommandSpec.create();
 
-    /** @return whether the example's invariant held */
+    /** Runs the example and prints its results. Returns whether its invariant held. */
     abstract boolean run(KvClient client, PrintWriter out);
 
     @Override
@@ -38,7 +38,7 @@ abstract class Show implements Callable<Integer> {
         } catch (ClientException failed) {
             return complain(
                     failed.getMessage() + " (" + failed.endpoint()
-                            + "): is the cluster running? \"kv up\" starts one, --endpoints says where another is",
+                            + "): is the cluster running? \"kv up\" starts one, and --endpoints selects another",
                     FAILED);
         } catch (IllegalArgumentException wrongOption) {
             return complain(String.valueOf(wrongOption.getMessage()), USAGE);

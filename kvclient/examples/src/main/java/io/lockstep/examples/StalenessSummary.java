@@ -1,11 +1,11 @@
 package io.lockstep.examples;
 
 /**
- * What reads proved about their staleness.
+ * The staleness bounds that a series of reads reported.
  *
- * @param reads all of them
- * @param unproven those of which the member had proven nothing
- * @param medianMillis of the proven bounds; 0 where there is none
- * @param highestMillis the largest proven bound
+ * @param reads the number of reads
+ * @param unproven the number of reads that reported no bound
+ * @param medianMillis the median of the bounds; 0 if there are none
+ * @param highestMillis the largest bound
  */
 public record StalenessSummary(long reads, long unproven, long medianMillis, long highestMillis) {}

@@ -7,7 +7,7 @@ import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.LongAccumulator;
 import java.util.concurrent.atomic.LongAdder;
 
-/** How stale reads proved to be at most. Counted by the millisecond up to ten seconds. Any thread. */
+/** A histogram of the staleness bounds of reads, in steps of 1 ms up to 10 s. Thread-safe. */
 final class StalenessTally {
     private static final int MAX_MILLIS = 10_000;
 

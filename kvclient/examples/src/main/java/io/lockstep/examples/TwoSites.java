@@ -1,89 +1,94 @@
 package io.lockstep.examples;
 
 import io.lockstep.client.ClientException;
+import io.lockstep.client.Compare;
 import io.lockstep.client.Consistency;
 import io.lockstep.client.Found;
-import io.lockstep.client.GetOptions;
+import io.lockstep.client.KeyValue;
+import io.lockstep.client.Keyspace;
 import io.lockstep.client.KvClient;
 import io.lockstep.client.Op;
+import io.lockstep.client.SiteStatus.Role;
+import io.lockstep.client.Sites.Promoted;
+import io.lockstep.client.Sites.Switched;
 import io.lockstep.client.Txn;
 import io.lockstep.client.TxnResult;
-import io.lockstep.examples.Till.Receipt;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.UUID;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.atomic.LongAccumulator;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
- * A shop in two regions with a site in each: site a leads, and site b follows it. Half of the buyers look at the stock at
- * site b, which is near to them and may lag. All purchases go to the site that leads. While they buy, site b takes over
- * from site a; then the site that leads is lost, or leads no more. The client that buys has the endpoints of both sites
- * and needs to know nothing of that.
+ * A shop with two sites: site a leads, and site b follows it. Buyers read the stock at their own site, and buy through
+ * a client that has the endpoints of both. Meanwhile site b takes over; later it is lost, or site a takes over again.
  *
- * <p>No item is sold twice, and no receipt is ever lost: see {@link Till}.
+ * <p>No item is sold twice and no receipt is lost, because a buyer gets a receipt only after every remaining site has
+ * the order. An order that is lost with its site has no receipt yet, and its item is back in stock.
  */
 public final class TwoSites {
-    private static final int STEPS = 3;
+    private static final Duration SWITCH_TIMEOUT = Duration.ofSeconds(60);
+    private static final long RETRY_MILLIS = 50;
 
-    private final Till till;
-    private final KvClient both;
-    private final List<Branch> branches;
-    private final List<Consistency> waysToLook;
     private final Options options;
+    private final Consumer<String> news;
     private final Names names = Names.fresh("sites");
+    private final Keyspace shop;
+    private final Site a;
+    private final Site b;
     private final Queue<Receipt> receipts = new ConcurrentLinkedQueue<>();
-    private final LongAccumulator longestPause = new LongAccumulator(Math::max, 0);
-    /** Written and read by all buyers: a lost update makes the measured pause only longer. */
-    private volatile long lastSaleNanos;
+    private final LongAdder conflicts = new LongAdder();
+    private final LongAdder repeated = new LongAdder();
+    private final LongAdder lostOrders = new LongAdder();
+    private final long startNanos = System.nanoTime();
+    /** The sites that are not lost. The operator's thread writes this field and {@link #closed}; buyers read them. */
+    private volatile List<Site> remaining;
 
-    /** The operator closes the shop, and the buyers see it. */
     private volatile boolean closed;
 
     /**
-     * Who takes part.
-     *
-     * @param both has the endpoints of both sites
-     * @param a of the site that leads
-     * @param b of the site that follows it
+     * @param both a client with the endpoints of both sites
+     * @param a a client of the leading site
+     * @param b a client of the standby
      */
     public record Clients(KvClient both, KvClient a, KvClient b) {}
 
     /**
-     * @param items how many different ones there are, 1 to 50
-     * @param stock how many of each there are at the start
-     * @param buyers how many buy at the same time
-     * @param time how long the shop is open, apart from the time that the changes between sites take
-     * @param bound how stale the stock may be that half of the buyers see
-     * @param loss loses the site that leads after the switch; empty: there is a second switch instead, back to site a
+     * @param items the number of different items, 1 to 50
+     * @param stock the initial stock of each item
+     * @param buyers the number of concurrent buyers
+     * @param time how long the shop is open, not counting the time that the switches take
+     * @param bound the staleness that half of the buyers accept; the others accept any
+     * @param loss destroys site b while it leads; if empty, site a takes over again instead
      */
     public record Options(int items, int stock, int buyers, Duration time, Duration bound, Optional<Runnable> loss) {
         public Options {
-            if (items < 1 || items > 50 || stock < 1 || buyers < 1) {
-                throw new IllegalArgumentException("items is " + items + " (1 to 50), stock " + stock + " and buyers "
-                        + buyers + " (both at least 1)");
-            }
+            Shop.checkSizes(items, stock, buyers);
         }
     }
 
-    /** What buyers saw at one site with one consistency. */
+    /** The staleness of the reads at one site with one consistency. */
     public record Reads(String site, String consistency, StalenessSummary staleness) {}
 
     /**
-     * @param stocked items of all kinds at the start
-     * @param receipts items that were sold
-     * @param soldTwice those of them that somebody else has a receipt for as well
-     * @param missing receipts whose order the site that leads in the end does not have
-     * @param left in stock
-     * @param lostOrders orders that were lost with their site, before there was a receipt
-     * @param repeated purchases that were sent again after a failure
-     * @param conflicts purchases that found the stock changed
-     * @param longestPause the longest time in which nobody got a receipt
+     * @param stocked the initial stock of all items together
+     * @param soldTwice receipts for an item that has an earlier receipt
+     * @param missing receipts whose order is not in the store at the end
+     * @param left the final stock of all items together
+     * @param lostOrders orders that were lost with their site before they had a receipt
+     * @param repeated transactions that were sent again after a failure
+     * @param conflicts purchases that failed because the stock had changed
+     * @param longestPause the longest time before a receipt in which nothing was sold
      */
     public record Result(
             long stocked,
@@ -96,132 +101,195 @@ public final class TwoSites {
             long conflicts,
             Duration longestPause,
             List<Reads> reads) {
-        /** Whether each receipt is for an item of its own, and still good, and all other items are in stock. */
+        /** Whether no item was sold twice, no receipt was lost, and all unsold items are in stock. */
         public boolean holds() {
             return soldTwice == 0 && missing == 0 && receipts + left == stocked;
         }
     }
 
-    private TwoSites(Clients clients, Options options) {
-        this.both = clients.both();
+    private record Site(String name, KvClient client, Keyspace shop, StalenessTally stale, StalenessTally bounded) {}
+
+    /** @param order the key of the order, which holds {@code purchaseId} */
+    private record Receipt(String order, String purchaseId, long nanos) {}
+
+    private TwoSites(Clients clients, Options options, Consumer<String> news) {
         this.options = options;
-        this.waysToLook = List.of(Consistency.stale(), Consistency.atMost(options.bound()));
-        this.branches = List.of(new Branch("a", clients.a(), waysToLook), new Branch("b", clients.b(), waysToLook));
-        this.till = new Till(both, names, branches);
+        this.news = news;
+        this.shop = clients.both().keys().withPrefix(names.prefix());
+        this.a = site("a", clients.a());
+        this.b = site("b", clients.b());
+        this.remaining = List.of(a, b);
+    }
+
+    private Site site(String letter, KvClient client) {
+        String name = "site " + letter + " (" + client.endpoints().get(0) + ")";
+        Keyspace keys = client.keys().withPrefix(names.prefix());
+        return new Site(name, client, keys, new StalenessTally(), new StalenessTally());
     }
 
     /**
-     * Stocks the shop, lets people buy while the sites change, and counts. Blocks.
+     * Stocks the shop, runs the buyers while the leading site changes, and counts the sales. Blocks.
      *
-     * @param news receives one line about each change, on another thread
-     * @throws IllegalArgumentException with one line if the second site does not follow the first one
-     * @throws ClientException if the shop can't be stocked, if no site takes over, or if nobody can be asked for the final
-     *     count
+     * @param news receives a line for each change of the sites, on another thread
+     * @throws IllegalArgumentException if site b does not follow site a
+     * @throws ClientException if stocking the shop, a switch or the final count fails
      */
     public static Result run(Clients clients, Options options, Consumer<String> news) {
-        return new TwoSites(clients, options).run(news);
-    }
-
-    private Result run(Consumer<String> news) {
-        Operator operator = new Operator(till, branches, news);
-        operator.checkSites();
-        both.keys()
-                .commit(Txn.of(items().mapToObj(item -> Op.put(till.stock(item), Names.number(options.stock())))
-                        .toArray(Op[]::new)));
-        lastSaleNanos = System.nanoTime();
-        new Crowd()
-                .add("buyer", options.buyers(), this::buyAll)
-                .add("operator", 1, (number, open) -> manage(operator))
-                .run(options.time().plus(Operator.PATIENCE.multipliedBy(STEPS)));
-        Result result = count();
-        names.removeAll(both);
+        TwoSites sites = new TwoSites(clients, options, news);
+        Result result = sites.run();
+        sites.names.removeAll(clients.both());
         return result;
     }
 
-    private void manage(Operator operator) {
-        long stepMillis = options.time().toMillis() / STEPS;
-        try {
-            Till.pause(stepMillis);
-            operator.switchTo(1);
-            Till.pause(stepMillis);
-            options.loss().ifPresentOrElse(loss -> operator.lose(1, loss), () -> operator.switchTo(0));
-            Till.pause(stepMillis);
-        } finally {
-            closed = true;
+    private Result run() {
+        if (Answers.of(a.client().sites().status()).role() != Role.LEADS
+                || Answers.of(b.client().sites().status()).role() != Role.FOLLOWS) {
+            throw new IllegalArgumentException(b.name() + " does not follow " + a.name()
+                    + ": start both with \"kv up\" and \"kv up --site b\", or check them with \"kv site status\"");
         }
+        say("%s leads, %s follows it", a.name(), b.name());
+        shop.commit(Txn.of(IntStream.range(0, options.items())
+                .mapToObj(item -> Op.put("stock/" + item, Integer.toString(options.stock())))
+                .toArray(Op[]::new)));
+        long openedNanos = System.nanoTime();
+        new Crowd()
+                .add("buyer", options.buyers(), this::buyAll)
+                .add("operator", 1, (number, running) -> operate())
+                .run(options.time().plus(SWITCH_TIMEOUT.multipliedBy(3)));
+        return count(openedNanos);
     }
 
-    private IntStream items() {
-        return IntStream.range(0, options.items());
-    }
-
-    /** Slowly enough that there is something left to sell until the shop closes. */
-    private void buyAll(int buyer, BooleanSupplier open) {
-        Branch home = branches.get(buyer % branches.size());
-        Consistency how = waysToLook.get(buyer / branches.size() % waysToLook.size());
+    private void buyAll(int buyer, BooleanSupplier running) {
+        boolean stale = buyer / 2 % 2 == 0;
+        Consistency consistency = stale ? Consistency.stale() : Consistency.atMost(options.bound());
+        // Buyers pause between purchases, so that the stock lasts until the shop closes.
         long pauseMillis = options.time().toMillis() * options.buyers() / ((long) options.items() * options.stock());
-        while (!closed && open.getAsBoolean()) {
-            int item = ThreadLocalRandom.current().nextInt(options.items());
+        ThreadLocalRandom random = ThreadLocalRandom.current();
+        while (!closed && running.getAsBoolean()) {
+            List<Site> sites = remaining;
+            Site home = sites.get(buyer % sites.size());
             try {
-                Found seen = look(home, item, how);
-                if (seen.count() > 0) {
-                    // Whoever is at the till when the shop closes still gets the receipt.
-                    till.buy(item, seen.first().orElseThrow(), open).ifPresent(this::sold);
-                }
-            } catch (ClientException nobodyAnswers) {
-                Till.pause();
+                Found seen = home.shop().read("stock/" + random.nextInt(options.items()), consistency);
+                (stale ? home.stale() : home.bounded()).add(seen.served());
+                seen.first().filter(stock -> number(stock) > 0).ifPresent(stock -> buy(stock, running));
+            } catch (ClientException siteDown) {
+                sleep(RETRY_MILLIS);
             }
-            Till.pause(ThreadLocalRandom.current().nextLong(2 * pauseMillis + 1));
+            sleep(random.nextLong(2 * pauseMillis + 1));
         }
     }
 
-    /** At home; while that site is away, at the nearest member that answers. */
-    private Found look(Branch home, int item, Consistency how) {
-        if (till.open().contains(home)) {
-            try {
-                return home.look(till.stock(item), how);
-            } catch (ClientException away) {
-                // The other site has the stock too.
-            }
+    /** Repeating the transaction is safe: if it has already succeeded, its comparison fails, and the order exists. */
+    private void buy(KeyValue stock, BooleanSupplier running) {
+        String order = "orders/" + stock.key() + "/" + stock.value();
+        String id = UUID.randomUUID().toString();
+        Txn purchase = Txn.when(Compare.modRevision(stock.key()).equalTo(stock.modRevision()))
+                .then(Op.put(stock.key(), Long.toString(number(stock) - 1)), Op.put(order, id));
+        TxnResult result = retry(() -> shop.commit(purchase), running, repeated::increment);
+        Consistency afterwards = Consistency.atLeast(result.acked().revision().orElseThrow());
+        Supplier<Boolean> everySiteHasIt =
+                () -> remaining.stream().allMatch(site -> hasValue(site.shop().read(order, afterwards), id));
+        if (retry(everySiteHasIt, running, () -> {})) {
+            receipts.add(new Receipt(order, id, System.nanoTime()));
+        } else {
+            (result.succeeded() ? lostOrders : conflicts).increment();
         }
-        return both.keys().read(till.stock(item), GetOptions.DEFAULT.consistency(how));
     }
 
-    private void sold(Receipt receipt) {
-        receipts.add(receipt);
-        long now = System.nanoTime();
-        longestPause.accumulate(now - lastSaleNanos);
-        lastSaleNanos = now;
+    private void operate() {
+        long thirdMillis = options.time().toMillis() / 3;
+        sleep(thirdMillis);
+        takeOver(b, a);
+        sleep(thirdMillis);
+        options.loss().ifPresentOrElse(this::loseSiteB, () -> takeOver(a, b));
+        sleep(thirdMillis);
+        closed = true;
     }
 
-    private Result count() {
-        long different = receipts.stream()
-                .map(receipt -> till.order(receipt.item(), receipt.number()))
-                .distinct()
-                .count();
-        long missing = 0;
-        for (Receipt receipt : receipts) {
-            Found order = both.keys().read(till.order(receipt.item(), receipt.number()), GetOptions.DEFAULT);
-            if (order.count() == 0 || !order.first().orElseThrow().valueBytes().equals(receipt.purchase())) {
-                missing++;
-            }
+    private void takeOver(Site standby, Site leading) {
+        Switched done = Answers.of(standby.client().sites().takeOver(leading.client(), SWITCH_TIMEOUT));
+        String pause = done.withoutWrites()
+                .map(time -> "; no site took writes for " + time.toMillis() + " ms")
+                .orElse("");
+        say("planned switch: %s leads from revision %,d on%s", standby.name(), done.revision(), pause);
+    }
+
+    private void loseSiteB(Runnable loss) {
+        loss.run();
+        say("%s is lost", b.name());
+        // The promotion is refused as long as site b still answers.
+        long endNanos = System.nanoTime() + SWITCH_TIMEOUT.toNanos();
+        Promoted done = retry(
+                () -> Answers.of(a.client().sites().promote(false)), () -> System.nanoTime() - endNanos < 0, () -> {});
+        remaining = List.of(a);
+        say("promotion: %s leads; %d revisions are known to be missing there", a.name(), done.missing());
+    }
+
+    private Result count(long openedNanos) {
+        long longestNanos = 0;
+        long lastNanos = openedNanos;
+        for (long nanos : receipts.stream().mapToLong(Receipt::nanos).sorted().toArray()) {
+            longestNanos = Math.max(longestNanos, nanos - lastNanos);
+            lastNanos = nanos;
         }
-        TxnResult stock = both.keys()
-                .commit(Txn.of(
-                        items().mapToObj(item -> Op.get(till.stock(item))).toArray(Op[]::new)));
-        long left = stock.reads().stream()
-                .mapToLong(item -> Names.number(item.first().orElseThrow().valueBytes()))
-                .sum();
+        List<Reads> reads = new ArrayList<>();
+        String bounded = "at most " + options.bound().toMillis() + " ms old";
+        for (Site site : List.of(a, b)) {
+            reads.add(new Reads(site.name(), "stale", site.stale().summary()));
+            reads.add(new Reads(site.name(), bounded, site.bounded().summary()));
+        }
         return new Result(
                 (long) options.items() * options.stock(),
                 receipts.size(),
-                receipts.size() - different,
-                missing,
-                left,
-                till.lostOrders.sum(),
-                till.repeated.sum(),
-                till.conflicts.sum(),
-                Duration.ofNanos(longestPause.get()),
-                branches.stream().flatMap(Branch::reads).toList());
+                receipts.size()
+                        - receipts.stream().map(Receipt::order).distinct().count(),
+                receipts.stream()
+                        .filter(each -> !hasValue(shop.read(each.order()), each.purchaseId()))
+                        .count(),
+                shop.list("stock/").keyValues().stream()
+                        .mapToLong(TwoSites::number)
+                        .sum(),
+                lostOrders.sum(),
+                repeated.sum(),
+                conflicts.sum(),
+                Duration.ofNanos(longestNanos),
+                reads);
+    }
+
+    private static long number(KeyValue stock) {
+        return Long.parseLong(stock.value());
+    }
+
+    private static boolean hasValue(Found found, String value) {
+        return found.first().map(KeyValue::value).equals(Optional.of(value));
+    }
+
+    /** Repeats a call until it succeeds. Throws its last failure once {@code running} is false. */
+    private static <T> T retry(Supplier<T> call, BooleanSupplier running, Runnable onRetry) {
+        while (true) {
+            try {
+                return call.get();
+            } catch (ClientException failure) {
+                if (!running.getAsBoolean()) {
+                    throw failure;
+                }
+                onRetry.run();
+                sleep(RETRY_MILLIS);
+            }
+        }
+    }
+
+    private static void sleep(long millis) {
+        try {
+            Thread.sleep(millis);
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            throw new CancellationException("interrupted");
+        }
+    }
+
+    private void say(String format, Object... values) {
+        double seconds = (System.nanoTime() - startNanos) / 1e9;
+        news.accept(String.format(Locale.ROOT, "%5.1f s  ", seconds) + String.format(Locale.ROOT, format, values));
     }
 }

@@ -1,7 +1,8 @@
 /**
- * What the dial is for, in three small programs: a shop, a bank and a leaderboard, run by {@code kv example}. Each is a class
- * with {@code run(client, options)} that anybody may call, from any thread: it starts its own threads, waits for them, and
- * returns figures, of which its invariant is one. Every run has keys of its own and removes them.
+ * The programs of {@code kv example}, which show what the consistency levels are for: a shop, a bank, a leaderboard and
+ * a shared document. Each is a class with a static {@code run} method that any thread may call. The method starts its
+ * own threads, waits for them, and returns figures that show whether the example's invariant held. Every run uses its
+ * own keys, and deletes them at the end.
  */
 @NullMarked
 package io.lockstep.examples;

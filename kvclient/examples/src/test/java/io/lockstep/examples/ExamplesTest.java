@@ -2,7 +2,6 @@ package io.lockstep.examples;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.lockstep.client.GetOptions;
 import io.lockstep.client.KvClient;
 import io.lockstep.node.embedded.EmbeddedCluster;
 import java.io.PrintWriter;
@@ -122,7 +121,7 @@ final class ExamplesTest {
 
             assertThat(result.holds()).as(result.toString()).isTrue();
             assertThat(result.conflicts()).isPositive();
-            // One that always comes second may get no edit through: a comparison promises no turns.
+            // An editor who always loses the race may write nothing: transactions do not guarantee fairness.
             assertThat(result.editors())
                     .hasSize(6)
                     .anySatisfy(editor -> assertThat(editor.edits()).isPositive())
@@ -157,10 +156,7 @@ final class ExamplesTest {
         assertThat(leaderboard.out()).contains("ok: 0 boards were older", "10 player-", "stale (stale, member");
         assertThat(document.exitCode()).as(document.err()).isZero();
         assertThat(document.out()).contains("ok: 0 words are lost", "and 0 of 4 replicas differ");
-        assertThat(client.sync()
-                        .get(Names.fresh("shop").all().substring(0, 8), GetOptions.DEFAULT.withPrefix())
-                        .getCount())
-                .isZero();
+        assertThat(client.keys().list("example/").count()).isZero();
     }
 
     @Test

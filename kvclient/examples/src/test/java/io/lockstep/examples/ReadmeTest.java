@@ -75,7 +75,7 @@ final class ReadmeTest {
     private String run(String page) throws Exception {
         String code = page;
         for (int node = 0; node < PORTS.size(); node++) {
-            // The one thing that is changed: where the cluster is.
+            // Only the cluster's address is replaced.
             assertThat(code).contains(PORTS.get(node));
             code = code.replace("\"" + PORTS.get(node) + "\"", "\"" + cluster.endpoint(node) + "\"");
         }

@@ -32,7 +32,7 @@ final class TwoSitesTest {
         b = EmbeddedCluster.start(1);
         try (KvClient first = client(a.endpoints());
                 KvClient second = client(b.endpoints())) {
-            second.sync().followSite(first.endpoints(), false);
+            Answers.of(second.sites().follow(first.endpoints(), false));
         }
     }
 
