@@ -12,7 +12,7 @@
   <name>Lockstep benchmarks</name>
 
   <properties>
-    <!-- What is measured is also how long a disk takes. -->
+    <!-- The benchmarks measure the time of the disk too. -->
     <tests.folder>${java.io.tmpdir}</tests.folder>
   </properties>
 
@@ -25,12 +25,12 @@
       <groupId>io.lockstep</groupId>
       <artifactId>lockstep-server</artifactId>
     </dependency>
-    <!-- For its tables. -->
+    <!-- Provides the text tables. -->
     <dependency>
       <groupId>io.lockstep</groupId>
       <artifactId>lockstep-kvclient</artifactId>
     </dependency>
-    <!-- For its charts, and to start servers. -->
+    <!-- Provides the charts, and the harness that starts servers. -->
     <dependency>
       <groupId>io.lockstep</groupId>
       <artifactId>lockstep-jepsen</artifactId>
@@ -76,22 +76,22 @@
       <groupId>org.openjdk.jmh</groupId>
       <artifactId>jmh-core</artifactId>
     </dependency>
-    <!-- Sees the kernel's functions and native ones too, which a recording of the JVM does not. -->
+    <!-- Unlike the JVM's flight recorder, this profiler also sees kernel and native functions. -->
     <dependency>
       <groupId>tools.profiler</groupId>
       <artifactId>async-profiler</artifactId>
     </dependency>
-    <!-- Draws what it saw. -->
+    <!-- Draws the flame graphs. -->
     <dependency>
       <groupId>tools.profiler</groupId>
       <artifactId>jfr-converter</artifactId>
     </dependency>
-    <!-- Server and client of what Lockstep is compared with beside etcd. -->
+    <!-- ZooKeeper's server and client, for comparisons. -->
     <dependency>
       <groupId>org.apache.zookeeper</groupId>
       <artifactId>zookeeper</artifactId>
     </dependency>
-    <!-- Its server does not start without, and does not ask for it. -->
+    <!-- ZooKeeper's server needs this library, but does not bring it in. -->
     <dependency>
       <groupId>org.xerial.snappy</groupId>
       <artifactId>snappy-java</artifactId>

@@ -7,10 +7,10 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** `kv bench`. */
+/** {@code kv bench}. */
 @Command(
         name = "bench",
-        description = "Measure a server, or two against each other.",
+        description = "Measure a server of the etcd v3 API, or compare two systems.",
         mixinStandardHelpOptions = true,
         subcommands = {
             LoadCommand.class,
@@ -31,21 +31,21 @@ import picocli.CommandLine.Spec;
         })
 public final class BenchCommand implements Runnable {
     @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it before it calls
+    @SuppressWarnings("NullAway.Init") // set by picocli
     CommandSpec command;
 
     @Override
     public void run() {
         throw new ParameterException(
                 command.commandLine(),
-                "which? load, compare, overload, watch, leases, growth, list, upkeep, failover, hung-disk, restarts, standby, profile, micro or null-server");
+                "name a benchmark: load, compare, overload, watch, leases, growth, list, upkeep, failover, hung-disk, restarts, standby, profile, micro or null-server");
     }
 
-    /** For running the benchmarks without the rest of the command line. */
+    /** Runs the benchmarks without the rest of {@code kv}. The null server's process starts here. */
     public static void main(String[] args) {
         CommandLine commandLine = new CommandLine(new BenchCommand());
         commandLine.setParameterExceptionHandler((error, arguments) -> {
-            error.getCommandLine().getErr().println(error.getMessage() + " (--help shows what there is)");
+            error.getCommandLine().getErr().println(error.getMessage() + " (see --help)");
             return ExitCode.USAGE;
         });
         System.exit(commandLine.execute(args));

@@ -17,16 +17,16 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** What the commands have in common that start one system and see what it does. */
+/** The base of the commands that start a cluster of one system and measure it. */
 abstract class ClusterCommand implements Callable<Integer> {
     @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it before it calls
+    @SuppressWarnings("NullAway.Init") // set by picocli
     CommandSpec command;
 
     @Mixin
     ServerOptions servers = new ServerOptions();
 
-    /** Something done with a cluster; true if it was as it should be. */
+    /** A measurement on a running cluster. Returns true if the cluster met the command's criteria. */
     interface Measurement {
         boolean on(LocalCluster cluster) throws IOException, InterruptedException;
     }
@@ -36,7 +36,7 @@ abstract class ClusterCommand implements Callable<Integer> {
         LocalCluster cluster() throws IOException, InterruptedException;
     }
 
-    /** Starts the system, has it measured, and removes it. Returns the exit code; what went wrong is one line. */
+    /** Starts a cluster, measures it, and removes it. Prints a failure as one line, and returns the exit code. */
     final int measure(ServerSystem system, long linkBytesPerSecond, Measurement measurement)
             throws IOException, InterruptedException {
         return measure(system, () -> LocalCluster.start(system, servers.folder(), linkBytesPerSecond), measurement);
@@ -49,7 +49,7 @@ abstract class ClusterCommand implements Callable<Integer> {
         } catch (LoadFailedException e) {
             return failed(String.valueOf(e.getMessage()));
         } catch (StatusRuntimeException e) {
-            return failed(system.label() + " did not do what it was asked for: " + e.getMessage());
+            return failed(system.label() + "  failed a call:  " + e.getMessage());
         }
     }
 
@@ -67,7 +67,7 @@ abstract class ClusterCommand implements Callable<Integer> {
                 new LoadSpec(mix, clients, ratePerSecond, warmupSeconds, seconds, options.keySpec(), options.seed));
     }
 
-    /** What the options make, or a usage error that says which of them is wrong. */
+    /** Builds a value from the options, and turns an invalid option into a usage error. */
     final <T> T checked(Supplier<T> made) {
         try {
             return made.get();
@@ -84,7 +84,7 @@ abstract class ClusterCommand implements Callable<Integer> {
         }
     }
 
-    /** At once, so that somebody who waits sees it. */
+    /** Prints a line and flushes it, so that the user sees the progress. */
     final void say(String format, Object... values) {
         command.commandLine().getOut().printf(Locale.ROOT, format + "%n", values);
         command.commandLine().getOut().flush();
@@ -95,7 +95,7 @@ abstract class ClusterCommand implements Callable<Integer> {
         command.commandLine().getOut().flush();
     }
 
-    /** For puts under several circumstances, each a {@link #row}. */
+    /** Returns an empty table of put latencies; {@link #row} adds one scenario. */
     static TextTable tableOfPuts() {
         return new TextTable("puts", "seconds", "per second", "p50 ms", "p99 ms", "longest ms", "failed");
     }
@@ -112,7 +112,6 @@ abstract class ClusterCommand implements Callable<Integer> {
                 figure(result.failed()));
     }
 
-    /** A number as the tables show it. */
     static String figure(String format, double value) {
         return String.format(Locale.ROOT, format, value);
     }

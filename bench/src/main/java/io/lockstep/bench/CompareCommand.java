@@ -24,42 +24,42 @@ import picocli.CommandLine.Spec;
 /** Starts two systems in turn and compares them. */
 @Command(
         name = "compare",
-        description = "Start a three-node etcd and a three-node Lockstep, load them in turn, print the ratios.",
+        description = "Start three nodes each of Lockstep and etcd, load them in turn, and print the ratios.",
         mixinStandardHelpOptions = true,
         sortOptions = false)
 final class CompareCommand implements Callable<Integer> {
     private static final int MAX_PAIRS = 100;
 
     @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it before it calls
+    @SuppressWarnings("NullAway.Init") // set by picocli
     CommandSpec command;
 
     @Option(
             names = "--pairs",
             defaultValue = "3",
             paramLabel = "N",
-            description = "how often each (default: ${DEFAULT-VALUE})")
+            description = "Number of runs of each load on each system. Default: ${DEFAULT-VALUE}.")
     int pairs;
 
     @Option(
             names = "--seconds",
             defaultValue = "10",
             paramLabel = "S",
-            description = "measured time of each load (default: ${DEFAULT-VALUE})")
+            description = "Measured time of each run. Default: ${DEFAULT-VALUE}.")
     int seconds;
 
     @Option(
             names = "--warmup",
             defaultValue = "5",
             paramLabel = "S",
-            description = "time before it that is not counted (default: ${DEFAULT-VALUE})")
+            description = "Unmeasured time before each run. Default: ${DEFAULT-VALUE}.")
     int warmupSeconds;
 
     @Option(
             names = "--first-warmup",
             defaultValue = "90",
             paramLabel = "S",
-            description = "time under load before anything is measured, for each system (default: ${DEFAULT-VALUE})")
+            description = "Time for which each system is warmed up under load before the first run." + " Default: ${DEFAULT-VALUE}.")
     int firstWarmupSeconds;
 
     @Option(
@@ -67,14 +67,14 @@ final class CompareCommand implements Callable<Integer> {
             split = ",",
             defaultValue = "1,64,256",
             paramLabel = "N",
-            description = "calls outstanding at a time (default: ${DEFAULT-VALUE})")
+            description = "Numbers of calls in flight; each number is a separate load. Default: ${DEFAULT-VALUE}.")
     List<Integer> clients = List.of();
 
     @Option(
             names = "--rate",
             defaultValue = "0",
             paramLabel = "N",
-            description = "calls that begin per second, the same for both, as in `bench load`; --clients is not used")
+            description = "Start this many calls a second, as in \"kv bench load\". --clients is then ignored.")
     int ratePerSecond;
 
     @Option(
@@ -82,59 +82,55 @@ final class CompareCommand implements Callable<Integer> {
             split = ",",
             defaultValue = "put,get,stale-get",
             paramLabel = "MIX",
-            description = "loads, as in `bench load` (default: ${DEFAULT-VALUE})")
+            description = "Loads to run, as in \"kv bench load\". Default: ${DEFAULT-VALUE}.")
     List<String> mixes = List.of();
 
     @Option(
             names = "--subject",
             defaultValue = "lockstep",
             paramLabel = "SYSTEM",
-            description = {
-                "lockstep, lockstep=OPTIONS (with more Java options; -cp takes another build), patched=FILE (Lockstep with a patch of",
-                "its sources), etcd, etcd=BINARY, zookeeper or null",
-                "Default: ${DEFAULT-VALUE}"
-            })
+            description = "System to measure: lockstep, lockstep=OPTIONS (with more JVM options; -cp selects another" + " build), patched=FILE (Lockstep with a patch of its sources), etcd, etcd=BINARY, zookeeper or" + " null. Default: ${DEFAULT-VALUE}.")
     String subject = "lockstep";
 
     @Option(
             names = "--peer",
             defaultValue = "etcd",
             paramLabel = "SYSTEM",
-            description = "what it is compared with (default: ${DEFAULT-VALUE}, by ETCD_BIN or the PATH)")
+            description = "System to compare with, named as for --subject. etcd is found through ETCD_BIN or the PATH." + " Default: ${DEFAULT-VALUE}.")
     String peer = "etcd";
 
-    @Option(names = "--followers", description = "call the followers only, not the leader")
+    @Option(names = "--followers", description = "Send calls only to the followers.")
     boolean followers;
 
-    @Option(names = "--no-ceiling", description = "do not run the null server")
+    @Option(names = "--no-ceiling", description = "Do not measure the null server, which shows the upper limit.")
     boolean noCeiling;
 
     @Option(
             names = "--java-options",
             defaultValue = ServerOptions.JAVA_OPTIONS,
             paramLabel = "OPTIONS",
-            description = "for each node of Lockstep (default: what `kv node` has)")
+            description = "JVM options of each Lockstep node. Default: those of \"kv node\".")
     String javaOptions = "";
 
     @Option(
             names = "--dir",
             defaultValue = ServerOptions.FOLDER,
             paramLabel = "FOLDER",
-            description = "where all data goes, on the disk to measure (default: ${DEFAULT-VALUE})")
+            description = "Folder for the servers' data, on the disk that you want to measure." + " Default: ${DEFAULT-VALUE}.")
     Path folder = Path.of(ServerOptions.FOLDER);
 
     @Mixin
     LoadOptions options = new LoadOptions();
 
-    @Option(names = "--json", paramLabel = "FILE", description = "write everything that was measured there as well")
+    @Option(names = "--json", paramLabel = "FILE", description = "Also write all results to this file as JSON.")
     @Nullable
     Path json;
 
-    @Option(names = "--html", paramLabel = "FILE", description = "write a page with pictures of it there")
+    @Option(names = "--html", paramLabel = "FILE", description = "Also write a page with charts to this file.")
     @Nullable
     Path html;
 
-    /** What the JSON file holds. */
+    /** The content of the JSON file. */
     record Report(
             Machine machine,
             LoadSpec.KeySpec keys,

@@ -22,7 +22,7 @@ import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
-/** A comparison as one HTML file that needs nothing else. What is drawn are medians over all pairs. */
+/** Renders a comparison as a self-contained HTML page. The charts show medians over all pairs. */
 final class ComparePage {
     private static final List<String> PERCENTILES = List.of("p50", "p95", "p99", "p99.9", "max");
     private static final double LOWEST_MILLIS = 0.1;
@@ -35,7 +35,7 @@ final class ComparePage {
         this.ceiling = ceiling;
     }
 
-    /** @param ratios of the same pairs */
+    /** @param ratios the ratios computed from {@code pairs} */
     static String of(
             Machine machine, List<CompareTable.Ratio> ratios, List<Pair> pairs, Comparison.@Nullable Run ceiling) {
         return new ComparePage(pairs, ceiling).write(machine, ratios);
@@ -99,7 +99,7 @@ final class ComparePage {
         return String.format(Locale.ROOT, "%.2f", value);
     }
 
-    /** A system's runs: each holds all loads. */
+    /** The runs of one system. Each run contains all loads. */
     private record Side(String id, String label, Style style, List<Comparison.Run> runs) {
         double median(int load, ToDoubleFunction<LoadResult> figure) {
             return Spread.of(runs.stream()

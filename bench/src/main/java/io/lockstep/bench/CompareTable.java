@@ -11,11 +11,11 @@ import java.util.Locale;
 import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
-/** A comparison for reading: each pair, then the spread of the ratios. A ratio is subject divided by peer. */
+/** The text tables of a comparison: each pair, then the spread of the ratios of subject to peer. */
 final class CompareTable {
     private CompareTable() {}
 
-    /** The ratios of one load over all pairs; a ratio of throughput above 1 and of p99 below 1 is good for the subject. */
+    /** The ratios of one load over all pairs. The subject is better if throughput is above 1 and p99 below 1. */
     record Ratio(
             String mix,
             int clients,
@@ -105,7 +105,7 @@ final class CompareTable {
         return measured.load().perSecond();
     }
 
-    /** 0 where the divisor is: a system that answered nothing has no ratio, and its errors are in the table of the pair. */
+    /** Returns 0 if the peer answered nothing. The table of the pair then shows its errors. */
     private static double ratio(Measured ours, Measured theirs, ToDoubleFunction<Measured> figure) {
         double divisor = figure.applyAsDouble(theirs);
         return divisor == 0 ? 0 : figure.applyAsDouble(ours) / divisor;

@@ -13,32 +13,28 @@ import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Kills the leader again and again, and measures how long nothing can be written. */
+/** Kills the leader repeatedly, and measures how long writes fail. */
 @Command(
         name = "failover",
-        description = {
-            "Kill the leader (SIGKILL) again and again: how long can nobody write, and is anything lost?",
-            "",
-            "Exit code 1 if an acknowledged write is gone, or the median is above --wanted."
-        },
+        description = {"Kill the leader repeatedly (SIGKILL), and measure how long writes fail.", "", "Exits with 1 if an acknowledged write is lost, or the median time is above --wanted."},
         mixinStandardHelpOptions = true,
         sortOptions = false)
 final class FailoverCommand extends ClusterCommand {
-    private static final long PATIENCE_SECONDS = 60;
+    private static final long TIMEOUT_SECONDS = 60;
     private static final long QUIET_MILLIS = 2_000;
 
     @Option(
             names = "--rounds",
             defaultValue = "20",
             paramLabel = "N",
-            description = "how often (default: ${DEFAULT-VALUE})")
+            description = "Number of times that the leader is killed. Default: ${DEFAULT-VALUE}.")
     int rounds;
 
     @Option(
             names = "--wanted",
             defaultValue = "2000",
             paramLabel = "MILLIS",
-            description = "what the median should not exceed (default: ${DEFAULT-VALUE})")
+            description = "Highest acceptable median time without writes. Default: ${DEFAULT-VALUE}.")
     int wantedMillis;
 
     @Override
@@ -57,7 +53,7 @@ final class FailoverCommand extends ClusterCommand {
                 int leader = cluster.leader();
                 long killedNanos = System.nanoTime();
                 cluster.kill(leader);
-                double millis = writer.awaitWriteSince(killedNanos, PATIENCE_SECONDS) / 1e6;
+                double millis = writer.awaitWriteSince(killedNanos, TIMEOUT_SECONDS) / 1e6;
                 gaps.add(millis);
                 say("%2d: n%d led and was killed; written again after %,.0f ms", round, leader + 1, millis);
                 cluster.restart(leader);

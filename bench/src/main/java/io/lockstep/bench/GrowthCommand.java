@@ -22,87 +22,82 @@ import java.util.function.ToDoubleFunction;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Puts a cluster with few keys beside one with many, and looks for what is slower there. */
+/** Compares a cluster that has many keys with one that has few. */
 @Command(
         name = "growth",
-        description = {
-            "See what the number of keys costs: a cluster with few beside one with many.",
-            "",
-            "Both take turns under puts and gets. With the many: lists and counts of small and large ranges, the first",
-            "key of a queue while its head is taken, and how long all members need after kill -9."
-        },
+        description = {"Compare a cluster that has many keys with one that has few.", "", "Both clusters take turns under puts and gets. On the large one, the command also measures" + " lists and counts of ranges, reading the head of a queue while it is consumed, and the" + " restart of all members after SIGKILL."},
         mixinStandardHelpOptions = true,
         sortOptions = false)
 final class GrowthCommand extends ClusterCommand {
     private static final int LISTED = 100;
-    /** Of the keys, for ranges: one in so many, and one in five. */
+    /** The small range holds 1/5,000 of the keys. The large range, and the consumed part of the queue, hold 1/5. */
     private static final int SMALL_RANGE_SHARE = 5_000;
 
     private static final int LARGE_RANGE_SHARE = 5;
     private static final int TAKEN_SHARE = 5;
-    /** Each with figures of its own. */
+    /** The queue is consumed in this many parts, and each part gets a row in the table. */
     private static final int QUEUE_PARTS = 4;
 
     private static final int MOST_TAKEN = 200_000;
-    /** In each part, about: a server that counts by walking may take a second for one. */
+    /** The approximate number of reads in each part. A server that counts by scanning may need a second for each. */
     private static final int QUEUE_LOOKS = 50;
 
     private static final int STARTS = 5;
 
     private static final int CALLS = 200;
-    /** Before each load. */
+    /** The unmeasured time before each load. */
     private static final int WARMUP_SECONDS = 1;
 
-    /** Puts come last: files are merged for some time after them. */
+    /** Puts come last, because RocksDB continues to merge files after them. */
     private static final List<Mix> LOADS = List.of(Mix.GET, Mix.STALE_GET, Mix.PUT);
 
     @Option(
             names = "--keys",
             defaultValue = "5000000",
             paramLabel = "N",
-            description = "how many are many (default: ${DEFAULT-VALUE})")
+            description = "Number of keys in the large cluster. Default: ${DEFAULT-VALUE}.")
     int keys;
 
     @Option(
             names = "--few",
             defaultValue = "10000",
             paramLabel = "N",
-            description = "how many are few (default: ${DEFAULT-VALUE})")
+            description = "Number of keys in the small cluster. Default: ${DEFAULT-VALUE}.")
     int few;
 
     @Option(
             names = "--value-size",
             defaultValue = "256",
             paramLabel = "BYTES",
-            description = "size of the values (default: ${DEFAULT-VALUE})")
+            description = "Size of each value. Default: ${DEFAULT-VALUE}.")
     int valueBytes;
 
     @Option(
             names = "--clients",
             defaultValue = "64",
             paramLabel = "N",
-            description = "calls outstanding at a time (default: ${DEFAULT-VALUE})")
+            description = "Number of calls in flight. Default: ${DEFAULT-VALUE}.")
     int clients;
 
     @Option(
             names = "--pairs",
             defaultValue = "5",
             paramLabel = "N",
-            description = "how often each load (default: ${DEFAULT-VALUE})")
+            description = "Number of runs of each load on each cluster. Default: ${DEFAULT-VALUE}.")
     int pairs;
 
     @Option(
             names = "--seconds",
             defaultValue = "10",
             paramLabel = "S",
-            description = "measured time of each load (default: ${DEFAULT-VALUE})")
+            description = "Measured time of each run. Default: ${DEFAULT-VALUE}.")
     int seconds;
 
     @Option(
             names = "--first-warmup",
             defaultValue = "60",
             paramLabel = "S",
-            description = "time under load before anything is measured, for each cluster (default: ${DEFAULT-VALUE})")
+            description = "Time for which each cluster is warmed up under load before the first run." + " Default: ${DEFAULT-VALUE}.")
     int warmupSeconds;
 
     @Override
@@ -131,7 +126,7 @@ final class GrowthCommand extends ClusterCommand {
                 () -> new LoadSpec(mix, clients, 0, WARMUP_SECONDS, seconds, new KeySpec(count, false, valueBytes), 1));
     }
 
-    /** Ends when the cluster is at rest. */
+    /** Writes all keys, warms the cluster up, and waits until it is idle. */
     private void fill(LocalCluster cluster, LoadSpec load) throws IOException, InterruptedException {
         long begin = System.nanoTime();
         LoadSpec.Target target = LoadSpec.Target.of(cluster.endpoints(), clients);
@@ -140,7 +135,8 @@ final class GrowthCommand extends ClusterCommand {
             generator.preload(load);
             say("%,d keys written in %.0f s", load.keys().count(), (System.nanoTime() - begin) / 1e9);
             if (warmupSeconds > 0) {
-                // Each as long: half puts would be few gets, and the JVM would compile those while they are measured.
+                // Each load gets the same time. A mixed load would make too few gets for the JVM to compile their code
+                // before the measurement.
                 for (Mix mix : LOADS) {
                     generator.run(new LoadSpec(
                             mix, clients, 0, 0, Math.max(1, warmupSeconds / LOADS.size()), load.keys(), load.seed()));
@@ -161,7 +157,8 @@ final class GrowthCommand extends ClusterCommand {
             List<Measured> ofFew = new ArrayList<>();
             List<Measured> ofMany = new ArrayList<>();
             for (int pair = 0; pair < pairs; pair++) {
-                // One right after the other, and another one first each time: both meet the same moods of the machine.
+                // The two runs are adjacent and their order alternates, so that changes in the machine's speed affect
+                // both clusters alike.
                 if (pair % 2 == 0) {
                     ofFew.add(Comparison.measure(small, load(mix, few)));
                 }
@@ -195,7 +192,7 @@ final class GrowthCommand extends ClusterCommand {
         say(table);
     }
 
-    /** Members are watched during the warm-up, too. */
+    /** The members' CPU time includes the warm-up, so the number of calls must include it too. */
     private double cpuMicrosOfCall(Measured measured) {
         double calls = measured.load().perSecond() * (seconds + WARMUP_SECONDS);
         return 1e6 * measured.serverCpuSeconds() / calls;
@@ -221,7 +218,7 @@ final class GrowthCommand extends ClusterCommand {
         return Spread.of(measured.stream().map(value::applyAsDouble).toList()).median();
     }
 
-    /** Not linearizable: that would add the same to all, and hide the difference. */
+    /** Uses stale reads: linearizable ones would add the same time to every range, and hide the differences. */
     private void ranges(LocalCluster cluster) {
         int small = keys / SMALL_RANGE_SHARE;
         int large = keys / LARGE_RANGE_SHARE;
@@ -238,7 +235,7 @@ final class GrowthCommand extends ClusterCommand {
         }
     }
 
-    /** Of the first so many keys. */
+    /** Returns a request that lists the range of the first {@code count} keys. */
     private static RangeRequest list(int count, int limit) {
         return range(count).setLimit(limit).build();
     }
@@ -273,8 +270,9 @@ final class GrowthCommand extends ClusterCommand {
     }
 
     /**
-     * Who serves a queue takes what is at its head, asks for the first key that is left, and now and then gives something back:
-     * what was deleted must not be in the way. A get of one key, at the same moments, tells what these cost by themselves.
+     * Simulates the consumer of a queue: it deletes keys at the head, reads the first remaining key, and sometimes puts
+     * a key back. The deleted keys must not slow down that read. Gets of a single key are measured alongside as the
+     * baseline.
      */
     private void queue(LocalCluster cluster) {
         int part = Math.min(keys / TAKEN_SHARE, MOST_TAKEN) / LISTED / QUEUE_PARTS;
@@ -311,7 +309,7 @@ final class GrowthCommand extends ClusterCommand {
         say(table);
     }
 
-    /** Each time after puts: a start reads again what they left in the log. */
+    /** Kills and restarts all members several times. Puts precede each kill, so that the start has a log to replay. */
     private void startAgain(LocalCluster cluster) throws IOException, InterruptedException {
         List<Double> starts = new ArrayList<>();
         for (int start = 0; start < STARTS; start++) {

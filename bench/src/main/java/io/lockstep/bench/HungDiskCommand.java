@@ -16,27 +16,23 @@ import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Freezes the leader's file system again and again, and measures how long writes and the end of a lease have to wait. */
+/** Freezes the leader's file system repeatedly, and measures the delay of writes and of a lease's expiry. */
 @Command(
         name = "hung-disk",
-        description = {
-            "Freeze the leader's disk under load: when do writes continue, and when does a lease of 5 s end? Needs root.",
-            "",
-            "Exit code 1 if an acknowledged write is gone, or the cluster does not serve within a minute."
-        },
+        description = {"Freeze the leader's disk, and measure when writes continue and when a 5 s lease expires.", "", "Needs root. Exits with 1 if an acknowledged write is lost, or the cluster does not recover" + " within a minute."},
         mixinStandardHelpOptions = true,
         sortOptions = false)
 final class HungDiskCommand extends ClusterCommand {
-    private static final long PATIENCE_SECONDS = 60;
+    private static final long TIMEOUT_SECONDS = 60;
     private static final long TTL_SECONDS = 5;
-    /** Long enough for the member of the last round to be sound again. */
+    /** The pause between rounds, in which the member that was frozen recovers. */
     private static final long QUIET_MILLIS = 5_000;
 
     @Option(
             names = "--rounds",
             defaultValue = "5",
             paramLabel = "N",
-            description = "how often (default: ${DEFAULT-VALUE})")
+            description = "Number of times that the leader's disk is frozen. Default: ${DEFAULT-VALUE}.")
     int rounds;
 
     private final List<Double> untilWrite = new ArrayList<>();
@@ -79,13 +75,13 @@ final class HungDiskCommand extends ClusterCommand {
         }
     }
 
-    /** The first puts after the freeze may still be committed by the followers, so the end of the longest pause counts. */
+    /** Writes count as resumed when the longest pause ends, since the followers may still commit the first puts. */
     private void awaitService(SteadyWriter writer, AbandonedLease lease) throws InterruptedException {
         long frozenNanos = System.nanoTime();
         writer.forgetPauses();
-        lease.awaitEnd(PATIENCE_SECONDS);
+        lease.awaitEnd(TIMEOUT_SECONDS);
         untilLeaseEnd.add((System.nanoTime() - frozenNanos) / 1e6);
-        writer.awaitWriteSince(System.nanoTime(), PATIENCE_SECONDS);
+        writer.awaitWriteSince(System.nanoTime(), TIMEOUT_SECONDS);
         untilWrite.add((writer.endOfLongestPause() - frozenNanos) / 1e6);
     }
 

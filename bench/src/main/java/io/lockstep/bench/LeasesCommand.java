@@ -14,45 +14,40 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Keeps many leases alive, then lets all of them expire at once, with puts beside them all the time. */
+/** Keeps many leases alive and then lets all of them expire, while puts run. */
 @Command(
         name = "leases",
-        description = {
-            "Keep many leases alive, then let them all expire, beside a load of puts.",
-            "",
-            "None may end before its TTL has passed since its last renewal that was answered was sent; the puts show",
-            "what the leases cost the others."
-        },
+        description = {"Keep many leases alive, then let them all expire, and measure the effect on puts.", "", "Exits with 1 if a put or a renewal fails, or a lease expires early. The TTL counts from the" + " time when the last acknowledged renewal was sent."},
         mixinStandardHelpOptions = true,
         sortOptions = false)
 final class LeasesCommand extends ClusterCommand {
-    /** What etcd ends at most, and Lockstep too; how long the end of all takes follows from it. */
+    /** The highest rate at which etcd and Lockstep revoke expired leases. It determines how long the expiry takes. */
     private static final int ENDS_PER_SECOND = 1_000;
 
-    private static final long PATIENCE_SECONDS = 120;
+    private static final long TIMEOUT_SECONDS = 120;
 
     @Option(
             names = "--leases",
             defaultValue = "100000",
             paramLabel = "N",
-            description = "how many, a key on each (default: ${DEFAULT-VALUE})")
+            description = "Number of leases, each with one key. Default: ${DEFAULT-VALUE}.")
     int leases;
 
-    @Option(names = "--ttl", defaultValue = "30", paramLabel = "S", description = "of each (default: ${DEFAULT-VALUE})")
+    @Option(names = "--ttl", defaultValue = "30", paramLabel = "S", description = "TTL of each lease. Default: ${DEFAULT-VALUE}.")
     int ttlSeconds;
 
     @Option(
             names = "--seconds",
             defaultValue = "60",
             paramLabel = "S",
-            description = "how long all are kept alive (default: ${DEFAULT-VALUE})")
+            description = "Time for which the leases are kept alive. Default: ${DEFAULT-VALUE}.")
     int seconds;
 
     @Option(
             names = "--clients",
             defaultValue = "16",
             paramLabel = "N",
-            description = "puts under way at a time (default: ${DEFAULT-VALUE})")
+            description = "Number of puts in flight. Default: ${DEFAULT-VALUE}.")
     int clients;
 
     @Option(
@@ -60,14 +55,14 @@ final class LeasesCommand extends ClusterCommand {
             defaultValue = "0",
             paramLabel = "N",
             description =
-                    "puts a second from an open loop instead; 0: as many as are answered (default: ${DEFAULT-VALUE})")
+                    "Start this many puts a second instead of using --clients; 0 uses --clients." + " Default: ${DEFAULT-VALUE}.")
     int rate;
 
     @Option(
             names = "--warmup",
             defaultValue = "15",
             paramLabel = "S",
-            description = "puts that are not counted, before all else (default: ${DEFAULT-VALUE})")
+            description = "Time of unmeasured puts at the start. Default: ${DEFAULT-VALUE}.")
     int warmupSeconds;
 
     @Mixin
@@ -111,10 +106,10 @@ final class LeasesCommand extends ClusterCommand {
         crowd.leave();
         say("left to expire ...");
         Expiries expiries = crowd.expiries();
-        expiries.await(1, ttlSeconds + PATIENCE_SECONDS);
+        expiries.await(1, ttlSeconds + TIMEOUT_SECONDS);
         LoadResult during = puts.run(spec(0, Math.max(1, leases / ENDS_PER_SECOND * 8 / 10)));
         int meanwhile = expiries.count();
-        expiries.await(leases, leases / ENDS_PER_SECOND + PATIENCE_SECONDS);
+        expiries.await(leases, leases / ENDS_PER_SECOND + TIMEOUT_SECONDS);
         say(
                 "all ended within %.1f s, %,d of them beside the counted puts; %,d too early%s",
                 expiries.seconds(),

@@ -26,21 +26,16 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Reads one long list by RangeStream and by Range, and checks that both bring the same. */
+/** Reads one long list with RangeStream and with Range, and checks that both return the same. */
 @Command(
         name = "list",
-        description = {
-            "Read one long list as a stream and as a single answer.",
-            "",
-            "Shows the time to the first key and to the last, and the member's memory. Fails if the two differ.",
-            "The single answer needs a heap of four times the list in this process: see LOCKSTEP_JVM_OPTIONS."
-        },
+        description = {"Read one long list as a stream and as a single response.", "", "Shows the time to the first and the last key, and the member's memory. Exits with 1 if the" + " two results differ. For the single response, this process needs a heap of four times the" + " list's size: set it with LOCKSTEP_JVM_OPTIONS."},
         mixinStandardHelpOptions = true,
         sortOptions = false)
 final class ListCommand extends ClusterCommand {
     private static final int KEYS_A_TXN = 100;
     private static final int TXN_BYTES = 1 << 20;
-    /** gRPC holds an answer as frames, as one array and as a message. */
+    /** Heap bytes needed for each byte of the list: gRPC holds a response as frames, as an array and as a message. */
     private static final int HEAP_PER_BYTE = 4;
 
     private static final long SAMPLE_MILLIS = 20;
@@ -53,14 +48,14 @@ final class ListCommand extends ClusterCommand {
             names = "--megabytes",
             defaultValue = "500",
             paramLabel = "N",
-            description = "size of the list (default: ${DEFAULT-VALUE})")
+            description = "Total size of the list's values. Default: ${DEFAULT-VALUE}.")
     int megabytes;
 
     @Option(
             names = "--value-size",
             defaultValue = "10000",
             paramLabel = "BYTES",
-            description = "size of the values (default: ${DEFAULT-VALUE})")
+            description = "Size of each value. Default: ${DEFAULT-VALUE}.")
     int valueBytes;
 
     @Override
@@ -84,7 +79,7 @@ final class ListCommand extends ClusterCommand {
         });
     }
 
-    /** With random values, which the store can't compress. */
+    /** Writes the list. Its values are random, so that the store cannot compress them. */
     private void fill(KVGrpc.KVBlockingStub kv) {
         Random random = new Random(1);
         long keys = megabytes * 1_000_000L / valueBytes;
@@ -127,7 +122,7 @@ final class ListCommand extends ClusterCommand {
         return same;
     }
 
-    /** What a merged answer is compared by. */
+    /** A summary by which the merged chunks are compared with the single response. */
     private record Digest(long keys, long checksum, RangeResponse withoutKeys) {}
 
     private static Digest read(
@@ -147,7 +142,7 @@ final class ListCommand extends ClusterCommand {
         return digest;
     }
 
-    /** Written by the reading thread, and looked at once that has ended. */
+    /** The progress of one read. The reading thread writes it; the command's thread reads it after that has ended. */
     private static final class Reading {
         private final CRC32C checksum = new CRC32C();
         private final RangeResponse.Builder withoutKeys = RangeResponse.newBuilder();

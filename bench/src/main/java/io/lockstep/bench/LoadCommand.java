@@ -19,15 +19,15 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** Drives a server that is already there. */
+/** Measures a server that is already running. */
 @Command(
         name = "load",
-        description = "Put a load on a server of the etcd v3 API and measure it.",
+        description = "Send a load to a running server of the etcd v3 API, and measure throughput and latency.",
         mixinStandardHelpOptions = true,
         sortOptions = false)
 final class LoadCommand implements Callable<Integer> {
     @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it before it calls
+    @SuppressWarnings("NullAway.Init") // set by picocli
     CommandSpec command;
 
     @Option(
@@ -35,7 +35,7 @@ final class LoadCommand implements Callable<Integer> {
             split = ",",
             defaultValue = "127.0.0.1:2379",
             paramLabel = "HOST:PORT",
-            description = "servers, all taken in turn (default: ${DEFAULT-VALUE})")
+            description = "Client addresses of the servers; the load is spread over all of them." + " Default: ${DEFAULT-VALUE}.")
     List<String> endpoints = List.of();
 
     @Option(
@@ -43,8 +43,7 @@ final class LoadCommand implements Callable<Integer> {
             split = ",",
             defaultValue = "put",
             paramLabel = "MIX",
-            description = "one or several of put, get, stale-get, txn-cas, range-100, stale-range-100, mixed"
-                    + " (default: ${DEFAULT-VALUE})")
+            description = "Loads to run: put, get, stale-get, txn-cas, range-100, stale-range-100 or mixed." + " Default: ${DEFAULT-VALUE}.")
     List<String> mixes = List.of();
 
     @Option(
@@ -52,49 +51,48 @@ final class LoadCommand implements Callable<Integer> {
             split = ",",
             defaultValue = "64",
             paramLabel = "N",
-            description = "calls outstanding at a time, one or several figures (default: ${DEFAULT-VALUE})")
+            description = "Numbers of calls in flight; each number is a separate load. Default: ${DEFAULT-VALUE}.")
     List<Integer> clients = List.of();
 
     @Option(
             names = "--rate",
             defaultValue = "0",
             paramLabel = "N",
-            description = "begin N calls per second whether or not others are done (open loop; --clients is not used);"
-                    + " latency counts from the intended begin")
+            description = "Start this many calls a second without waiting for responses (open loop). Latency counts" + " from a call's scheduled start. --clients is then ignored.")
     int ratePerSecond;
 
     @Option(
             names = "--seconds",
             defaultValue = "10",
             paramLabel = "S",
-            description = "measured time of each load (default: ${DEFAULT-VALUE})")
+            description = "Measured time of each load. Default: ${DEFAULT-VALUE}.")
     int seconds;
 
     @Option(
             names = "--warmup",
             defaultValue = "3",
             paramLabel = "S",
-            description = "time before it that is not counted (default: ${DEFAULT-VALUE})")
+            description = "Unmeasured time before each load. Default: ${DEFAULT-VALUE}.")
     int warmupSeconds;
 
     @Option(
             names = "--connections",
             paramLabel = "N",
-            description = "connections over all endpoints (default: as many as clients, at most 4 to each endpoint)")
+            description = "Total number of connections. Default: one for each client, but 1 to 4 for each endpoint.")
     @Nullable
     Integer connections;
 
     @Mixin
     LoadOptions options = new LoadOptions();
 
-    @Option(names = "--no-preload", description = "do not write the keys before loads that read")
+    @Option(names = "--no-preload", description = "Do not write the keys before a load that reads them.")
     boolean noPreload;
 
-    @Option(names = "--json", paramLabel = "FILE", description = "write the results there as well")
+    @Option(names = "--json", paramLabel = "FILE", description = "Also write the results to this file as JSON.")
     @Nullable
     Path json;
 
-    /** What the JSON file holds. */
+    /** The content of the JSON file. */
     record Report(Machine machine, List<String> endpoints, LoadSpec.KeySpec keys, List<LoadResult> results) {}
 
     @Override

@@ -6,19 +6,19 @@ import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Option;
 
-/** The options that say what keys a load works on; shared by the commands. */
+/** The options that describe the keys and values of a load. Several commands share them. */
 final class LoadOptions {
     @Option(
             names = "--keys",
             defaultValue = "10000",
             paramLabel = "N",
-            description = "number of keys (default: ${DEFAULT-VALUE})")
+            description = "Number of keys. Default: ${DEFAULT-VALUE}.")
     int keys;
 
     @Option(
             names = "--value-size",
             paramLabel = "BYTES",
-            description = "size of the values (default: ${DEFAULT-VALUE})")
+            description = "Size of each value. Default: ${DEFAULT-VALUE}.")
     int valueBytes;
 
     LoadOptions() {
@@ -33,21 +33,21 @@ final class LoadOptions {
             names = "--distribution",
             defaultValue = "uniform",
             paramLabel = "uniform|zipf",
-            description = "how often which key (default: ${DEFAULT-VALUE})")
+            description = "How keys are chosen: all equally often (uniform), or some much more often (zipf)." + " Default: ${DEFAULT-VALUE}.")
     String distribution = "uniform";
 
     @Option(
             names = "--seed",
             defaultValue = "1",
             paramLabel = "N",
-            description = "seed of all choices (default: ${DEFAULT-VALUE})")
+            description = "Seed for the random keys and values. Default: ${DEFAULT-VALUE}.")
     long seed;
 
     /**
-     * Each mix with each number of clients, or once at the rate.
+     * Returns a load for each mix and each number of clients, or one for each mix if a rate is given.
      *
-     * @param ratePerSecond of an open loop; 0: there are clients
-     * @throws IllegalArgumentException if a value is not allowed
+     * @param ratePerSecond the rate of an open loop, or 0 for a closed loop
+     * @throws IllegalArgumentException if a value is out of range
      */
     List<LoadSpec> loads(List<String> mixes, List<Integer> clients, int ratePerSecond, int warmupSeconds, int seconds) {
         List<LoadSpec> loads = new ArrayList<>();

@@ -28,7 +28,7 @@ final class LoadTable {
         return table.toString();
     }
 
-    /** How many there were; an open loop has none, only its rate. */
+    /** Returns the cell of the column "clients": their number, or the rate of an open loop. */
     static String clients(int clients, int ratePerSecond) {
         return ratePerSecond > 0 ? "at " + ratePerSecond + "/s" : "" + clients;
     }

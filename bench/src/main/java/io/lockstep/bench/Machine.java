@@ -2,7 +2,7 @@ package io.lockstep.bench;
 
 import java.time.Instant;
 
-/** Where and when figures were taken: without it they mean nothing later. */
+/** The machine and the date of a measurement, which are saved with its results. */
 public record Machine(String date, int cores, long maxHeapMiB, String java, String system) {
     static Machine now() {
         Runtime runtime = Runtime.getRuntime();

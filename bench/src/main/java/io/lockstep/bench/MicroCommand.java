@@ -30,7 +30,7 @@ import picocli.CommandLine.Spec;
 /** Runs the JMH benchmarks. */
 @Command(
         name = "micro",
-        description = "Measure the hot pieces of the server one by one, with JMH: time and allocated memory of a call.",
+        description = "Run the JMH microbenchmarks, and show the time and the allocated memory of each operation.",
         mixinStandardHelpOptions = true,
         sortOptions = false)
 final class MicroCommand implements Callable<Integer> {
@@ -38,20 +38,20 @@ final class MicroCommand implements Callable<Integer> {
     private static final String ALL = "Benchmark\\.";
 
     @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it before it calls
+    @SuppressWarnings("NullAway.Init") // set by picocli
     CommandSpec command;
 
-    @Parameters(paramLabel = "PATTERN", arity = "0..1", description = "only those whose name it matches: Read, Apply")
+    @Parameters(paramLabel = "PATTERN", arity = "0..1", description = "Run only the benchmarks whose name matches this regular expression, such as Read.")
     String pattern = "";
 
     @Option(
             names = "--seconds",
             defaultValue = "5",
             paramLabel = "S",
-            description = "measured time of each, after three seconds of warm-up (default: ${DEFAULT-VALUE})")
+            description = "Measured time of each benchmark, after 3 s of warm-up. Default: ${DEFAULT-VALUE}.")
     int seconds;
 
-    @Option(names = "--json", paramLabel = "FILE", description = "write JMH's own results there as well")
+    @Option(names = "--json", paramLabel = "FILE", description = "Also write JMH's results to this file as JSON.")
     @Nullable
     Path json;
 
@@ -97,7 +97,7 @@ final class MicroCommand implements Callable<Integer> {
         return 0;
     }
 
-    /** The class without its last word, and the method. */
+    /** Shortens a benchmark's name to class and method, without the suffix "Benchmark". */
     private static String nameOf(String benchmark) {
         String[] parts = benchmark.split("\\.", -1);
         return parts[parts.length - 2].replace("Benchmark", "") + "." + parts[parts.length - 1];

@@ -12,18 +12,18 @@ import picocli.CommandLine.Spec;
 /** Runs the null server until it is interrupted. */
 @Command(
         name = "null-server",
-        description = "Run a server that answers puts and reads from memory: the ceiling of any comparison.",
+        description = "Run a server that answers puts and reads from memory, as the upper limit for comparisons.",
         mixinStandardHelpOptions = true)
 final class NullServerCommand implements Callable<Integer> {
     @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it before it calls
+    @SuppressWarnings("NullAway.Init") // set by picocli
     CommandSpec command;
 
     @Option(
             names = "--port",
             defaultValue = "0",
             paramLabel = "PORT",
-            description = "port on loopback; 0 takes a free one")
+            description = "Port on the loopback interface. Default: a free port.")
     int port;
 
     @Override
@@ -35,7 +35,7 @@ final class NullServerCommand implements Callable<Integer> {
             server.awaitEnd();
             return 0;
         } catch (IOException e) {
-            command.commandLine().getErr().println("port " + port + " can't be listened on: " + e.getMessage());
+            command.commandLine().getErr().println("cannot listen on port " + port + ": " + e.getMessage());
             return 1;
         }
     }

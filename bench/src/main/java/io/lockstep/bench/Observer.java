@@ -16,7 +16,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/** Looks at a cluster each second while it is under load: its leader, its term, and the memory of each member. */
+/** Samples the Raft term and the memory of each member once a second while a load runs. */
 final class Observer implements AutoCloseable {
     private static final long STATUS_DEADLINE_SECONDS = 5;
 
@@ -28,7 +28,7 @@ final class Observer implements AutoCloseable {
         return thread;
     });
 
-    /** Guarded by this: written by the clock's thread, read by the caller. */
+    /** Guarded by this, like the fields below: the sampling thread writes them, and the command's thread reads them. */
     private final Set<Long> terms = new TreeSet<>();
 
     private long maxResidentMiB;
@@ -58,7 +58,7 @@ final class Observer implements AutoCloseable {
                     .withDeadlineAfter(STATUS_DEADLINE_SECONDS, TimeUnit.SECONDS)
                     .status(StatusRequest.getDefaultInstance());
         } catch (StatusRuntimeException unanswered) {
-            // Counted below.
+            // The request is counted below as unanswered.
         }
         long residentMiB = ProcessUsage.of(process).residentMiB();
         synchronized (this) {
@@ -71,12 +71,12 @@ final class Observer implements AutoCloseable {
         }
     }
 
-    /** Terms that were seen, less the first: each is a change of the leader. */
+    /** Returns the number of leader changes: every term that was seen after the first counts as one. */
     synchronized int leaderChanges() {
         return Math.max(0, terms.size() - 1);
     }
 
-    /** Of the member that had most, at any time. */
+    /** Returns the highest resident memory that any member had. */
     synchronized long maxResidentMiB() {
         return maxResidentMiB;
     }

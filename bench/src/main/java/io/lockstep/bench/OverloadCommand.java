@@ -18,16 +18,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Finds what a cluster can serve, offers many times that, and watches what becomes of it then and afterwards. */
+/** Measures a cluster's throughput, offers many times as much, and checks that the cluster serves and recovers. */
 @Command(
         name = "overload",
-        description = {
-            "Offer a cluster many times what it can serve, and see that it keeps serving.",
-            "",
-            "What it can serve is bounded by the links between its members, which carry only so much: then there is",
-            "CPU enough on one machine to offer ten times that. Without that bound, and with CPUs of their own for",
-            "servers and load (--link-mbit 0 --server-cpus 0 --load-cpus 1), it is bounded by the servers' CPU."
-        },
+        description = {"Offer a cluster many times the load that it can serve, and check that it keeps serving.", "", "By default, slow links between the members limit the cluster's throughput, so that one" + " machine has enough CPU to offer ten times as much. To make the servers' CPU the limit" + " instead, give servers and load separate CPUs: --link-mbit 0 --server-cpus 0 --load-cpus 1."},
         mixinStandardHelpOptions = true,
         sortOptions = false)
 final class OverloadCommand extends ClusterCommand {
@@ -39,79 +33,75 @@ final class OverloadCommand extends ClusterCommand {
             names = "--mix",
             defaultValue = "put",
             paramLabel = "MIX",
-            description = "the load, as in `bench load` (default: ${DEFAULT-VALUE})")
+            description = "Load to run, as in \"kv bench load\". Default: ${DEFAULT-VALUE}.")
     String mix = "put";
 
     @Option(
             names = "--factor",
             defaultValue = "10",
             paramLabel = "N",
-            description = "offer so many times the normal throughput (default: ${DEFAULT-VALUE})")
+            description = "Offered load, as a multiple of the normal throughput. Default: ${DEFAULT-VALUE}.")
     int factor;
 
     @Option(
             names = "--seconds",
             defaultValue = "60",
             paramLabel = "S",
-            description = "for so long (default: ${DEFAULT-VALUE})")
+            description = "Duration of the overload. Default: ${DEFAULT-VALUE}.")
     int seconds;
 
     @Option(
             names = "--clients",
             defaultValue = "64",
             paramLabel = "N",
-            description = "calls outstanding at a time in normal operation (default: ${DEFAULT-VALUE})")
+            description = "Number of calls in flight under the normal load. Default: ${DEFAULT-VALUE}.")
     int clients;
 
     @Option(
             names = "--warmup",
             defaultValue = "30",
             paramLabel = "S",
-            description = "normal load that is not counted (default: ${DEFAULT-VALUE})")
+            description = "Unmeasured time under the normal load at the start. Default: ${DEFAULT-VALUE}.")
     int warmupSeconds;
 
     @Option(
             names = "--timeout",
             defaultValue = "5",
             paramLabel = "S",
-            description = "the deadline of each call (default: ${DEFAULT-VALUE})")
+            description = "Deadline of each call. Default: ${DEFAULT-VALUE}.")
     int timeoutSeconds;
 
     @Option(
             names = "--link-mbit",
             defaultValue = "8",
             paramLabel = "N",
-            description = {
-                "what each member's link to the others carries, in Mbit/s and in each direction; 0: no limit",
-                "(default: ${DEFAULT-VALUE})"
-            })
+            description = "Bandwidth of each member's link to the others, in Mbit/s for each direction; 0 means no" + " limit. Default: ${DEFAULT-VALUE}.")
     int linkMbit;
 
     @Option(
             names = "--server-cpus",
             defaultValue = "",
             paramLabel = "LIST",
-            description = "CPUs of the servers, as taskset counts (default: all)")
+            description = "CPUs on which the servers run, in the syntax of taskset. Default: all.")
     String serverCpus = "";
 
     @Option(
             names = "--load-cpus",
             defaultValue = "",
             paramLabel = "LIST",
-            description = "CPUs of the load (default: all)")
+            description = "CPUs on which the load generator runs. Default: all.")
     String loadCpus = "";
 
     @Option(
             names = "--max-memory",
             defaultValue = "1024",
             paramLabel = "MIB",
-            description = "no member may have more resident memory (default: ${DEFAULT-VALUE})")
+            description = "Highest acceptable resident memory of a member. Default: ${DEFAULT-VALUE}.")
     long maxMemoryMiB;
 
     @Mixin
     LoadOptions options = new LoadOptions(4_096);
 
-    /** What was seen. */
     private record Outcome(
             double normal, double kept, int recoveredSecond, boolean alive, int leaderChanges, long residentMiB) {}
 
@@ -162,7 +152,7 @@ final class OverloadCommand extends ClusterCommand {
         }
     }
 
-    /** The first second after the flood in which the normal load is served as before; 0: none. */
+    /** Returns the first second after the overload in which the throughput is normal again, or 0 if there is none. */
     private int recovery(LoadGenerator generator, LoadResult before) throws InterruptedException {
         int recovered = 0;
         for (int second = 1; second <= RECOVERY_SECONDS; second++) {
@@ -177,7 +167,7 @@ final class OverloadCommand extends ClusterCommand {
         return recovered;
     }
 
-    /** @return answers a second */
+    /** Prints the table of the overload, and returns the mean number of successful calls a second. */
     private double print(List<Flood.Second> flooded) {
         TextTable table = new TextTable("second", "offered", "answered", "refused", "late", "given up");
         long answered = 0;
@@ -232,7 +222,7 @@ final class OverloadCommand extends ClusterCommand {
         return load(checked(() -> Mix.ofLabel(mix)), outstanding, rate, warmup, length, options);
     }
 
-    /** All threads of this process; those that come later inherit it. */
+    /** Pins all threads of this process to the CPUs of {@code --load-cpus}. New threads inherit the affinity. */
     private void pin() throws IOException, InterruptedException {
         Process pinning = new ProcessBuilder(
                         "taskset",
@@ -243,8 +233,8 @@ final class OverloadCommand extends ClusterCommand {
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                 .start();
         if (!pinning.waitFor(10, TimeUnit.SECONDS) || pinning.exitValue() != 0) {
-            throw new LoadFailedException("taskset can't keep this process on CPUs " + loadCpus
-                    + ": give others with --load-cpus (lscpu tells how many there are)");
+            throw new LoadFailedException("taskset cannot pin this process to CPUs " + loadCpus
+                    + ": choose others with --load-cpus (lscpu lists them)");
         }
     }
 }

@@ -21,14 +21,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 
-/** Tells what the members do with their CPU time under a load. */
+/** Profiles the CPU time of the members under a load. */
 @Command(
         name = "profile",
-        description = {
-            "See where the CPU time of three members goes under a load: as a table, and as a flame graph.",
-            "",
-            "Functions of the kernel are seen by root, or where kernel.perf_event_paranoid is at most 1."
-        },
+        description = {"Profile three members under load, and show their CPU time as a table and a flame graph.", "", "Kernel functions appear only if you are root, or if kernel.perf_event_paranoid is at most 1."},
         mixinStandardHelpOptions = true,
         sortOptions = false)
 final class ProfileCommand extends ClusterCommand {
@@ -38,35 +34,35 @@ final class ProfileCommand extends ClusterCommand {
             names = "--mix",
             defaultValue = "put",
             paramLabel = "MIX",
-            description = "as in `bench load` (default: ${DEFAULT-VALUE})")
+            description = "Load to run, as in \"kv bench load\". Default: ${DEFAULT-VALUE}.")
     String mix = "put";
 
     @Option(
             names = "--clients",
             defaultValue = "64",
             paramLabel = "N",
-            description = "calls under way at a time (default: ${DEFAULT-VALUE})")
+            description = "Number of calls in flight. Default: ${DEFAULT-VALUE}.")
     int clients;
 
     @Option(
             names = "--seconds",
             defaultValue = "10",
             paramLabel = "S",
-            description = "that are looked at (default: ${DEFAULT-VALUE})")
+            description = "Duration of the profile. Default: ${DEFAULT-VALUE}.")
     int seconds;
 
     @Option(
             names = "--warmup",
             defaultValue = "90",
             paramLabel = "S",
-            description = "of the same load with 64 clients before that (default: ${DEFAULT-VALUE})")
+            description = "Time for which the same load runs with 64 clients before the profile." + " Default: ${DEFAULT-VALUE}.")
     int warmupSeconds;
 
     @Option(
             names = "--html",
             defaultValue = "profile.html",
             paramLabel = "FILE",
-            description = "where the flame graph goes (default: ${DEFAULT-VALUE})")
+            description = "File for the flame graph. Default: ${DEFAULT-VALUE}.")
     Path html = Path.of("profile.html");
 
     @Mixin

@@ -15,14 +15,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Restarts all members one by one, as an upgrade does, and says what the puts notice. */
+/** Restarts the members one by one, as an upgrade does, and measures the effect on puts. */
 @Command(
         name = "restarts",
-        description = {
-            "Restart the members one by one, the leader last, and see what the puts notice.",
-            "",
-            "The client is connected to all members, as etcd's own: a call goes to one that is there."
-        },
+        description = {"Restart the members one by one, the leader last, and measure the effect on puts.", "", "Like etcd's client, the load generator connects to all members and sends each call to one" + " that is up."},
         mixinStandardHelpOptions = true,
         sortOptions = false)
 final class RestartsCommand extends ClusterCommand {
@@ -32,28 +28,28 @@ final class RestartsCommand extends ClusterCommand {
             names = "--rate",
             defaultValue = "500",
             paramLabel = "N",
-            description = "puts that begin each second, come what may (default: ${DEFAULT-VALUE})")
+            description = "Number of puts started each second, without waiting for responses." + " Default: ${DEFAULT-VALUE}.")
     int rate;
 
     @Option(
             names = "--first-warmup",
             defaultValue = "60",
             paramLabel = "S",
-            description = "of as many puts as the members can take (default: ${DEFAULT-VALUE})")
+            description = "Time for which the cluster is warmed up with puts at full speed. Default: ${DEFAULT-VALUE}.")
     int firstWarmup;
 
     @Option(
             names = "--pause",
             defaultValue = "5",
             paramLabel = "S",
-            description = "from a member that answers again to the next one that stops (default: ${DEFAULT-VALUE})")
+            description = "Time between a member's return and the stop of the next member. Default: ${DEFAULT-VALUE}.")
     int pause;
 
     @Option(
             names = "--seconds",
             defaultValue = "20",
             paramLabel = "S",
-            description = "of puts alone, to compare with (default: ${DEFAULT-VALUE})")
+            description = "Duration of the baseline: puts without restarts. Default: ${DEFAULT-VALUE}.")
     int seconds;
 
     @Mixin

@@ -7,40 +7,40 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 
-/** The options that say which servers are started, and where their data goes; shared by the commands that watch one system. */
+/** The options that select the servers to start and the folder for their data. Several commands share them. */
 final class ServerOptions {
-    /** The launcher's argument file for a node; without the launcher java gets an empty one. */
+    /** The launcher's file of JVM options for a node. Without the launcher, the JVM reads an empty file. */
     static final String JAVA_OPTIONS = "@${sys:kv.node.jvm:-/dev/null}";
 
-    /** Not that of "kv up", which takes no folder that holds something else. */
+    /** Differs from the folder of {@code kv up}, which refuses a folder with other content. */
     static final String FOLDER = ".lockstep-bench";
 
     @Option(
             names = "--system",
             defaultValue = "lockstep",
             paramLabel = "SYSTEM",
-            description = "lockstep, etcd or etcd=BINARY (default: ${DEFAULT-VALUE})")
+            description = "System to measure: lockstep, etcd or etcd=BINARY. Default: ${DEFAULT-VALUE}.")
     String system = "lockstep";
 
     @Option(
             names = "--java-options",
             defaultValue = JAVA_OPTIONS,
             paramLabel = "OPTIONS",
-            description = "for each node of Lockstep; default: what `kv node` has")
+            description = "JVM options of each Lockstep node. Default: those of \"kv node\".")
     String javaOptions = "";
 
     @Option(
             names = "--dir",
             defaultValue = FOLDER,
             paramLabel = "FOLDER",
-            description = "where all data goes (default: ${DEFAULT-VALUE})")
+            description = "Folder for the servers' data. Default: ${DEFAULT-VALUE}.")
     Path folder = Path.of(FOLDER);
 
     ServerSystem system(CommandSpec command) {
         return named(system, command);
     }
 
-    /** A system like the one of --system, with the same options. */
+    /** Returns the system with this name. A Lockstep gets the JVM options of {@code --java-options}. */
     ServerSystem named(String word, CommandSpec command) {
         try {
             return ServerSystem.named(word, List.of(javaOptions.trim().split("\\s+", -1)));

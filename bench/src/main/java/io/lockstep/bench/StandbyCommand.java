@@ -14,14 +14,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Compares a cluster that has a standby with one that has none, at a steady rate of puts and at the highest one. */
+/** Compares a cluster that has a standby with one that has none, at a fixed rate of puts and at full speed. */
 @Command(
         name = "standby",
-        description = {
-            "See what a standby costs its source, and how far it lags.",
-            "",
-            "Two clusters of --system take turns; a Lockstep follows one of them. All nine members share this machine."
-        },
+        description = {"Measure what a standby costs its source, and how far it lags.", "", "Two clusters of --system take turns, and a Lockstep standby follows one of them. All nine" + " members run on this machine."},
         mixinStandardHelpOptions = true,
         sortOptions = false)
 final class StandbyCommand extends ClusterCommand {
@@ -29,35 +25,35 @@ final class StandbyCommand extends ClusterCommand {
             names = "--rate",
             defaultValue = "1000",
             paramLabel = "N",
-            description = "puts a second of the steady load (default: ${DEFAULT-VALUE})")
+            description = "Puts a second of the fixed-rate load. Default: ${DEFAULT-VALUE}.")
     int rate;
 
     @Option(
             names = "--clients",
             defaultValue = "64",
             paramLabel = "N",
-            description = "puts in flight at the highest rate (default: ${DEFAULT-VALUE})")
+            description = "Number of puts in flight at full speed. Default: ${DEFAULT-VALUE}.")
     int clients;
 
     @Option(
             names = "--pairs",
             defaultValue = "5",
             paramLabel = "N",
-            description = "turns of each cluster with each load (default: ${DEFAULT-VALUE})")
+            description = "Number of runs of each load on each cluster. Default: ${DEFAULT-VALUE}.")
     int pairs;
 
     @Option(
             names = "--seconds",
             defaultValue = "5",
             paramLabel = "S",
-            description = "of a turn (default: ${DEFAULT-VALUE})")
+            description = "Duration of each run. Default: ${DEFAULT-VALUE}.")
     int seconds;
 
     @Option(
             names = "--first-warmup",
             defaultValue = "90",
             paramLabel = "S",
-            description = "seconds of puts on each cluster before the first turn (default: ${DEFAULT-VALUE})")
+            description = "Time for which each cluster is warmed up with puts before the first run." + " Default: ${DEFAULT-VALUE}.")
     int firstWarmup;
 
     @Mixin

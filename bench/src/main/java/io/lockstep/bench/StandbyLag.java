@@ -11,12 +11,12 @@ import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.Histogram;
 
 /**
- * Measures how much later a revision can be read at a standby than at its source. It asks both at a steady pace, however far the standby
- * lags, so long lags get their full weight. The pace is also the resolution.
+ * Measures how much later a revision can be read at a standby than at its source. Both are polled at a fixed interval,
+ * however far the standby lags, so long lags get their full weight. The interval is also the resolution.
  */
 final class StandbyLag {
     private static final long PAUSE_MILLIS = 5;
-    private static final long PATIENCE_SECONDS = 120;
+    private static final long TIMEOUT_SECONDS = 120;
     private static final RangeRequest ANY_KEY = RangeRequest.newBuilder()
             .setKey(KeySpec.key(0))
             .setCountOnly(true)
@@ -27,7 +27,7 @@ final class StandbyLag {
 
     private final Channel source;
     private final Channel standby;
-    /** Seen at the source, and not yet at the standby. At most one for each pause of a turn. */
+    /** Revisions that were seen at the source but not yet at the standby. Each poll adds at most one. */
     private final Deque<Seen> missing = new ArrayDeque<>();
 
     private final Histogram nanos = new Histogram(3);
@@ -45,14 +45,14 @@ final class StandbyLag {
         }
     }
 
-    /** Waits until the standby has all that the source has now. */
+    /** Waits until the standby has reached the source's current revision. */
     void awaitStandby() throws InterruptedException {
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
+        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
         askSource();
         while (!missing.isEmpty()) {
             if (System.nanoTime() - end > 0) {
                 throw new LoadFailedException("the standby still lacks revision "
-                        + missing.element().revision() + " after " + PATIENCE_SECONDS + " s");
+                        + missing.element().revision() + " after " + TIMEOUT_SECONDS + " s");
             }
             askStandby();
         }
@@ -76,7 +76,7 @@ final class StandbyLag {
 
     private static long revision(Channel site) {
         return KVGrpc.newBlockingStub(site)
-                .withDeadlineAfter(PATIENCE_SECONDS, TimeUnit.SECONDS)
+                .withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS)
                 .range(ANY_KEY)
                 .getHeader()
                 .getRevision();

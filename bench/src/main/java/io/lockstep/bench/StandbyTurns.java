@@ -11,13 +11,13 @@ import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Runs loads on a source and looks at its standby meanwhile. A cluster without a standby is given as both: it is then asked in the same
- * way, so the questions cost both sides of a comparison the same.
+ * Runs loads on a source while it measures the lag of the standby. A cluster without a standby is passed as both, so
+ * that polling costs both sides of the comparison the same.
  */
 final class StandbyTurns implements AutoCloseable {
     private static final long FOLLOW_SECONDS = 30;
 
-    /** The CPU times are microseconds for each put, of all members of a site together. */
+    /** The result of one run. CPU times are in microseconds for each put, summed over the members of a site. */
     record Turn(LoadResult puts, double sourceCpuMicros, double standbyCpuMicros, StandbyLag lag) {}
 
     private final LocalCluster source;
@@ -41,7 +41,7 @@ final class StandbyTurns implements AutoCloseable {
                         .build());
     }
 
-    /** A turn lasts until the standby has caught up, so all of its work counts. */
+    /** Runs a load and waits until the standby has caught up, so that all of the standby's work is counted. */
     Turn run(LoadSpec load) throws IOException, InterruptedException {
         double sourceBefore = source.usage().cpuSeconds();
         double standbyBefore = standby.usage().cpuSeconds();

@@ -19,14 +19,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Compacts and takes snapshots under a load of puts, and says what the puts notice. */
+/** Compacts and takes backups while puts run, and measures the effect on the puts. */
 @Command(
         name = "upkeep",
-        description = {
-            "See what compaction and snapshots cost the puts beside them.",
-            "",
-            "History is written first, with puts of one revision each; that takes minutes."
-        },
+        description = {"Measure how a compaction and backups (snapshots) slow down puts.", "", "The command first writes the history, one put for each revision, which takes minutes."},
         mixinStandardHelpOptions = true,
         sortOptions = false)
 final class UpkeepCommand extends ClusterCommand {
@@ -38,21 +34,21 @@ final class UpkeepCommand extends ClusterCommand {
             names = "--revisions",
             defaultValue = "1000000",
             paramLabel = "N",
-            description = "that are compacted (default: ${DEFAULT-VALUE})")
+            description = "Number of revisions to write and then compact. Default: ${DEFAULT-VALUE}.")
     int revisions;
 
     @Option(
             names = "--clients",
             defaultValue = "64",
             paramLabel = "N",
-            description = "puts under way at a time (default: ${DEFAULT-VALUE})")
+            description = "Number of puts in flight. Default: ${DEFAULT-VALUE}.")
     int clients;
 
     @Option(
             names = "--seconds",
             defaultValue = "20",
             paramLabel = "S",
-            description = "of puts alone, to compare with (default: ${DEFAULT-VALUE})")
+            description = "Duration of the baseline (puts alone), and of the series of backups." + " Default: ${DEFAULT-VALUE}.")
     int seconds;
 
     @Mixin
@@ -99,8 +95,8 @@ final class UpkeepCommand extends ClusterCommand {
     }
 
     /**
-     * One after the other, as long as the puts alone lasted: in the second or so that one takes, the slowest hundredth of the puts is
-     * a single pause that all clients meet.
+     * Takes backups in a row for as long as the baseline lasted. A single backup takes about a second, and the p99 of
+     * such a short time would show only one pause that hits all clients.
      */
     private void takeSnapshots(Connections connections) {
         long begin = System.nanoTime();

@@ -18,14 +18,10 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Many watchers on a cluster of its own. */
+/** Measures the delivery of events to many watchers. */
 @Command(
         name = "watch",
-        description = {
-            "Start a three-node cluster with many watchers, put keys at a steady rate, and see that every event",
-            "reaches every watcher of its key, and how late. Exit code 1 if one does not, or p99 is too high.",
-            "With --peer two systems do so in turn, and the ratios are printed in place of a verdict on p99."
-        },
+        description = {"Put keys at a fixed rate, and measure how late the events reach many watchers.", "", "Starts a cluster of three. Exits with 1 if an event is missing, repeated or out of order, or" + " if p99 is too high. With --peer, two systems take turns, and the command prints their ratios" + " instead of checking p99."},
         mixinStandardHelpOptions = true,
         sortOptions = false)
 final class WatchCommand extends ClusterCommand {
@@ -35,50 +31,49 @@ final class WatchCommand extends ClusterCommand {
             names = "--watchers",
             defaultValue = "10000",
             paramLabel = "N",
-            description = "each of one key, taken in turn (default: ${DEFAULT-VALUE})")
+            description = "Number of watchers. Each watches one key, and they are spread evenly over the keys." + " Default: ${DEFAULT-VALUE}.")
     int watchers;
 
     @Option(
             names = "--keys",
             defaultValue = "10000",
             paramLabel = "N",
-            description = "put in turn (default: ${DEFAULT-VALUE})")
+            description = "Number of keys, which are written in turn. Default: ${DEFAULT-VALUE}.")
     int keys;
 
     @Option(
             names = "--rate",
             defaultValue = "1000",
             paramLabel = "N",
-            description = "puts a second, whether or not others are done (default: ${DEFAULT-VALUE})")
+            description = "Number of puts started each second, without waiting for responses." + " Default: ${DEFAULT-VALUE}.")
     int ratePerSecond;
 
     @Option(
             names = "--watchers-per-stream",
             defaultValue = "100",
             paramLabel = "N",
-            description = "clients differ: jetcd has a stream for each, Go's client one for all"
-                    + " (default: ${DEFAULT-VALUE})")
+            description = "Number of watchers on one gRPC stream. jetcd uses a stream for each watcher, and Go's client" + " one for all. Default: ${DEFAULT-VALUE}.")
     int watchersPerStream;
 
     @Option(
             names = "--connections",
             defaultValue = "12",
             paramLabel = "N",
-            description = "over which the streams go, and as many for the puts (default: ${DEFAULT-VALUE})")
+            description = "Number of connections for the watch streams; the puts get as many again." + " Default: ${DEFAULT-VALUE}.")
     int connections;
 
     @Option(
             names = "--seconds",
             defaultValue = "30",
             paramLabel = "S",
-            description = "timed (default: ${DEFAULT-VALUE})")
+            description = "Measured time. Default: ${DEFAULT-VALUE}.")
     int seconds;
 
     @Option(
             names = "--warmup",
             defaultValue = "20",
             paramLabel = "S",
-            description = "puts before that whose events are counted and not timed (default: ${DEFAULT-VALUE})")
+            description = "Time before the measurement in which events are checked but not timed." + " Default: ${DEFAULT-VALUE}.")
     int warmupSeconds;
 
     @Option(
@@ -86,28 +81,27 @@ final class WatchCommand extends ClusterCommand {
             defaultValue = "60",
             paramLabel = "S",
             description =
-                    "puts of 64 clients before there is any watcher, and with --peer as long again with the watchers"
-                            + " (default: ${DEFAULT-VALUE})")
+                    "Time for which 64 clients warm the cluster up with puts before there are watchers. With" + " --peer, an equally long warm-up with watchers is added. Default: ${DEFAULT-VALUE}.")
     int firstWarmupSeconds;
 
     @Option(
             names = "--value-size",
             defaultValue = "256",
             paramLabel = "BYTES",
-            description = "(default: ${DEFAULT-VALUE})")
+            description = "Size of each value. Default: ${DEFAULT-VALUE}.")
     int valueBytes;
 
     @Option(
             names = "--max-p99",
             defaultValue = "200",
             paramLabel = "MILLIS",
-            description = "what is wanted (default: ${DEFAULT-VALUE})")
+            description = "Limit for the 99th percentile of the time from a put to its event." + " Default: ${DEFAULT-VALUE}.")
     int maxP99Millis;
 
     @Option(
             names = "--peer",
             paramLabel = "SYSTEM",
-            description = "what --system is compared with: both are named as in `bench compare`")
+            description = "System to compare with. It is named as in \"kv bench compare\", and so is --system.")
     @Nullable
     String peer;
 
@@ -115,7 +109,7 @@ final class WatchCommand extends ClusterCommand {
             names = "--pairs",
             defaultValue = "5",
             paramLabel = "N",
-            description = "with --peer: how often each (default: ${DEFAULT-VALUE})")
+            description = "With --peer: number of runs on each system. Default: ${DEFAULT-VALUE}.")
     int pairs;
 
     @Override
@@ -145,7 +139,8 @@ final class WatchCommand extends ClusterCommand {
         return measure(system, 0, cluster -> {
             try (LocalCluster theirs = LocalCluster.start(other, servers.folder())) {
                 int half = (firstWarmupSeconds + 1) / 2;
-                // The load is cold at first, too, and whoever is warmed by it then gets fewer puts.
+                // The load generator is cold at first too, so the first cluster gets fewer puts. This order evens that
+                // out.
                 for (LocalCluster each : List.of(cluster, theirs, theirs, cluster)) {
                     warmUp(each, half);
                     watchedWarmUp(each, spec, half);
@@ -155,7 +150,7 @@ final class WatchCommand extends ClusterCommand {
         });
     }
 
-    /** At the rate of the puts a JVM would take many times longer to compile what it uses. */
+    /** Warms up with puts at full speed. At the measured rate, the JVM would need far longer to compile its code. */
     private void warmUp(LocalCluster cluster, int forSeconds) throws IOException, InterruptedException {
         if (forSeconds == 0) {
             return;
@@ -164,7 +159,7 @@ final class WatchCommand extends ClusterCommand {
         Comparison.measure(cluster, new LoadSpec(Mix.PUT, Comparison.WARM_UP_CLIENTS, 0, 0, forSeconds, notWatched, 1));
     }
 
-    /** What only watchers use is compiled, too, before pairs are compared. */
+    /** Warms up the code that only watchers use. */
     private void watchedWarmUp(LocalCluster cluster, WatchSpec spec, int forSeconds)
             throws IOException, InterruptedException {
         if (forSeconds > 0) {
@@ -179,7 +174,7 @@ final class WatchCommand extends ClusterCommand {
         return print(run.result());
     }
 
-    /** What is to be looked at when all watchers are there and nothing is put yet. */
+    /** A measurement that is taken after all watchers are created and before the first put. */
     private interface WithWatchers {
         void look() throws IOException, InterruptedException;
     }
@@ -200,7 +195,7 @@ final class WatchCommand extends ClusterCommand {
         }
     }
 
-    /** One right after the other, so that both meet the same moods of the machine; who goes first changes. */
+    /** The runs of a pair are adjacent and their order alternates, so that the machine's speed affects both alike. */
     private boolean compare(LocalCluster ours, LocalCluster theirs, WatchSpec spec)
             throws IOException, InterruptedException {
         WatchPairs measured = new WatchPairs(ours.label(), theirs.label());

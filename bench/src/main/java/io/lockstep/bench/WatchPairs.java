@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The same watchers on two systems in turn. A ratio is subject divided by peer, so below 1 is good for the subject. */
+/** The results of one watch load on two systems. Ratios are subject to peer, so the subject is better below 1. */
 final class WatchPairs {
     private final String subject;
     private final String peer;
@@ -19,7 +19,7 @@ final class WatchPairs {
         this.peer = peer;
     }
 
-    /** @param cpuMillis of all members, for each put with its events */
+    /** @param cpuMillis the CPU time of all members for one put and its events */
     record Run(WatchResult result, double cpuMillis) {
         boolean isWhole() {
             return result.failedPuts() == 0 && result.missing() == 0 && result.astray() == 0;

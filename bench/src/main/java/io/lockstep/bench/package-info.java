@@ -1,6 +1,6 @@
 /**
- * The commands of `kv bench`: they read options, call the packages below and print. They run on the thread of the command line and own
- * nothing that outlives a command.
+ * The commands of {@code kv bench}. They parse options, call the subpackages and print the results. They run on the
+ * command line's thread, and leave nothing running when they return.
  */
 @NullMarked
 package io.lockstep.bench;

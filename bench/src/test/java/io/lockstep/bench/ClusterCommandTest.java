@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-/** The commands that start a cluster, small; on real members where the null server can't do what they ask for. */
+/** Runs the commands that start a cluster with small sizes, on the null server where it suffices. */
 @Tag("cluster")
 @Tag("full")
 @Timeout(180)

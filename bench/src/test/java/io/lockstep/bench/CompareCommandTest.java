@@ -19,7 +19,7 @@ class CompareCommandTest {
     private final StringWriter out = new StringWriter();
     private final StringWriter err = new StringWriter();
 
-    /** A null server and another, for a second. */
+    /** Compares two null servers for a second. */
     private void compareTwoNullServers(Path page, String... more) {
         List<String> args = new ArrayList<>(List.of("compare", "--subject=null", "--peer=null", "--mix=get"));
         args.addAll(List.of("--pairs=1", "--seconds=1", "--warmup=0", "--first-warmup=0"));

@@ -22,8 +22,9 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Stream;
 
 /**
- * Puts, deletions, reads of the newest state, and transactions of compares of one key's modRevision with puts and reads: what loads are made of. Anything
- * else is refused. Nothing is replicated, written down or kept of the past.
+ * The calls that the loads need, served from a map: puts, deletions, reads of the newest state, and transactions that
+ * compare a key's modRevision and then put or read. Other calls are refused. There is no replication, no disk and no
+ * history.
  */
 final class MemoryKv extends KVGrpc.KVImplBase {
     private static final ByteString TO_THE_END = ByteString.copyFrom(new byte[] {0});

@@ -16,7 +16,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.concurrent.TimeUnit;
 
-/** The null server on a port. Answers are made on the event loops. */
+/** Serves {@link MemoryKv} on a port. Calls are answered directly on the event loops. */
 public final class NullServer implements AutoCloseable {
     private static final int EVENT_LOOPS = 2;
     private static final long CLOSE_TIMEOUT_SECONDS = 10;
@@ -48,12 +48,12 @@ public final class NullServer implements AutoCloseable {
         }
     }
 
-    /** Host and port to reach it at. */
+    /** Returns the server's address as {@code host:port}. */
     public String endpoint() {
         return "127.0.0.1:" + server.getPort();
     }
 
-    /** Returns when the server has ended. */
+    /** Blocks until the server has stopped. */
     public void awaitEnd() throws InterruptedException {
         server.awaitTermination();
     }

@@ -1,6 +1,6 @@
 /**
- * A server that does nothing but speak the protocol: the same gRPC stack as a node, answered from a map on the event loops. What it reaches is
- * what the machine, the client and the wire allow, and so the ceiling of any comparison.
+ * The null server, which uses the same gRPC stack as a node but answers from a map on the event loops. Its throughput
+ * is the limit that the machine, the client and the network set, and so the ceiling for any comparison.
  */
 @NullMarked
 package io.lockstep.bench.ceiling;

@@ -13,12 +13,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Runs the same loads on two systems, pair by pair: one right after the other, so that the machine's speed is the same for both. The order
- * changes from pair to pair. Both systems run from the first load to the last, since a restarted JVM would be cold. The idle one costs
- * what heartbeats cost; pausing it by a signal would make it elect another leader each time it continues.
+ * Runs the same loads on two systems in pairs. The two runs of a pair are adjacent, so that the machine's speed is the
+ * same for both, and their order alternates. Both systems stay up from the first load to the last, because a restarted
+ * JVM would be cold. The idle system only sends heartbeats; pausing it with a signal would cause an election each time
+ * it continues.
  */
 public final class Comparison {
-    /** A JVM compiles what is called often: with one client a minute's warm-up would be a few thousand calls. */
+    /**
+     * The least number of clients in a warm-up. A single client makes too few calls for the JVM to compile the code.
+     */
     public static final int WARM_UP_CLIENTS = 64;
 
     private final List<LoadSpec> loads;
@@ -28,9 +31,9 @@ public final class Comparison {
     private final Consumer<String> progress;
 
     /**
-     * @param firstWarmUpSeconds how long each system is under these loads before anything is measured
-     * @param followersOnly whether leaders get no calls; both systems must be able to name their leader
-     * @param folder on the disk that both systems are to use; each makes and removes its own folder in it
+     * @param firstWarmUpSeconds how long each system runs these loads before anything is measured
+     * @param followersOnly whether only followers get calls; both systems must be able to name their leader
+     * @param folder a folder on the disk to measure; each system creates and removes a subfolder in it
      * @param progress receives a line before each run
      */
     public Comparison(
@@ -55,7 +58,7 @@ public final class Comparison {
     /** Each load on each system, one right after the other. */
     public record Pair(Run subject, Run peer) {}
 
-    /** Starts both, has each load run so many times on each of them, and kills them. */
+    /** Starts both systems, runs each load {@code count} times on each, and kills them. */
     public List<Pair> pairs(int count, ServerSystem subject, ServerSystem peer)
             throws IOException, InterruptedException {
         try (LocalCluster ours = started(subject)) {
@@ -91,7 +94,7 @@ public final class Comparison {
         return load.mix().label() + ", " + LoadSpec.pace(load.clients(), load.ratePerSecond());
     }
 
-    /** One load on a cluster that was at rest before, and is so afterwards. */
+    /** Runs one load on an idle cluster, and waits until the cluster is idle again. */
     public static Measured measure(LocalCluster cluster, LoadSpec load) throws IOException, InterruptedException {
         return measure(cluster, load, false);
     }
@@ -103,7 +106,7 @@ public final class Comparison {
         return measured;
     }
 
-    /** Every load once, on a system that is started for it and killed. */
+    /** Starts a system, runs every load once, and kills the system. */
     public Run run(ServerSystem system) throws IOException, InterruptedException {
         try (LocalCluster cluster = started(system)) {
             List<Measured> measured = new ArrayList<>();
@@ -142,7 +145,7 @@ public final class Comparison {
             throws IOException, InterruptedException {
         LoadSpec.Target target = LoadSpec.Target.of(endpoints, load.mostOutstanding());
         try (Caller caller = cluster.connect(target)) {
-            // Includes the warm-up: both systems have the same, and the ratio is what counts.
+            // The CPU time includes the warm-up. That is the same for both systems, so the ratio holds.
             double cpuBefore = cluster.usage().cpuSeconds();
             LoadResult result = new LoadGenerator(caller).run(load);
             ProcessUsage after = cluster.usage();

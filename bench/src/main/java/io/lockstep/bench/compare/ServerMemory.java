@@ -13,10 +13,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What the members of a cluster hold in memory, together.
+ * The memory of all members of a cluster together.
  *
- * @param liveHeapBytes objects that are reachable, of members that are JVMs; counting them collects the others
- * @param residentMiB as the kernel counts
+ * @param liveHeapBytes the size of the reachable objects, if all members are JVMs; measuring it causes a garbage
+ *     collection
+ * @param residentMiB the resident memory, as the kernel reports it
  */
 public record ServerMemory(OptionalLong liveHeapBytes, long residentMiB) {
     private static final Pattern TOTAL = Pattern.compile("(?m)^Total\\s+\\d+\\s+(\\d+)");
@@ -44,7 +45,7 @@ public record ServerMemory(OptionalLong liveHeapBytes, long residentMiB) {
         if (!Files.isExecutable(jcmd)) {
             return OptionalLong.empty();
         }
-        // To a file: a pipe would have to be read before the process ends.
+        // The output goes to a file, because a full pipe would block jcmd.
         Path answer = Files.createTempFile("lockstep-heap-", ".txt");
         try {
             Process asking = new ProcessBuilder(List.of(jcmd.toString(), Long.toString(pid), "GC.class_histogram"))
@@ -53,7 +54,7 @@ public record ServerMemory(OptionalLong liveHeapBytes, long residentMiB) {
                     .start();
             if (!asking.waitFor(JCMD_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
                 asking.destroyForcibly();
-                throw new LoadFailedException("jcmd " + pid + " does not end");
+                throw new LoadFailedException("jcmd " + pid + " did not finish within " + JCMD_TIMEOUT_SECONDS + " s");
             }
             Matcher total = TOTAL.matcher(Files.readString(answer, StandardCharsets.UTF_8));
             return total.find() ? OptionalLong.of(Long.parseLong(total.group(1))) : OptionalLong.empty();

@@ -22,12 +22,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.zookeeper.Version;
 
-/** Something to compare, and how one member of it is started. */
+/** A system that can be measured, and how its members are started. */
 public sealed interface ServerSystem {
-    /** Begins a word that names Lockstep with more options. */
+    /** The prefix of a name that selects Lockstep with more JVM options. */
     String LOCKSTEP_WITH = "lockstep=";
 
-    /** Begins a word that names Lockstep with a patch. */
+    /** The prefix of a name that selects Lockstep with a patch. */
     String PATCHED = "patched=";
 
     /** The name in tables. */
@@ -41,12 +41,12 @@ public sealed interface ServerSystem {
     /** The command that starts a member in the foreground. */
     List<String> command(ServerKind.Launch launch);
 
-    /** Connects a load to its members. */
+    /** Opens the connections through which a load calls the members. */
     default Caller connect(LoadSpec.Target target) throws IOException {
         return new Connections(target);
     }
 
-    /** Whether it has what a load consists of. */
+    /** Whether the system supports the calls of this load. */
     default boolean serves(Mix mix) {
         return true;
     }
@@ -56,9 +56,9 @@ public sealed interface ServerSystem {
         return true;
     }
 
-    /** A real etcd with its defaults, except for a quota that no benchmark reaches. It fsyncs. */
+    /** A real etcd with its defaults, including fsync, except for a quota that no benchmark reaches. */
     record Etcd(Path binary, String version) implements ServerSystem {
-        /** The most that etcd recommends. */
+        /** The largest quota that etcd recommends. */
         private static final long QUOTA_BYTES = 8L << 30;
 
         private static final Pattern ETCD_VERSION = Pattern.compile("etcd Version: (\\S+)");
@@ -78,7 +78,7 @@ public sealed interface ServerSystem {
                 String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
                 Matcher matcher = ETCD_VERSION.matcher(output);
                 if (!matcher.find()) {
-                    throw new IllegalArgumentException(binary + " is no etcd: --version prints no etcd version");
+                    throw new IllegalArgumentException(binary + "  is not etcd: --version prints no etcd version");
                 }
                 return matcher.group(1);
             } catch (IOException e) {
@@ -101,7 +101,7 @@ public sealed interface ServerSystem {
         }
     }
 
-    /** Lockstep from the class path of this process, as {@code kv node} starts it. It fsyncs. */
+    /** Lockstep from the class path of this process, started as {@code kv node} starts it, with fsync. */
     record Lockstep(String label, List<String> javaOptions) implements ServerSystem {
         public Lockstep {
             javaOptions = List.copyOf(javaOptions);
@@ -124,9 +124,9 @@ public sealed interface ServerSystem {
     }
 
     /**
-     * Lockstep with a patch in the server: a limit of what can be reached, or an idea that is worth a try.
+     * Lockstep with a patched server, to find an upper limit or to try out an idea.
      *
-     * @param patch lies in the project's sources
+     * @param patch a file inside the project's source tree
      */
     record Patched(Path patch, List<String> javaOptions) implements ServerSystem {
         public Patched {
@@ -149,7 +149,7 @@ public sealed interface ServerSystem {
             return new Lockstep(label(), options).command(launch);
         }
 
-        /** All members share it, and it is removed with their data. */
+        /** Compiles the patch into a jar, once for all members. The jar is removed with their data. */
         private Path patched(Path folder) {
             try {
                 Path jar = folder.resolve("patched.jar");
@@ -160,7 +160,7 @@ public sealed interface ServerSystem {
         }
     }
 
-    /** ZooKeeper from the class path of this process: the closest relative of etcd on the JVM. */
+    /** ZooKeeper, the closest relative of etcd on the JVM, from the class path of this process. */
     record ZooKeeper() implements ServerSystem {
         @Override
         public String label() {
@@ -223,7 +223,7 @@ public sealed interface ServerSystem {
         }
     }
 
-    /** A system whose members run on these CPUs only, as taskset counts them. */
+    /** A system whose members run only on the given CPUs, in the syntax of taskset. */
     record Pinned(ServerSystem system, String cpus) implements ServerSystem {
         @Override
         public String label() {
@@ -253,21 +253,21 @@ public sealed interface ServerSystem {
         }
     }
 
-    /** A Java with the class path of this process. */
+    /** Returns the command that starts a JVM with the class path of this process. */
     private static List<String> java() {
         return List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-cp", classPath());
     }
 
-    /** A test runner may start us with a jar that only points to the class path; then this property has the class path itself. */
+    /** Surefire starts tests with a jar that only points to the class path, and puts the real one in a property. */
     private static String classPath() {
         return System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));
     }
 
     /**
-     * The system that a word on the command line names: lockstep, lockstep=OPTIONS (with more Java options), patched=FILE, zookeeper, null,
-     * etcd (ETCD_BIN, else from the PATH) or etcd=BINARY.
+     * Returns the system with this name: lockstep, lockstep=OPTIONS (with more JVM options), patched=FILE, zookeeper,
+     * null, etcd (from ETCD_BIN, or else the PATH) or etcd=BINARY.
      *
-     * @throws IllegalArgumentException when there is none, with one line that says so
+     * @throws IllegalArgumentException if there is no such system
      */
     public static ServerSystem named(String word, List<String> javaOptions) {
         if (word.equals("lockstep")) {

@@ -18,7 +18,7 @@ final class SlowLinks implements AutoCloseable {
         this.bytesPerSecond = bytesPerSecond;
     }
 
-    /** Returns the port at which to reach this peer port. The member may start later, and restart. */
+    /** Starts a relay to this peer port, and returns the relay's port. The member may start later, and may restart. */
     int before(int peerPort) throws IOException {
         InetAddress here = InetAddress.getLoopbackAddress();
         Optional<Relay.Gates> gates =
@@ -29,13 +29,13 @@ final class SlowLinks implements AutoCloseable {
         return relay.port();
     }
 
-    /** What one direction carries, all connections together. */
+    /** Limits the bandwidth of one direction, for all connections together. */
     private static final class Limit implements Relay.Gate {
-        /** Shorter sleeps are not exact; what is left over is waited for with the next bytes. */
+        /** Shorter sleeps are inexact, so a shorter wait is added to the wait of the next bytes. */
         private static final long SHORTEST_SLEEP_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
         private final long bytesPerSecond;
-        /** When all bytes so far have passed. */
+        /** The time at which all bytes reserved so far have passed. */
         private long freeNanos = System.nanoTime();
 
         Limit(long bytesPerSecond) {

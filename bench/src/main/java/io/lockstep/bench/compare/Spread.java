@@ -2,9 +2,9 @@ package io.lockstep.bench.compare;
 
 import java.util.List;
 
-/** The least, the middle and the greatest of some ratios; of an even number the middle is the mean of the two in the middle. */
+/** The minimum, median and maximum of some values. The median of an even number is the mean of the middle two. */
 public record Spread(double least, double median, double greatest) {
-    /** Of at least one ratio. */
+    /** @throws IllegalArgumentException if the list is empty */
     public static Spread of(List<Double> ratios) {
         if (ratios.isEmpty()) {
             throw new IllegalArgumentException("a spread of no ratios");

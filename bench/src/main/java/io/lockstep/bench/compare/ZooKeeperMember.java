@@ -6,9 +6,9 @@ import java.util.Properties;
 import org.apache.zookeeper.server.quorum.QuorumPeerConfig;
 import org.apache.zookeeper.server.quorum.QuorumPeerMain;
 
-/** A member of a ZooKeeper ensemble, in a process of its own. It fsyncs, as it does by default. */
+/** The main class of one member of a ZooKeeper ensemble. It keeps ZooKeeper's default of fsync. */
 final class ZooKeeperMember {
-    /** Each member needs two ports for the others; this far below the first is the one for elections. */
+    /** ZooKeeper needs a second peer port for elections. It is the first peer port minus this number. */
     private static final int ELECTION_PORT_BELOW = 20_000;
 
     private ZooKeeperMember() {}

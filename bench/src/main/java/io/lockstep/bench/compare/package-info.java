@@ -1,6 +1,6 @@
 /**
- * Two systems under the same loads in turn, as clusters of real processes on loopback, in pairs, so that what is compared ran minutes and not
- * days apart. Runs on the thread of the caller and kills, by pid, every process that it started.
+ * The systems that can be measured, and their comparison under the same loads. Each system is a cluster of processes on
+ * loopback. The code runs on the caller's thread, and kills every process that it has started.
  */
 @NullMarked
 package io.lockstep.bench.compare;

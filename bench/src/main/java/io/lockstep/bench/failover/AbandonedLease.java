@@ -31,15 +31,15 @@ public final class AbandonedLease {
     /**
      * Waits until the member has deleted the key.
      *
-     * @throws LoadFailedException if it has not after so long
+     * @throws LoadFailedException if the key still exists after the timeout
      */
-    public void awaitEnd(long patienceSeconds) throws InterruptedException {
-        long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(patienceSeconds);
+    public void awaitEnd(long timeoutSeconds) throws InterruptedException {
+        long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(timeoutSeconds);
         RangeRequest stale =
                 RangeRequest.newBuilder().setKey(KEY).setSerializable(true).build();
         while (kv().range(stale).getCount() > 0) {
             if (System.nanoTime() - endNanos > 0) {
-                throw new LoadFailedException("a lease does not end for " + patienceSeconds + " s");
+                throw new LoadFailedException("a lease did not expire within " + timeoutSeconds + " s");
             }
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
         }

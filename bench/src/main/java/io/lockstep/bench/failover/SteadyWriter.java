@@ -17,8 +17,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Puts new keys to every member at a steady pace, whatever becomes of the earlier ones, and remembers which were acknowledged.
- * Bounded by the deadline of each put.
+ * Puts new keys to every member at a fixed rate, without waiting for responses, and records which puts were
+ * acknowledged. The deadline of each put bounds the number in flight.
  */
 public final class SteadyWriter implements AutoCloseable {
     private static final long PACE_MILLIS = 20;
@@ -37,25 +37,25 @@ public final class SteadyWriter implements AutoCloseable {
     private final AtomicLong begun = new AtomicLong();
     private final Set<ByteString> acknowledged = ConcurrentHashMap.newKeySet();
 
-    /** Guarded by this: when the newest of the acknowledged puts began, and when the answer came. */
+    /** Guarded by this: when the newest acknowledged put was sent, and when its response arrived. */
     private long newestBegunNanos = System.nanoTime();
 
     private long newestAnswerNanos = newestBegunNanos;
 
-    /** Guarded by this: the longest time between two such answers since {@link #forgetPauses}, and when it ended. */
+    /** Guarded by this: the longest pause between acknowledgements since {@link #forgetPauses}, and when it ended. */
     private long longestPauseNanos;
 
     private long pauseEndNanos;
 
     /**
-     * What became of all puts.
+     * The outcomes of all puts.
      *
-     * @param unknown not acknowledged: they may be there or not
-     * @param lost acknowledged, and not there
+     * @param unknown puts that were not acknowledged, and may or may not have happened
+     * @param lost puts that were acknowledged but whose key is missing
      */
     public record Outcome(long acknowledged, long unknown, long lost) {}
 
-    /** @param connections one to each member, in turn */
+    /** @param connections one connection for each member, in the members' order */
     public SteadyWriter(Connections connections, int members) {
         this.connections = connections;
         this.members = members;
@@ -102,29 +102,30 @@ public final class SteadyWriter implements AutoCloseable {
         longestPauseNanos = 0;
     }
 
-    /** When the answer came that ended the longest time without any, as {@link System#nanoTime}. */
+    /** Returns when the longest pause between acknowledgements ended, as a value of {@link System#nanoTime}. */
     public synchronized long endOfLongestPause() {
         return pauseEndNanos;
     }
 
     /**
-     * Waits for the first answer to a put that began after a moment. Returns the time from then until that answer, in nanoseconds.
+     * Waits until a put that was sent after {@code nanos} is acknowledged. Returns the nanoseconds from {@code nanos}
+     * to that acknowledgement.
      *
-     * @throws LoadFailedException if there is none for so long
+     * @throws LoadFailedException if no such put is acknowledged within the timeout
      */
-    public synchronized long awaitWriteSince(long nanos, long patienceSeconds) throws InterruptedException {
-        long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(patienceSeconds);
+    public synchronized long awaitWriteSince(long nanos, long timeoutSeconds) throws InterruptedException {
+        long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(timeoutSeconds);
         while (newestBegunNanos - nanos < 0) {
             long left = endNanos - System.nanoTime();
             if (left <= 0) {
-                throw new LoadFailedException("nothing can be written for " + patienceSeconds + " s");
+                throw new LoadFailedException("nothing can be written for " + timeoutSeconds + " s");
             }
             TimeUnit.NANOSECONDS.timedWait(this, left);
         }
         return newestAnswerNanos - nanos;
     }
 
-    /** Begins no more puts, waits for those under way, and looks for all that were acknowledged. */
+    /** Stops sending, waits for the puts in flight, and checks that every acknowledged key exists. */
     public Outcome stop() throws InterruptedException {
         pace.shutdown();
         pace.awaitTermination(DEADLINE_MILLIS, TimeUnit.MILLISECONDS);
@@ -133,7 +134,7 @@ public final class SteadyWriter implements AutoCloseable {
         lost.addAll(acknowledged);
         KVGrpc.newBlockingStub(connections.channel(0))
                 .withDeadlineAfter(READ_SECONDS, TimeUnit.SECONDS)
-                .withWaitForReady() // that member may have been the last one that was killed
+                .withWaitForReady() // this member may have just been restarted
                 .range(RangeRequest.newBuilder()
                         .setKey(PREFIX)
                         .setRangeEnd(PREFIX_END)

@@ -1,4 +1,7 @@
-/** Writes that go on while leaders die. */
+/**
+ * Measures how long writes and the expiry of leases are delayed when a leader fails. The commands {@code failover} and
+ * {@code hung-disk} call it; a timer thread sends the puts.
+ */
 @NullMarked
 package io.lockstep.bench.failover;
 

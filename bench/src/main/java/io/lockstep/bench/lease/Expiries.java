@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLongArray;
 import org.jspecify.annotations.Nullable;
 
-/** Sees each lease end, by a watch on their keys, and judges whether that is too early. */
+/** Watches the keys of the leases, and records when each lease expires and whether that is too early. */
 public final class Expiries {
     private static final String PREFIX = "bench-lease/";
     private static final long BEGIN_SECONDS = 20;
@@ -25,7 +25,7 @@ public final class Expiries {
     private final AtomicLongArray aliveSince;
     private final long ttlNanos;
     private final CountDownLatch begun = new CountDownLatch(1);
-    /** Guarded by this, as all below. */
+    /** Guarded by this, like the fields below: gRPC's threads write them, and the command's thread reads them. */
     private final BitSet ended = new BitSet();
 
     private int early;
@@ -44,7 +44,7 @@ public final class Expiries {
         return ByteString.copyFromUtf8(PREFIX + number);
     }
 
-    /** From now on each end is seen. */
+    /** Creates the watch, and waits until it is active. */
     void begin() throws InterruptedException {
         byte[] end = PREFIX.getBytes(StandardCharsets.US_ASCII);
         end[end.length - 1]++;
@@ -57,7 +57,7 @@ public final class Expiries {
                 .watch(new Seen())
                 .onNext(WatchRequest.newBuilder().setCreateRequest(create).build());
         if (!begun.await(BEGIN_SECONDS, TimeUnit.SECONDS)) {
-            throw new LoadFailedException("the watch on the leases' keys was not begun");
+            throw new LoadFailedException("the watch on the leases' keys was not created within " + BEGIN_SECONDS + " s");
         }
     }
 
@@ -99,12 +99,12 @@ public final class Expiries {
         }
     }
 
-    /** How many leases have ended. */
+    /** Returns the number of leases that have expired. */
     public synchronized int count() {
         return ended.cardinality();
     }
 
-    /** How many of them had been renewed, or granted, less than their TTL before. */
+    /** Returns the number of leases that expired less than one TTL after their grant or last renewal. */
     public synchronized int early() {
         return early;
     }
@@ -113,23 +113,23 @@ public final class Expiries {
         return TimeUnit.NANOSECONDS.toMillis(earliestByNanos);
     }
 
-    /** From the first end to the last that was seen. */
+    /** Returns the time from the first expiry to the latest one. */
     public synchronized double seconds() {
         return (lastNanos - firstNanos) / 1e9;
     }
 
     /**
-     * Waits until so many have ended.
+     * Waits until this many leases have expired.
      *
-     * @throws LoadFailedException if they have not by then
+     * @throws LoadFailedException if the timeout passes or the watch fails first
      */
-    public void await(int wanted, long patienceSeconds) throws InterruptedException {
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(patienceSeconds);
+    public void await(int wanted, long timeoutSeconds) throws InterruptedException {
+        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(timeoutSeconds);
         while (count() < wanted) {
             String failed = failure();
             if (failed != null || System.nanoTime() - end > 0) {
                 throw new LoadFailedException("only " + count() + " of " + wanted + " leases have ended after "
-                        + patienceSeconds + " s" + (failed == null ? "" : ": " + failed));
+                        + timeoutSeconds + " s" + (failed == null ? "" : ": " + failed));
             }
             TimeUnit.MILLISECONDS.sleep(20);
         }

@@ -10,12 +10,12 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 import org.jspecify.annotations.Nullable;
 
-/** The renewals that go to one endpoint. The clock's thread sends, an event loop hears. */
+/** The keep-alive stream to one endpoint. The timer thread sends renewals, and gRPC's threads receive the responses. */
 final class KeepAliveStream {
     private final LeaseStub stub;
     private final long firstId;
     private final AtomicLongArray aliveSince;
-    /** When the renewal was sent that is not answered yet, by number; guarded by this, as the stream is. */
+    /** The send time of each unanswered renewal, by lease number. Guarded by this, like the stream. */
     private final Map<Integer, Long> sent = new HashMap<>();
 
     private @Nullable StreamObserver<LeaseKeepAliveRequest> stream;
@@ -48,7 +48,7 @@ final class KeepAliveStream {
         open.onNext(LeaseKeepAliveRequest.newBuilder().setID(firstId + number).build());
     }
 
-    /** What is under way is still heard of. */
+    /** Stops renewing. Responses to the renewals in flight are still counted. */
     synchronized void end() {
         over = true;
         if (stream != null) {

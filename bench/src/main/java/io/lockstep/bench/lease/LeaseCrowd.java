@@ -23,9 +23,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Leases with a key each, kept alive over one stream to each endpoint, about three times per TTL: evenly spread, and one
- * renewal of a lease at a time, so what is under way has a bound. For each lease it is known since when it is certainly
- * alive: since its last request that was answered was sent.
+ * Many leases with one key each, kept alive over one stream to each endpoint. Each lease is renewed about three times
+ * per TTL, and the renewals are spread evenly. A lease has at most one renewal in flight. Its TTL counts from the time
+ * when its last acknowledged request was sent.
  */
 public final class LeaseCrowd implements AutoCloseable {
     private static final int GRANTS_AT_A_TIME = 64;
@@ -38,9 +38,9 @@ public final class LeaseCrowd implements AutoCloseable {
     private final List<KeepAliveStream> streams = new ArrayList<>();
     private final int count;
     private final int ttlSeconds;
-    /** Their ids follow each other, so that an id tells the number of its lease. */
+    /** Lease ids are consecutive from this one, so a lease's number follows from its id. */
     private final long firstId = ThreadLocalRandom.current().nextLong(1L << 40, 1L << 60);
-    /** By number, in nanoseconds; written by the threads that answers come on, read by the ones that judge. */
+    /** When each lease's last acknowledged request was sent, in nanoseconds. gRPC's threads write and read it. */
     private final AtomicLongArray aliveSince;
 
     private final Expiries expiries;
@@ -50,12 +50,12 @@ public final class LeaseCrowd implements AutoCloseable {
         thread.setDaemon(true);
         return thread;
     });
-    /** Which leases are due: all with this number modulo {@link #slots}. Of the clock's thread. */
+    /** The leases whose number modulo {@link #slots} equals this are renewed next. Used by the timer thread only. */
     private int slot;
 
     private volatile boolean keeping = true;
 
-    /** Connects; the leases come with {@link #grant}. */
+    /** Connects to the endpoints. {@link #grant} creates the leases. */
     public LeaseCrowd(List<String> endpoints, int count, int ttlSeconds) {
         this.count = count;
         this.ttlSeconds = ttlSeconds;
@@ -76,7 +76,7 @@ public final class LeaseCrowd implements AutoCloseable {
     }
 
     /**
-     * Grants all, and puts a key to each; those that are there are kept alive meanwhile.
+     * Grants all leases and attaches a key to each. The leases granted so far are kept alive meanwhile.
      *
      * @throws LoadFailedException with the first failure
      */
@@ -97,7 +97,7 @@ public final class LeaseCrowd implements AutoCloseable {
 
     private static void take(Semaphore free, int permits) throws InterruptedException {
         if (!free.tryAcquire(permits, CALL_SECONDS + 10, TimeUnit.SECONDS)) {
-            throw new LoadFailedException("granting the leases stands still");
+            throw new LoadFailedException("granting the leases timed out");
         }
     }
 
@@ -126,7 +126,7 @@ public final class LeaseCrowd implements AutoCloseable {
                 });
     }
 
-    /** Counts as done when it is completed, and as failed when it fails. */
+    /** Releases a permit when the call ends, and records the first failure. */
     private static class Answer<A> implements StreamObserver<A> {
         private final Semaphore free;
         private final AtomicReference<@Nullable Throwable> failure;
@@ -163,7 +163,7 @@ public final class LeaseCrowd implements AutoCloseable {
         slot = (slot + 1) % slots;
     }
 
-    /** From now on they are left to expire. */
+    /** Stops the renewals, so that all leases expire. */
     public void leave() throws InterruptedException {
         keeping = false;
         clock.shutdown();
@@ -171,27 +171,27 @@ public final class LeaseCrowd implements AutoCloseable {
         streams.forEach(KeepAliveStream::end);
     }
 
-    /** What has become of them until now. */
+    /** Returns the expiries seen so far. */
     public Expiries expiries() {
         return expiries;
     }
 
-    /** Renewals that were answered well. */
+    /** Returns the number of successful renewals. */
     public long renewed() {
         return streams.stream().mapToLong(KeepAliveStream::answered).sum();
     }
 
-    /** Renewals that were answered with the word that there is no such lease. */
+    /** Returns the number of renewals whose lease no longer existed. */
     public long gone() {
         return streams.stream().mapToLong(KeepAliveStream::gone).sum();
     }
 
-    /** Renewals that were due while the one before was still not answered. */
+    /** Returns the number of renewals that were skipped because the previous one was still in flight. */
     public long late() {
         return streams.stream().mapToLong(KeepAliveStream::late).sum();
     }
 
-    /** How often a stream ended, and was opened again. */
+    /** Returns how often a stream failed and had to be reopened. */
     public long broken() {
         return streams.stream().mapToLong(KeepAliveStream::broken).sum();
     }

@@ -1,4 +1,7 @@
-/** Many leases of one client: granted, kept alive, left to expire. Watches what becomes of each. */
+/**
+ * Grants many leases, keeps them alive, lets them expire, and checks that none expires early. The command {@code
+ * leases} calls it; a timer thread sends the renewals.
+ */
 @NullMarked
 package io.lockstep.bench.lease;
 

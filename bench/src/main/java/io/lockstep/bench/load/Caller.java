@@ -7,24 +7,27 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/** A way to a system under load: begins operations and tells what became of each. */
+/** A client of the system under load: starts operations asynchronously, and reports the outcome of each. */
 public abstract class Caller implements AutoCloseable {
     private static final long ANSWER_MILLIS = 1_000;
 
-    /** What becomes of a call: a response and OK, or no response and why. Runs on a thread of the caller, or on that which started it. */
+    /**
+     * Receives the outcome of a call: a response and OK, or only an error status. Runs on an I/O thread, or on the
+     * thread that started the call.
+     */
     interface Completion {
         void done(@Nullable Message response, Status status);
     }
 
-    /** Taken by whoever keeps to no connection, from any thread. */
+    /** Selects the connection for calls that are not bound to one. Any thread increments it. */
     private final AtomicInteger turn = new AtomicInteger();
 
     abstract int connections();
 
-    /** @param connection from 0 */
+    /** @param connection the index of the connection, from 0 */
     abstract void start(int connection, Operation operation, Completion completion);
 
-    /** Takes the connections in turn. */
+    /** Starts an operation on the next connection, in round-robin order. */
     final void start(Operation operation, Completion completion) {
         start(Math.floorMod(turn.getAndIncrement(), connections()), operation, completion);
     }

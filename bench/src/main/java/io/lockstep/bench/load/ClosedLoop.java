@@ -11,9 +11,9 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Each client has one call outstanding and begins the next one when it completes. */
+/** A load in which each client has one call in flight, and starts the next when that call completes. */
 final class ClosedLoop implements Loop {
-    /** A client whose call failed waits so long: a server that refuses everything must not be answered with a storm. */
+    /** A client waits this long after a failed call, so that it does not flood a server that refuses everything. */
     private static final long PAUSE_AFTER_ERROR_MILLIS = 10;
 
     private static final long STOP_TIMEOUT_SECONDS = 30;
@@ -38,8 +38,8 @@ final class ClosedLoop implements Loop {
     }
 
     /**
-     * A client keeps to its connection, as those of a real system do, and as those of etcd's own benchmark. Where there are fewer clients than
-     * connections each takes several in turn, so that a single one speaks to every endpoint.
+     * A client keeps its connection, as in real applications and in etcd's benchmark. If there are fewer clients than
+     * connections, each client rotates through several, so that even a single client calls every endpoint.
      */
     private final class Client {
         private final OperationSource source;
@@ -97,7 +97,8 @@ final class ClosedLoop implements Loop {
         } else if (stopping) {
             running.countDown();
         } else {
-            // Never from here: a call that fails at once completes on this stack, and would begin the next one on it.
+            // The next call starts on the timer thread. A call that fails at once completes on this stack, so starting
+            // the next one here could recurse without end.
             var unused = pauses.schedule(() -> next(client), PAUSE_AFTER_ERROR_MILLIS, TimeUnit.MILLISECONDS);
         }
     }

@@ -29,11 +29,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The connections of a load, on event loops of its own, as many to each endpoint. Completions run on the event loop of their connection, and a
- * call that begins there on the same connection goes to no other thread.
+ * The gRPC connections of a load, spread evenly over the endpoints, with their own event loops. A completion runs on
+ * the event loop of its connection, so the next call on that connection needs no other thread.
  */
 public final class Connections extends Caller {
-    /** More threads than this only take the servers' time away: a loop fills a core at about 50,000 small calls a second. */
+    /** One loop handles about 50,000 small calls a second. More threads would only take CPU time from the servers. */
     private static final int EVENT_LOOPS = 2;
 
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(20);
@@ -51,10 +51,11 @@ public final class Connections extends Caller {
     }
 
     /**
-     * @param callTimeout which the server is told of each call; nothing ends a call on this side. The timers, and the texts that they end calls
-     *     with, would take CPU time from the servers
+     * @param callTimeout sent to the server with each call, but not enforced here: client-side timers and their error
+     *     messages would take CPU time from the servers
      */
     public Connections(LoadSpec.Target target, Duration callTimeout) {
+        // gRPC's retries are off, because preparing for them costs time in every call.
         this(targets(target), callTimeout, NettyChannelBuilder::disableRetry);
     }
 
@@ -76,7 +77,7 @@ public final class Connections extends Caller {
         }
     }
 
-    /** Nothing is tried again there, and to be ready for it takes time with every call. */
+    /** Returns the gRPC target of each connection, taking the endpoints in turn. */
     private static List<String> targets(LoadSpec.Target target) {
         List<String> targets = new ArrayList<>();
         for (int i = 0; i < target.connections(); i++) {
@@ -86,7 +87,7 @@ public final class Connections extends Caller {
         return targets;
     }
 
-    /** As etcd's own client has them: one to each member, in turn to those that are there. */
+    /** Connects as etcd's client does: one connection to each member, and round robin over the members that are up. */
     public static Connections toMembersThatAreUp(List<String> endpoints) {
         return new Connections(
                 List.of(EndpointList.target(endpoints)),
@@ -94,7 +95,7 @@ public final class Connections extends Caller {
                 channel -> channel.defaultLoadBalancingPolicy("round_robin"));
     }
 
-    /** For what is no operation of a load: the connections in turn. */
+    /** Returns a connection for calls outside a load. {@code turn} is taken modulo the number of connections. */
     public Channel channel(int turn) {
         return channels.get(Math.floorMod(turn, channels.size()));
     }

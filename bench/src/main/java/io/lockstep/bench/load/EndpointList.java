@@ -10,7 +10,7 @@ import java.net.URI;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Targets of gRPC that stand for several endpoints, which DNS can't name as they differ by port. */
+/** Resolves a gRPC target that lists several endpoints. DNS cannot do that, because their ports differ. */
 final class EndpointList extends NameResolverProvider {
     private static final String SCHEME = "endpoints";
 
@@ -59,7 +59,7 @@ final class EndpointList extends NameResolverProvider {
 
             @Override
             public void shutdown() {
-                // Nothing was started.
+                // This resolver holds no resources.
             }
         };
     }

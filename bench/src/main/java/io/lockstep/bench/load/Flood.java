@@ -8,8 +8,9 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * More calls than the servers can serve: they begin at a rate, whatever becomes of them, and are counted by the second in
- * which they end. A call that would be one too many for this process's memory is not begun and counted as given up.
+ * Offers more calls than the servers can serve. Calls start at a fixed rate, and their outcomes are counted in the
+ * second in which they end. To bound this process's memory, a call beyond a limit of calls in flight is not sent, and
+ * counts as given up.
  */
 public final class Flood {
     private static final int MAX_OUTSTANDING = 60_000;
@@ -30,7 +31,7 @@ public final class Flood {
         final LongAdder late = new LongAdder();
         final LongAdder givenUp = new LongAdder();
 
-        /** Calls that were to begin. */
+        /** Returns the number of calls that were scheduled. */
         public long offered() {
             return offered.sum();
         }
@@ -39,23 +40,25 @@ public final class Flood {
             return answered.sum();
         }
 
-        /** Told at once, or after a while, that it is too much. */
+        /** Returns the number of calls that the server refused with "too many requests". */
         public long refused() {
             return refused.sum();
         }
 
-        /** Ended by their deadlines, or otherwise without an answer. */
+        /** Returns the number of calls that timed out or failed in another way. */
         public long late() {
             return late.sum();
         }
 
-        /** Not begun, as so many were outstanding already. */
+        /**
+         * Returns the number of calls that were not sent, because too many were in flight or this process fell behind.
+         */
         public long givenUp() {
             return givenUp.sum();
         }
     }
 
-    /** @param spec which calls, and how many a second */
+    /** @param spec the kind of calls, their rate and the duration */
     public Flood(Connections connections, LoadSpec spec) {
         this.connections = connections;
         this.source = OperationSource.of(spec, 1).get(0);
@@ -65,7 +68,7 @@ public final class Flood {
         }
     }
 
-    /** Begins calls for as long as the load says; returns when the last has begun. */
+    /** Sends calls for the duration of the load. Does not wait for the last responses. */
     public List<Second> run() {
         long beginNanos = System.nanoTime();
         long lengthNanos = TimeUnit.SECONDS.toNanos(seconds.size() - 1);
@@ -77,7 +80,7 @@ public final class Flood {
                 begin(now, beginNanos);
             }
             if (begun < due) {
-                // This process can't keep pace: what it did not get round to was offered all the same.
+                // This process has fallen behind. The calls that it skips still count as offered.
                 now.offered.add(due - begun);
                 now.givenUp.add(due - begun);
                 begun = due;
@@ -111,7 +114,7 @@ public final class Flood {
         return seconds.get((int) Math.min(TimeUnit.NANOSECONDS.toSeconds(sinceNanos), seconds.size() - 1));
     }
 
-    /** Waits until the calls still under way have ended, which their deadlines see to. */
+    /** Waits until the calls in flight have ended, which their deadlines ensure. */
     public void drain() {
         long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(DRAIN_SECONDS);
         while (outstanding.get() > 0 && System.nanoTime() < endNanos) {

@@ -3,13 +3,14 @@ package io.lockstep.bench.load;
 import java.util.SplittableRandom;
 
 /**
- * Picks key numbers from 0 to count-1, each as often as the others or by a Zipf law (exponent 0.99) with the popular keys spread over the
- * whole range. Not thread-safe. The Zipf law is drawn by the method of Gray et al., "Quickly generating billion-record synthetic databases"
- * (SIGMOD 1994), which needs one sum over all keys at the start and constant time for each draw.
+ * Picks key numbers from 0 to count-1, either uniformly or from a Zipf distribution (exponent 0.99) whose popular keys
+ * are spread over the whole range. Not thread-safe. Zipf values are drawn by the method of Gray et al., "Quickly
+ * generating billion-record synthetic databases" (SIGMOD 1994), which needs one sum over all keys at the start and
+ * constant time for each draw.
  */
 final class KeyPicker {
     private static final double THETA = 0.99;
-    /** Odd and not divisible by small primes: neighbouring ranks come to lie far apart. */
+    /** A large odd multiplier that maps neighbouring ranks to keys that are far apart. */
     private static final long SPREAD = 0x9E3779B97F4A7C15L;
 
     private final SplittableRandom random;
@@ -32,7 +33,7 @@ final class KeyPicker {
         return (int) Long.remainderUnsigned(spread, count);
     }
 
-    /** The constants of the law for a number of keys; immutable, shared by all pickers. */
+    /** The constants of the Zipf distribution for a number of keys. All pickers of a load share them. */
     record Zipf(int count, double zeta, double alpha, double eta) {
         static Zipf of(int count) {
             double zeta = 0;
@@ -44,7 +45,7 @@ final class KeyPicker {
             return new Zipf(count, zeta, 1 / (1 - THETA), eta);
         }
 
-        /** The rank, from 0, that a uniform number between 0 and 1 stands for. */
+        /** Maps a uniform random number between 0 and 1 to a rank, from 0. */
         long rank(double uniform) {
             double scaled = uniform * zeta;
             if (scaled < 1) {

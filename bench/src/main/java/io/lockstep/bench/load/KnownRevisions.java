@@ -5,8 +5,8 @@ import io.lockstep.api.TxnResponse;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
- * The modRevision of each key as a client last saw it, for compare-and-set. All event loops read and write it; a value that is out of date
- * only makes a compare fail, as it does for any client.
+ * The last modRevision seen of each key, for compare-and-set. All event loops read and write it. An outdated value only
+ * makes a comparison fail, as it would for any client.
  */
 final class KnownRevisions {
     private final AtomicLongArray modRevisions;
@@ -19,7 +19,7 @@ final class KnownRevisions {
         return modRevisions.get(key);
     }
 
-    /** Learns from the answer to a compare-and-set whose else branch reads the key. */
+    /** Records the key's revision from the response to a compare-and-set, whose else branch reads the key. */
     void learn(int key, TxnResponse response) {
         if (response.getSucceeded()) {
             modRevisions.set(key, response.getHeader().getRevision());

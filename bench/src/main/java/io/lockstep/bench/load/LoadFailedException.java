@@ -8,9 +8,12 @@ public final class LoadFailedException extends RuntimeException {
         super(message);
     }
 
-    /** No timer on this side ends a call, so one that is never answered would be missing among the errors. */
+    /**
+     * Reports calls that never completed. The client has no timeout, so they would otherwise be missing from the
+     * errors.
+     */
     static LoadFailedException unanswered(long calls, long seconds) {
         return new LoadFailedException(
-                calls + " calls had no answer " + seconds + " s after the load: a server stands still");
+                calls + " calls had no answer " + seconds + "  s after the load: a server hangs");
     }
 }

@@ -9,10 +9,10 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 
-/** Runs loads over connections that it is given. One load at a time; the caller's thread waits meanwhile. */
+/** Runs loads over the given connections, one load at a time. The calling thread blocks meanwhile. */
 public final class LoadGenerator {
     private static final int PRELOAD_OUTSTANDING = 8;
-    /** Keys in one transaction: fewer than etcd allows. */
+    /** The number of keys in one transaction of the preload, below etcd's limit of 128. */
     private static final int PRELOAD_KEYS = 100;
 
     private static final long PRELOAD_STEP_TIMEOUT_SECONDS = 30;
@@ -24,9 +24,9 @@ public final class LoadGenerator {
     }
 
     /**
-     * Puts every key once, so that reads have something to find.
+     * Puts every key once, so that reads find it.
      *
-     * @throws LoadFailedException with the first refusal, or when nothing completes for half a minute
+     * @throws LoadFailedException if a write fails, or none completes for 30 s
      */
     public void preload(LoadSpec spec) throws InterruptedException {
         OperationSource source = OperationSource.of(spec, 1).get(0);
@@ -52,7 +52,7 @@ public final class LoadGenerator {
 
     private static void take(Semaphore free, int permits) throws InterruptedException {
         if (!free.tryAcquire(permits, PRELOAD_STEP_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
-            throw new LoadFailedException("writing the keys before the load stands still");
+            throw new LoadFailedException("writing the keys before the load timed out");
         }
     }
 
@@ -61,12 +61,12 @@ public final class LoadGenerator {
         void run() throws InterruptedException;
     }
 
-    /** Warms up, measures, waits for the calls that are still outstanding, and tells what was measured. */
+    /** Warms up, measures, waits for the calls in flight, and returns the result. */
     public LoadResult run(LoadSpec spec) throws InterruptedException {
         return runBeside(spec, () -> TimeUnit.SECONDS.sleep(spec.seconds()));
     }
 
-    /** The same, but measures for as long as the work takes. */
+    /** Like {@link #run}, but measures for as long as {@code work} takes. */
     public LoadResult runBeside(LoadSpec spec, Work work) throws InterruptedException {
         Loop loop = spec.ratePerSecond() == 0
                 ? new ClosedLoop(caller, OperationSource.of(spec, spec.clients()))

@@ -4,8 +4,8 @@ import java.util.Map;
 import org.HdrHistogram.Histogram;
 
 /**
- * What a load measured. Latencies are of successful calls; in an open loop from the intended begin. CPU is that of this process, in seconds of
- * one core, during the measured time.
+ * The result of a load. Latencies cover successful calls only; in an open loop they count from the scheduled start.
+ * {@code clientCpuSeconds} is the CPU time of this process during the measurement.
  */
 public record LoadResult(
         String mix,

@@ -5,16 +5,16 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /**
- * One load. Everything is bounded: a load ends by time, and never has more than {@code clients} calls outstanding (closed loop) or
- * {@link OpenLoop#MAX_OUTSTANDING} (open loop).
+ * The description of a load. A load ends after a fixed time, and has at most {@code clients} calls in flight (closed
+ * loop) or {@link OpenLoop#MAX_OUTSTANDING} (open loop).
  *
- * @param clients calls outstanding at a time; in an open loop not used
- * @param ratePerSecond calls to begin per second (open loop), or 0 for a closed loop
- * @param warmupSeconds runs before the measured time and is not counted
+ * @param clients the number of calls in flight; ignored in an open loop
+ * @param ratePerSecond the calls to start each second (open loop), or 0 for a closed loop
+ * @param warmupSeconds the unmeasured time before the measurement
  */
 public record LoadSpec(
         Mix mix, int clients, int ratePerSecond, int warmupSeconds, int seconds, KeySpec keys, long seed) {
-    /** Above these a mistake on the command line is more likely than a wish. */
+    /** Values above these limits are most likely typing mistakes. */
     public static final int MAX_CLIENTS = 10_000;
 
     public static final int MAX_SECONDS = 3_600;
@@ -27,22 +27,22 @@ public record LoadSpec(
         within("seconds", seconds, 1, MAX_SECONDS);
     }
 
-    /** The same for so long, all of it measured. */
+    /** Returns this load with another duration, and without a warm-up. */
     public LoadSpec lasting(int wholeSeconds) {
         return new LoadSpec(mix, clients, ratePerSecond, 0, wholeSeconds, keys, seed);
     }
 
-    /** The same as a closed loop, with no fewer calls outstanding. */
+    /** Returns this load as a closed loop with at least this many clients. */
     public LoadSpec withAtLeast(int wantedClients) {
         return new LoadSpec(mix, Math.max(clients, wantedClients), 0, warmupSeconds, seconds, keys, seed);
     }
 
-    /** The most calls that are outstanding at a time. */
+    /** Returns the maximum number of calls in flight. */
     public int mostOutstanding() {
         return ratePerSecond > 0 ? OpenLoop.MAX_OUTSTANDING : clients;
     }
 
-    /** For people: how many clients, or how many calls a second. */
+    /** Describes the intensity of a load in words: its number of clients, or its rate. */
     public static String pace(int clients, int ratePerSecond) {
         if (ratePerSecond > 0) {
             return ratePerSecond + " calls a second";
@@ -50,7 +50,7 @@ public record LoadSpec(
         return clients == 1 ? "one client" : clients + " clients";
     }
 
-    /** Which keys, and how large their values are. */
+    /** The number of keys, their distribution, and the size of their values. */
     public record KeySpec(int count, boolean zipf, int valueBytes) {
         public static final int MAX_COUNT = 10_000_000;
         public static final int MAX_VALUE_BYTES = 1 << 20;
@@ -63,7 +63,7 @@ public record LoadSpec(
             within("value size", valueBytes, 0, MAX_VALUE_BYTES);
         }
 
-        /** The key of a number. All are of equal length, so that neighbours by number are neighbours by key. */
+        /** Returns the key with this number. All keys have the same length, so they sort by number. */
         public static ByteString key(int number) {
             byte[] key = (PREFIX + "0".repeat(KEY_DIGITS)).getBytes(StandardCharsets.US_ASCII);
             int rest = number;
@@ -75,7 +75,9 @@ public record LoadSpec(
         }
     }
 
-    /** Endpoints as host:port, http:// before it allowed, and over how many connections they are spoken to. */
+    /**
+     * The endpoints of a load ({@code host:port}, optionally with {@code http://}) and the total number of connections.
+     */
     public record Target(List<String> endpoints, int connections) {
         public static final int MAX_CONNECTIONS = 1_000;
 
@@ -94,7 +96,7 @@ public record LoadSpec(
             within("connections", connections, 1, MAX_CONNECTIONS);
         }
 
-        /** As many connections as a load of so many clients needs not to wait for one: up to four to each endpoint. */
+        /** Uses one connection for each client, but at least one and at most four for each endpoint. */
         public static Target of(List<String> endpoints, int clients) {
             return new Target(endpoints, Math.max(endpoints.size(), Math.min(clients, 4 * endpoints.size())));
         }

@@ -1,14 +1,14 @@
 package io.lockstep.bench.load;
 
 /**
- * A load that runs until it is stopped. A call counts in the window that was set when it began, however late it completes: a call that hangs
- * beyond the end of the measured time must not vanish from it.
+ * A load that runs until it is stopped. A call counts in the window in which it started, however late it completes, so
+ * that a call that hangs beyond the end of the measurement is not missed.
  */
 interface Loop {
     void start();
 
     void recordInto(Window window);
 
-    /** Begins no more calls and waits for those outstanding, up to their deadline; after that no window changes. */
+    /** Stops sending and waits for the calls in flight. No window changes afterwards. */
     void stop() throws InterruptedException;
 }

@@ -4,19 +4,19 @@ import java.util.Arrays;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
-/** What the operations of a load are. */
+/** The kind of calls that a load consists of. */
 public enum Mix {
     /** Puts of random values. */
     PUT(false),
     /** Linearizable reads of one key. */
     GET(true),
-    /** Reads of one key from the state of the node that is asked. */
+    /** Stale reads of one key. */
     STALE_GET(true),
-    /** Puts that hold only if the key has not changed since this client last saw it. */
+    /** Puts that succeed only if the key has not changed since the load last saw it. */
     TXN_CAS(true),
     /** Linearizable reads of 100 neighbouring keys. */
     RANGE_100(true),
-    /** Reads of 100 neighbouring keys from the state of the node that is asked. */
+    /** Stale reads of 100 neighbouring keys. */
     STALE_RANGE_100(true),
     /** Half puts, half linearizable reads of one key. */
     MIXED(true);
@@ -27,7 +27,7 @@ public enum Mix {
         this.reads = reads;
     }
 
-    /** Whether the keys must be there before the load means anything. */
+    /** Whether the load reads keys, which must then be written first. */
     public boolean reads() {
         return reads;
     }
@@ -37,7 +37,7 @@ public enum Mix {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    /** The mix of this label; IllegalArgumentException names the labels that exist. */
+    /** @throws IllegalArgumentException if no mix has this label; the message lists the labels */
     public static Mix ofLabel(String label) {
         return Arrays.stream(values())
                 .filter(mix -> mix.label().equals(label))

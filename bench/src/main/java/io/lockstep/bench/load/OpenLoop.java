@@ -5,11 +5,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Calls begin at fixed moments, whether or not earlier ones have completed. Latency counts from the moment at which a call was to begin: when
- * a slow server or a full bound holds the pacer up, the calls behind it are late by as much, and that is seen (no coordinated omission).
+ * A load whose calls start at scheduled times, whether or not earlier calls have completed. Latency counts from the
+ * scheduled time. If a slow server holds up the pacer, the delay of the following calls therefore shows in the result
+ * (no coordinated omission).
  */
 final class OpenLoop implements Loop {
-    /** With so many calls outstanding the pacer waits: a server that has stopped answering must not take the client's memory. */
+    /** The pacer waits at this many calls in flight, so that a hung server cannot exhaust the client's memory. */
     static final int MAX_OUTSTANDING = 10_000;
 
     private static final long STOP_TIMEOUT_SECONDS = 30;
@@ -23,10 +24,12 @@ final class OpenLoop implements Loop {
     /** Written by the caller's thread, read by the pacer. */
     private volatile Era era = new Era(new Window(), new Window(), System.nanoTime());
 
-    /** Written by the caller's thread, read by the pacer: the moment from which on no call is to begin; 0 while there is none. */
+    /** The time from which no call starts, or 0. Written by the caller's thread, read by the pacer. */
     private volatile long endNanos;
 
-    /** Calls to begin from a moment on count in another window than those before; a pacer that is late still begins some of those. */
+    /**
+     * A switch of windows. A call counts by its scheduled time, so a late pacer still records into the earlier window.
+     */
     private record Era(Window before, Window from, long sinceNanos) {
         Window of(long intended) {
             return intended - sinceNanos >= 0 ? from : before;
@@ -74,7 +77,7 @@ final class OpenLoop implements Loop {
         return end != 0 && intended - end >= 0;
     }
 
-    /** Waits as long as calls may take: beyond that the server answers nothing, and the load ends. */
+    /** Waits until another call may start. Returns false, which ends the load, if the server answers nothing. */
     private boolean takePermit() {
         try {
             return free.tryAcquire(STOP_TIMEOUT_SECONDS, TimeUnit.SECONDS);

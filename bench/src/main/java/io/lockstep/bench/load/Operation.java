@@ -9,11 +9,11 @@ import java.util.List;
 sealed interface Operation {
     record Put(PutRequest request) implements Operation {}
 
-    /** Puts of different keys, in one transaction where the system has them. */
+    /** Puts of different keys, in one transaction if the system supports transactions. */
     record Puts(List<PutRequest> requests) implements Operation {}
 
     record Range(RangeRequest request) implements Operation {}
 
-    /** A compare-and-set of the key of this number. */
+    /** A compare-and-set of the key with this number. */
     record Cas(TxnRequest request, int key) implements Operation {}
 }

@@ -11,10 +11,10 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 
-/** Makes the operations of one client. Not thread-safe: a client makes its next operation when the last one has completed. */
+/** Generates the operations of one client. Not thread-safe: a client has one operation at a time. */
 final class OperationSource {
     private static final int RANGE_KEYS = 100;
-    /** Values are drawn from so many, made beforehand: making them must not cost what is measured. */
+    /** Values come from a pool of this size, so that generating them does not distort the measurement. */
     private static final int VALUE_POOL = 16;
 
     private final Mix mix;
@@ -33,7 +33,7 @@ final class OperationSource {
         this.known = known;
     }
 
-    /** The sources of so many clients; they share what is large and immutable. */
+    /** Returns a source for each client. The sources share their large tables. */
     static List<OperationSource> of(LoadSpec spec, int clients) {
         KeyPicker.Zipf zipf = KeyPicker.Zipf.of(spec.keys().zipf() ? spec.keys().count() : 1);
         KnownRevisions known =
@@ -77,7 +77,7 @@ final class OperationSource {
         return new Operation.Put(request(number));
     }
 
-    /** What makes the keys of these numbers be there. */
+    /** Returns an operation that writes the keys from {@code from} up to, but not including, {@code to}. */
     Operation puts(int from, int to) {
         return new Operation.Puts(
                 IntStream.range(from, to).mapToObj(this::request).toList());

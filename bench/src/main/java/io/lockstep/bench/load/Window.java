@@ -9,13 +9,16 @@ import java.util.concurrent.atomic.LongAdder;
 import org.HdrHistogram.Histogram;
 import org.HdrHistogram.Recorder;
 
-/** What became of the calls that began between two moments. Event loops write into it; it is read once they have stopped. */
+/**
+ * The latencies and errors of the calls that started in one period. Event loops write them; they are read after the
+ * load has stopped.
+ */
 final class Window {
     private static final long LONGEST_NANOS = TimeUnit.MINUTES.toNanos(2);
     private static final int SIGNIFICANT_DIGITS = 3;
 
     private final Recorder latencyNanos = new Recorder(LONGEST_NANOS, SIGNIFICANT_DIGITS);
-    /** At most as many entries as there are status codes. */
+    /** The number of failed calls for each status code. */
     private final Map<Status.Code, LongAdder> errors = new ConcurrentHashMap<>();
 
     void record(long nanos, Status status) {

@@ -14,8 +14,8 @@ import org.apache.zookeeper.ZooKeeper;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The same operations for ZooKeeper, as far as it has them: a key is a znode of that name. Its reads are stale; a linearizable
- * one is a sync and then a read, which a session keeps in order.
+ * Runs a load's operations on ZooKeeper, with a znode for each key. ZooKeeper's reads are stale, so a linearizable read
+ * is a sync followed by a read in the same session.
  */
 public final class ZooKeeperSessions extends Caller {
     private static final int SESSION_MILLIS = 30_000;
@@ -31,7 +31,7 @@ public final class ZooKeeperSessions extends Caller {
         }
     }
 
-    /** Which loads consist of operations that it has. */
+    /** Whether ZooKeeper supports all operations of this load. */
     public static boolean serves(Mix mix) {
         return switch (mix) {
             case PUT, GET, STALE_GET, MIXED -> true;
@@ -59,7 +59,7 @@ public final class ZooKeeperSessions extends Caller {
             }
             session.getData(path, false, (code, read, context, data, stat) -> end(completion, code), null);
         } else {
-            completion.done(null, Status.UNIMPLEMENTED.withDescription("not with ZooKeeper"));
+            completion.done(null, Status.UNIMPLEMENTED.withDescription("ZooKeeper does not support this operation"));
         }
     }
 
@@ -67,7 +67,7 @@ public final class ZooKeeperSessions extends Caller {
         return "/" + key.replace('/', '-');
     }
 
-    /** One by one; done when all are, with the first failure if there is one. */
+    /** Sends the puts separately. Completes after the last of them, with the first failure if there is one. */
     private static void putAll(ZooKeeper session, List<PutRequest> requests, Completion completion) {
         AtomicReference<@Nullable Status> failure = new AtomicReference<>();
         AtomicInteger open = new AtomicInteger(requests.size());
@@ -84,7 +84,7 @@ public final class ZooKeeperSessions extends Caller {
         }
     }
 
-    /** Most keys are there: only the first put of each needs a second call. */
+    /** Tries to update the znode first, and creates it only if it is missing. */
     private static void put(ZooKeeper session, PutRequest request, Completion completion) {
         String path = path(request.getKey().toStringUtf8());
         byte[] value = request.getValue().toByteArray();
@@ -108,7 +108,7 @@ public final class ZooKeeperSessions extends Caller {
                 null);
     }
 
-    /** That there is no such key, or that another client has just made it, is an answer. */
+    /** Completes the call. A missing key, or a key that another client has just created, counts as success. */
     private static void end(Completion completion, int code) {
         Code known = Code.get(code);
         boolean answered = known == Code.OK || known == Code.NONODE || known == Code.NODEEXISTS;

@@ -1,7 +1,7 @@
 /**
- * Drives any server of the etcd v3 API with a load and measures it: closed loop (a number of calls outstanding) or open loop (a fixed rate).
- * Operations are made and completed on the event loops of the client, or on the pacer's thread in an open loop; the caller of
- * {@link io.lockstep.bench.load.LoadGenerator} only waits. Used by the commands and by the comparison.
+ * Generates a load on any server of the etcd v3 API and measures it, as a closed loop (a fixed number of calls in
+ * flight) or an open loop (a fixed rate). Calls start and complete on the client's event loops; in an open loop a pacer
+ * thread starts them. The caller of {@link io.lockstep.bench.load.LoadGenerator} only waits.
  */
 @NullMarked
 package io.lockstep.bench.load;

@@ -10,16 +10,16 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
-/** One put of a batch of 64, applied, written to the database and published, on 100,000 keys. */
+/** Measures the cost of applying, writing and publishing one put in a batch of 64, with 100,000 keys in the store. */
 @State(Scope.Thread)
 public class ApplyBenchmark {
     private static final int KEYS = 100_000;
     private static final int PUTS = 64;
 
-    @SuppressWarnings("NullAway.Init") // by open
+    @SuppressWarnings("NullAway.Init") // set by open
     private StateOnDisk state;
 
-    @SuppressWarnings("NullAway.Init") // by nextEntry
+    @SuppressWarnings("NullAway.Init") // set by nextEntry
     private ByteBuffer entry;
 
     @Setup

@@ -23,7 +23,7 @@ import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
-/** What the Java client's own types cost beside its calls with requests and answers as sent: the server answers at once, in the same process. */
+/** Compares calls that use the Java client's own types with raw protobuf calls, against an in-process server. */
 @State(Scope.Thread)
 public class ClientBenchmark {
     private static final String PREFIX = "team-a/";
@@ -59,7 +59,7 @@ public class ClientBenchmark {
         }
     }
 
-    /** Knows one key. */
+    /** A server that answers every read with the same key. */
     private static final class SameAnswers extends KVGrpc.KVImplBase {
         private static final RangeResponse FOUND = RangeResponse.newBuilder()
                 .setCount(1)
@@ -79,7 +79,7 @@ public class ClientBenchmark {
         }
     }
 
-    /** Ends what the constructor has started. */
+    /** Stops the client and the server. */
     @TearDown
     public void close() {
         client.close();

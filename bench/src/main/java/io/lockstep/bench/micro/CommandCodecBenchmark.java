@@ -13,7 +13,7 @@ import org.openjdk.jmh.annotations.OperationsPerInvocation;
 import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.State;
 
-/** A put of 256 bytes on its way into a log entry, and out of it. */
+/** Measures encoding a put of 256 bytes into a log entry, and decoding it. */
 @State(Scope.Thread)
 public class CommandCodecBenchmark {
     private static final int COMMANDS = 64;
@@ -21,7 +21,7 @@ public class CommandCodecBenchmark {
     private final List<Command> commands = new ArrayList<>();
     private final ByteBuffer entry;
 
-    /** Makes what is encoded and decoded. */
+    /** Prepares the commands and their entry. */
     public CommandCodecBenchmark() {
         SplittableRandom random = new SplittableRandom(1);
         for (int i = 0; i < COMMANDS; i++) {

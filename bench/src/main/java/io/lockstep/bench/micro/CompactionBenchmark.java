@@ -12,16 +12,16 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
-/** What a revision costs that is forgotten, on disk too. */
+/** Measures the cost of compacting one revision, including its removal from disk. */
 @State(Scope.Thread)
 public class CompactionBenchmark {
     private static final int KEYS = 10_000;
     private static final int REVISIONS = 1_000;
 
-    @SuppressWarnings("NullAway.Init") // by open
+    @SuppressWarnings("NullAway.Init") // set by open
     private StateOnDisk state;
 
-    @SuppressWarnings("NullAway.Init") // by nextHistory
+    @SuppressWarnings("NullAway.Init") // set by nextHistory
     private ByteBuffer entry;
 
     @Setup

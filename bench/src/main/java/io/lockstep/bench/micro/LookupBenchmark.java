@@ -21,15 +21,15 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteOptions;
 
 /**
- * RocksDB and nothing of Lockstep: what it takes to find one row among few and among many. A server does other things between two lookups, and what
- * the processor had in its caches is gone then; so each is also measured after memory of that size was touched. What the touching
- * takes has a figure of its own, to be subtracted.
+ * Measures a lookup in RocksDB alone, among few rows and among many. In a server, other work between two lookups evicts
+ * the CPU's caches, so each lookup is also measured after touching 2 MiB of memory. Subtract the time of {@link
+ * #otherWork} from those results.
  */
 public class LookupBenchmark {
     private static final int OTHER_WORK_BYTES = 2 << 20;
     private static final int CACHE_LINE_LONGS = 8;
 
-    /** What other work leaves in the processor's caches. */
+    /** Simulates other work by filling the CPU's caches with unrelated data. */
     @State(Scope.Thread)
     public static class OtherWork {
         private final long[] memory = new long[OTHER_WORK_BYTES / Long.BYTES];
@@ -43,7 +43,7 @@ public class LookupBenchmark {
         }
     }
 
-    /** As many rows as a load of `kv bench compare` writes. */
+    /** As many rows as {@code kv bench compare} writes. */
     @State(Scope.Thread)
     public static class Few extends Rows {
         public Few() {
@@ -51,7 +51,7 @@ public class LookupBenchmark {
         }
     }
 
-    /** As many as `kv bench growth` writes. */
+    /** As many rows as {@code kv bench growth} writes. */
     @State(Scope.Thread)
     public static class Many extends Rows {
         public Many() {
@@ -59,7 +59,7 @@ public class LookupBenchmark {
         }
     }
 
-    /** A database as a member has one, in a temporary folder. */
+    /** A database that is configured like a member's, in a temporary folder. */
     abstract static class Rows {
         private static final int VALUE_BYTES = 270;
         private static final long CACHE_BYTES = 160 << 20;
@@ -67,10 +67,10 @@ public class LookupBenchmark {
         private final int count;
         private final Random random = new Random(3);
 
-        @SuppressWarnings("NullAway.Init") // by open
+        @SuppressWarnings("NullAway.Init") // set by open
         private Path folder;
 
-        @SuppressWarnings("NullAway.Init") // by open
+        @SuppressWarnings("NullAway.Init") // set by open
         private RocksDB rocks;
 
         Rows(int count) {

@@ -12,7 +12,7 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
-/** Reads of a view with 100,000 keys. */
+/** Measures reads from a view with 100,000 keys. */
 @State(Scope.Thread)
 public class ReadBenchmark {
     private static final int KEYS = 100_000;
@@ -20,10 +20,10 @@ public class ReadBenchmark {
 
     private final SplittableRandom random = new SplittableRandom(2);
 
-    @SuppressWarnings("NullAway.Init") // by open
+    @SuppressWarnings("NullAway.Init") // set by open
     private StateOnDisk state;
 
-    @SuppressWarnings("NullAway.Init") // by open
+    @SuppressWarnings("NullAway.Init") // set by open
     private ReadView view;
 
     @Setup

@@ -16,7 +16,7 @@ import org.openjdk.jmh.annotations.OperationsPerInvocation;
 import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.State;
 
-/** What a linearizable read pays at the gate, of 64 that share a round which is answered at once. */
+/** Measures the read gate's cost for one linearizable read, when 64 reads share a round that is answered at once. */
 @State(Scope.Thread)
 public class ReadGateBenchmark {
     private static final int READS = 64;

@@ -16,7 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/** A state with keys in it, in a temporary folder. What it does in the background happens at once, in the caller's thread. */
+/** A member's state with keys, in a temporary folder. Its background work runs at once on the caller's thread. */
 final class StateOnDisk implements AutoCloseable {
     static final long MEMBER = 7;
     private static final long CLUSTER = 1;
@@ -51,7 +51,7 @@ final class StateOnDisk implements AutoCloseable {
         }
     }
 
-    /** Puts of different keys, in one entry. */
+    /** Returns a log entry with puts of different keys. */
     ByteBuffer puts(int count, int keys) {
         int first = random.nextInt(keys);
         List<Command> puts = new ArrayList<>();
@@ -61,13 +61,13 @@ final class StateOnDisk implements AutoCloseable {
         return Entries.of(puts);
     }
 
-    /** Applies, writes and publishes it. */
+    /** Applies an entry, writes its changes and publishes them. */
     void apply(ByteBuffer entry) {
         state.apply(++index, TERM, entry);
         state.endOfBatch();
     }
 
-    /** The caller releases it. */
+    /** Returns the newest view, which the caller must close. */
     ReadView view() {
         return state.acquireView();
     }

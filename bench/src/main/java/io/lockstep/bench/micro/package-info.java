@@ -1,6 +1,6 @@
 /**
- * The hot pieces one by one, with JMH: what a call of each costs in time and memory. Two that are nobody else's business stand in
- * their own packages.
+ * JMH benchmarks of the hot paths, run by {@code kv bench micro}. Two more benchmarks are in the server's packages,
+ * because they measure package-private classes.
  */
 @NullMarked
 package io.lockstep.bench.micro;

@@ -13,31 +13,31 @@ import java.util.stream.Collectors;
 import one.convert.Arguments;
 import one.convert.FlameGraph;
 
-/** Where the CPU time of several processes went. */
+/** The CPU time of several processes, by stack trace. */
 public final class CpuProfile {
-    /** Threads of one pool, and the loops of members, are told apart by digits. */
+    /** Matches the numbers in thread names. Removing them merges the threads of a pool, and of different members. */
     private static final String NUMBERS = "( tid=\\d+)|(-?\\b[0-9a-f]*\\d[0-9a-f]*\\b)";
 
-    /** Netty and RocksDB unpack theirs under a new name each time. */
+    /** Matches the path of a native library. Netty and RocksDB unpack theirs under a new name at each start. */
     private static final String LIBRARY = "/[^;]*/(lib[a-z_]+)[^;/]*\\.so[^;]*";
 
-    /** Calls that say nothing: how threads run their tasks, and how the kernel is entered. */
+    /** Matches frames that the flame graph omits: those that run a thread's tasks or enter the kernel. */
     private static final String PLUMBING =
             ";(java/lang/Thread\\.run|java/util/concurrent/(ThreadPool|FutureTask|Executors)|io/netty/util/concurrent/"
                     + "|io/netty/util/internal/Thread|com/lmax/disruptor/BatchEventProcessor|do_syscall_64|__x64_sys|entry_SYS)[^;]*";
 
     private static final String PACKAGE = "(?<=;)([a-z0-9_]+/)+(?=[A-Z])";
 
-    /** What is narrower can't be seen. */
+    /** Frames below this share of the time are too narrow to see. */
     private static final String LEAST_PERCENT = "0.15";
 
     private final Map<String, Long> microsByStack = new TreeMap<>();
 
     /**
-     * Adds stacks of one process.
+     * Adds the stacks of one process.
      *
-     * @param role stands below them in the picture: processes of the same role become one
-     * @param stacks {@code [thread];function;function count}, as async-profiler has them
+     * @param role the root frame of these stacks; processes with the same role are merged
+     * @param stacks lines of the form {@code [thread];function;function count}, as async-profiler writes them
      */
     void add(String role, List<String> stacks, int microsEach) {
         for (String line : stacks) {
@@ -54,7 +54,7 @@ public final class CpuProfile {
         return microsByStack.values().stream().mapToLong(Long::longValue).sum() / 1e6;
     }
 
-    /** In seconds. */
+    /** Returns the CPU seconds spent on each purpose. */
     public Map<Purpose, Double> byPurpose() {
         Map<Purpose, Double> seconds = new EnumMap<>(Purpose.class);
         microsByStack.forEach((stack, micros) ->
@@ -62,7 +62,7 @@ public final class CpuProfile {
         return seconds;
     }
 
-    /** A page of its own: the wider, the more time; what a function calls stands below it. */
+    /** Writes the flame graph as an HTML page. A frame's width is its time, and its callees are below it. */
     public void writeFlameGraph(String title, Path page) throws IOException {
         FlameGraph graph = new FlameGraph(new Arguments("--inverted", "--title", title, "--minwidth", LEAST_PERCENT));
         graph.parseCollapsed(new StringReader(microsByStack.entrySet().stream()

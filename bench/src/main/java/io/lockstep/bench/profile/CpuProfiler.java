@@ -12,13 +12,13 @@ import java.nio.file.Path;
 import java.util.Locale;
 import one.profiler.AsyncProfiler;
 
-/** async-profiler in JVMs that are already running: where their threads are, once in each millisecond of CPU time. */
+/** Attaches async-profiler to running JVMs, and samples their stacks once per millisecond of CPU time. */
 public final class CpuProfiler {
     private static final int INTERVAL_MICROS = 1_000;
 
     private final Path library;
 
-    /** @param folder takes the profiler's native library, and what it writes */
+    /** @param folder receives the profiler's native library and its output */
     public CpuProfiler(Path folder) throws IOException {
         library = folder.resolve("libasyncProfiler.so");
         String name = "/" + platform() + "/libasyncProfiler.so";
@@ -41,14 +41,14 @@ public final class CpuProfiler {
         tell(jvm, "start,event=cpu,threads,interval=" + INTERVAL_MICROS + "us");
     }
 
-    /** Stops it and adds what it saw. */
+    /** Stops profiling a JVM, and adds its samples to the profile. */
     public void stop(ProcessHandle jvm, String role, CpuProfile profile) {
         Path stacks = library.resolveSibling(jvm.pid() + ".stacks");
         tell(jvm, "stop,collapsed,ann,file=" + stacks);
         try {
             profile.add(role, Files.readAllLines(stacks), INTERVAL_MICROS);
         } catch (IOException e) {
-            throw new LoadFailedException("what the profiler saw of process " + jvm.pid() + " can't be read: " + e);
+            throw new LoadFailedException("cannot read the profile of process " + jvm.pid() + ": " + e);
         }
     }
 

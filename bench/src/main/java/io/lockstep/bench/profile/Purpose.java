@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** What a thread is busy with. */
+/** A category of CPU time, derived from a stack trace. */
 public enum Purpose {
     COMPILATION("compilation"),
     COLLECTION("garbage collection"),
@@ -25,7 +25,10 @@ public enum Purpose {
         }
     }
 
-    /** Anywhere on a stack. The first one decides: a file is written by way of RocksDB, and what goes to sleep below it waits for the disk. */
+    /**
+     * Patterns that match anywhere in a stack; the first match decides. File I/O comes before RocksDB and waiting,
+     * because RocksDB writes the files, and a thread that sleeps inside a write is waiting for the disk.
+     */
     private static final List<Sign> SIGNS = List.of(
             new Sign("^\\[C[12] Comp|CompileBroker::", COMPILATION),
             new Sign("^\\[(GC Thread|G1 |VM Thread)", COLLECTION),
@@ -37,7 +40,7 @@ public enum Purpose {
             new Sign("futex|epoll_|schedule|eventfd|pthread_cond|nanosleep|Unsafe\\.(un)?park|Object\\.wait", WAKING),
             new Sign("(?i)rocksdb", ROCKSDB));
 
-    /** Else it is whose code is called last. */
+    /** If no pattern matches, the innermost frame from one of these packages decides. */
     private static final Map<String, Purpose> OWNERS = Map.of(
             "io/lockstep/", LOCKSTEP,
             "com/alipay/", JRAFT,
@@ -54,7 +57,7 @@ public enum Purpose {
         this.words = words;
     }
 
-    /** @param stack functions from the outermost to the innermost, the thread's name before them */
+    /** @param stack the thread's name, then the frames from the outermost to the innermost */
     static Purpose of(String stack) {
         for (Sign sign : SIGNS) {
             if (sign.pattern.matcher(stack).find()) {

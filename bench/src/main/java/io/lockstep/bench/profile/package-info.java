@@ -1,4 +1,4 @@
-/** Where the CPU time of servers goes. */
+/** Profiles the CPU time of running servers for {@code kv bench profile}, on the command's thread. */
 @NullMarked
 package io.lockstep.bench.profile;
 

@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import java.nio.ByteBuffer;
 
-/** What a value begins with: which put wrote it. */
+/** The first bytes of a value, which hold the number of the put that wrote it. */
 final class Stamp {
     static final int BYTES = Integer.BYTES;
 
@@ -15,7 +15,7 @@ final class Stamp {
                 ByteBuffer.allocate(size).putInt(put).rewind());
     }
 
-    /** Below 0: not written by this run. */
+    /** Returns the number of the put that wrote this value, or a negative number if this run did not write it. */
     static int putOf(ByteString value) {
         return value.size() < BYTES ? -1 : value.asReadOnlyByteBuffer().getInt();
     }

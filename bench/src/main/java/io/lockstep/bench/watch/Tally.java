@@ -7,14 +7,14 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.HdrHistogram.ConcurrentHistogram;
 import org.HdrHistogram.Histogram;
 
-/** Which put was to reach how many watchers, and how many of them it has reached, and when. Any thread. */
+/** Counts, for each put, the watchers that have received its event, and records the latencies. Thread-safe. */
 final class Tally {
     private static final long MAX_LATENCY_MICROS = TimeUnit.MINUTES.toMicros(10);
 
     private final WatchSpec spec;
-    /** By put: watchers that were not told yet. */
-    private final AtomicIntegerArray untold;
-    /** By put: when it was to begin. Written by the pacer before the put goes out, read by whoever is told of it. */
+    /** For each put, the number of watchers that have not received its event yet. */
+    private final AtomicIntegerArray pending;
+    /** The scheduled time of each put. The pacer writes it before sending; the event loops read it for each event. */
     private final long[] intendedNanos;
 
     private final AtomicLong arrived = new AtomicLong();
@@ -25,10 +25,10 @@ final class Tally {
 
     Tally(WatchSpec spec) {
         this.spec = spec;
-        this.untold = new AtomicIntegerArray(spec.puts());
+        this.pending = new AtomicIntegerArray(spec.puts());
         this.intendedNanos = new long[spec.puts()];
         for (int put = 0; put < spec.puts(); put++) {
-            untold.set(put, spec.watchersOf(put % spec.keys()));
+            pending.set(put, spec.watchersOf(put % spec.keys()));
         }
     }
 
@@ -40,21 +40,21 @@ final class Tally {
         acknowledged.incrementAndGet();
     }
 
-    /** Nobody has to be told of it, but may be: whether it happened is not known. */
+    /** Records a failed put. Its outcome is unknown, so its events are allowed but not required. */
     void failed(int put) {
         failed.incrementAndGet();
-        untold.set(put, Integer.MIN_VALUE / 2);
+        pending.set(put, Integer.MIN_VALUE / 2);
     }
 
-    /** @param inOrder the watcher was told of nothing newer before, and of this for the first time */
-    void told(int put, boolean inOrder) {
+    /** @param inOrder whether the event is newer than all that this watcher has received before */
+    void received(int put, boolean inOrder) {
         if (!inOrder || put < 0 || put >= spec.puts()) {
             astray.incrementAndGet();
             return;
         }
         long micros = (System.nanoTime() - intendedNanos[put]) / 1_000;
         arrived.incrementAndGet();
-        untold.decrementAndGet(put);
+        pending.decrementAndGet(put);
         if (put >= spec.warmupPuts()) {
             latencies.recordValue(Math.max(0, Math.min(micros, MAX_LATENCY_MICROS)));
         }
@@ -67,7 +67,7 @@ final class Tally {
     long missing() {
         long missing = 0;
         for (int put = 0; put < spec.puts(); put++) {
-            missing += Math.max(0, untold.get(put));
+            missing += Math.max(0, pending.get(put));
         }
         return missing;
     }

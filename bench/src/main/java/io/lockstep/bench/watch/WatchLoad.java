@@ -21,8 +21,8 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The watchers, then the puts at fixed moments whether or not earlier ones are done. Latency counts from the moment at which
- * a put was to begin, so that a server that stalls is charged for all that it held up.
+ * Creates the watchers, then sends puts at scheduled times without waiting for responses. Latency counts from a put's
+ * scheduled time, so a stall of the server shows in every put that it delayed.
  */
 public final class WatchLoad implements AutoCloseable {
     private static final long CREATE_TIMEOUT_SECONDS = 120;
@@ -36,14 +36,14 @@ public final class WatchLoad implements AutoCloseable {
     private final List<WatcherStream> streams = new ArrayList<>();
     private final AtomicReference<@Nullable Status> ended = new AtomicReference<>();
 
-    /** @param puts connections for the puts alone */
+    /** @param puts connections that carry only the puts */
     public WatchLoad(WatchSpec spec, Connections puts) {
         this.spec = spec;
         this.puts = puts;
         this.tally = new Tally(spec);
     }
 
-    /** Opens the streams, taking connections in turn, and waits until every watcher is there. */
+    /** Opens the streams, spread over the connections, and waits until every watcher is created. */
     public void watch(Connections connections) throws InterruptedException {
         CountDownLatch created = new CountDownLatch(spec.watchers());
         for (int from = 0; from < spec.watchers(); from += spec.watchersPerStream()) {
@@ -75,12 +75,14 @@ public final class WatchLoad implements AutoCloseable {
         }
     }
 
-    /** Makes the puts whose events are not timed. */
+    /** Sends the puts of the warm-up, whose events are not timed. */
     public void warmUp() {
         putAtTheRate(0, spec.warmupPuts());
     }
 
-    /** After the warm-up: puts, and waits until every watcher was told of all, or nothing more comes. */
+    /**
+     * Sends the measured puts, and waits until all events have arrived or a timeout passes. Call it after the warm-up.
+     */
     public WatchResult run() throws InterruptedException {
         putAtTheRate(spec.warmupPuts(), spec.puts());
         drain();
@@ -124,7 +126,7 @@ public final class WatchLoad implements AutoCloseable {
 
                     @Override
                     public void onCompleted() {
-                        // counted by its answer
+                        // onNext has counted the put.
                     }
                 });
     }

@@ -1,13 +1,13 @@
 package io.lockstep.bench.watch;
 
 /**
- * What became of the events.
+ * The result of a watch load.
  *
- * @param puts acknowledged
- * @param failedPuts of which nobody knows; their events are not missed
- * @param missing events of acknowledged puts that a watcher was not told of
- * @param astray events that came twice, or behind a newer one
- * @param p50Millis from the moment at which a put was to begin until a watcher is told
+ * @param puts puts that were acknowledged
+ * @param failedPuts puts whose outcome is unknown; their events do not count as missing
+ * @param missing events of acknowledged puts that did not reach a watcher
+ * @param astray events that arrived twice, or after a newer event
+ * @param p50Millis the median time from a put's scheduled start until a watcher has its event
  */
 public record WatchResult(
         int puts,

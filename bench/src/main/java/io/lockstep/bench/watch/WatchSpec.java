@@ -1,10 +1,10 @@
 package io.lockstep.bench.watch;
 
 /**
- * Who watches what, and what happens meanwhile. Watchers take the keys in turn, and so do the puts.
+ * The description of a watch load. Watchers and puts are both spread over the keys in round-robin order.
  *
- * @param watchersPerStream of one gRPC stream, at most
- * @param warmupSeconds puts whose events are counted like all others, but not timed
+ * @param watchersPerStream the maximum number of watchers on one gRPC stream
+ * @param warmupSeconds the time at the start in which events are checked but not timed
  */
 public record WatchSpec(
         int watchers,
@@ -36,7 +36,7 @@ public record WatchSpec(
         return ratePerSecond * warmupSeconds;
     }
 
-    /** The same, all of it timed for so long. */
+    /** Returns this load with another duration, and without a warm-up. */
     public WatchSpec lasting(int seconds) {
         return new WatchSpec(watchers, keys, watchersPerStream, ratePerSecond, 0, seconds, valueBytes);
     }

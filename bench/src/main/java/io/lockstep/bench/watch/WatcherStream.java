@@ -16,14 +16,14 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/** One stream with a watcher for each of its keys. Read on one event loop. */
+/** A watch stream with one watcher for each of its keys. One event loop handles its responses. */
 final class WatcherStream extends ClientCall.Listener<WatchResponse> {
     private final ClientCall<WatchRequest, WatchResponse> call;
     private final Tally tally;
     private final CountDownLatch created;
-    /** Shared by all streams: why one of them ended before it was closed. */
+    /** The status of the first stream that ended unexpectedly. All streams share it. */
     private final AtomicReference<@Nullable Status> ended;
-    /** By watch id: the newest revision it was told of. */
+    /** The newest revision that each watcher has received, by watch id. */
     private final long[] newest;
 
     private volatile boolean closing;
@@ -63,7 +63,7 @@ final class WatcherStream extends ClientCall.Listener<WatchResponse> {
             long revision = event.getKv().getModRevision();
             boolean inOrder = revision > newest[watcher];
             newest[watcher] = Math.max(newest[watcher], revision);
-            tally.told(Stamp.putOf(event.getKv().getValue()), inOrder);
+            tally.received(Stamp.putOf(event.getKv().getValue()), inOrder);
         }
     }
 

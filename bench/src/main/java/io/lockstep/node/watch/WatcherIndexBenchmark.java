@@ -9,7 +9,7 @@ import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.infra.Blackhole;
 
-/** Who is to be told of a key, among 10,000 watchers of single keys and 1,000 of ranges: the cost of one event. */
+/** Measures finding the watchers of one event among 10,000 watchers of single keys and 1,000 of ranges. */
 @State(Scope.Thread)
 public class WatcherIndexBenchmark {
     private static final int KEYS = 10_000;
@@ -31,7 +31,7 @@ public class WatcherIndexBenchmark {
     private final WatcherIndex index = new WatcherIndex();
 
     /** Adds the watchers. */
-    @SuppressWarnings("NullAway") // nothing here asks a stream's hub
+    @SuppressWarnings("NullAway") // the benchmark never uses the stream's hub
     public WatcherIndexBenchmark() {
         WatchStream stream = new WatchStream(null, NOWHERE);
         for (int number = 0; number < KEYS + RANGES; number++) {
@@ -48,7 +48,7 @@ public class WatcherIndexBenchmark {
     }
 
     @Benchmark
-    public void match(Blackhole told) {
-        index.forEachOf(key(random.nextInt(KEYS)), told::consume);
+    public void match(Blackhole matches) {
+        index.forEachOf(key(random.nextInt(KEYS)), matches::consume);
     }
 }

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Tag("cluster")
 class ComparisonTest {
-    /** For nodes that live for seconds. */
+    /** JVM options for nodes that run for only a few seconds. */
     private static final List<String> JAVA_OPTIONS =
             List.of("@" + Path.of("src/test/conf/node.jvm").toAbsolutePath());
 
@@ -101,7 +101,9 @@ class ComparisonTest {
                 .containsExactly("-Xmx2g", "-Xmx1g", "-cp", "other.jar");
     }
 
-    /** By hand it is a limit to compare with; here it must still apply, and serve. */
+    /**
+     * The patches in {@code bench/ceilings} are only measured manually. This checks that one still applies and serves.
+     */
     @Test
     @Tag("full")
     void run_ofAServerWithAnIdleState_acknowledgesPutsAndKeepsNone() throws Exception {

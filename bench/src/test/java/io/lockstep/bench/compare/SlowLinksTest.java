@@ -15,7 +15,7 @@ class SlowLinksTest {
     private static final int BYTES = 300_000;
     private static final int BYTES_PER_SECOND = 200_000;
 
-    /** Reads all that comes over one connection, and then says as much. */
+    /** Reads all bytes of one connection, and then sends them back. */
     private static CompletableFuture<byte[]> echoOnce(ServerSocket server) {
         return CompletableFuture.supplyAsync(() -> {
             try (Socket socket = server.accept()) {
@@ -45,7 +45,7 @@ class SlowLinksTest {
             long nanos = System.nanoTime() - beginNanos;
             assertThat(there.get(30, TimeUnit.SECONDS)).isEqualTo(sent);
             assertThat(back).isEqualTo(sent);
-            // 3 s; some of it may pass before the relay has a rate to hold.
+            // The transfer should take 3 s, but some bytes may pass before the limit takes effect.
             assertThat(nanos).isGreaterThan(TimeUnit.SECONDS.toNanos(1));
         }
     }

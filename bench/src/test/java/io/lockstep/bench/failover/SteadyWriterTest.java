@@ -18,7 +18,7 @@ class SteadyWriterTest {
         return new Connections(new LoadSpec.Target(List.of(server.endpoint()), 1));
     }
 
-    /** On a busy machine the first puts could else end before there is a connection. */
+    /** Connects first: on a busy machine, the first puts could otherwise time out before there is a connection. */
     private static Connections connected(NullServer server) throws IOException {
         Connections connections = to(server);
         assertThat(connections.isServed()).isTrue();
@@ -40,7 +40,7 @@ class SteadyWriterTest {
         }
     }
 
-    /** It has all in memory, so another one on its port has forgotten what the first one acknowledged. */
+    /** The null server keeps its keys in memory, so a new one on the same port has lost the acknowledged puts. */
     @Test
     void stop_ofAServerThatForgets_countsWhatIsLost() throws Exception {
         NullServer first = new NullServer(0);

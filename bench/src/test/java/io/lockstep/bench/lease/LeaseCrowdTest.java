@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Timeout;
 final class LeaseCrowdTest {
     private static final int LEASES = 200;
     private static final int TTL_SECONDS = 5;
-    private static final long PATIENCE_SECONDS = 60;
+    private static final long TIMEOUT_SECONDS = 60;
 
     private static List<String> endpoints(EmbeddedCluster cluster) {
         return cluster.endpoints().stream()
@@ -28,13 +28,13 @@ final class LeaseCrowdTest {
         try (EmbeddedCluster cluster = EmbeddedCluster.start(1);
                 LeaseCrowd crowd = new LeaseCrowd(endpoints(cluster), LEASES, TTL_SECONDS)) {
             crowd.grant();
-            // Four renewals of each take longer than its TTL.
-            await().atMost(Duration.ofSeconds(PATIENCE_SECONDS)).until(() -> crowd.renewed() >= 4 * LEASES);
+            // Four renewals of each lease take longer than its TTL.
+            await().atMost(Duration.ofSeconds(TIMEOUT_SECONDS)).until(() -> crowd.renewed() >= 4 * LEASES);
             assertThat(crowd.expiries().count()).isZero();
             assertThat(crowd.gone() + crowd.broken()).isZero();
 
             crowd.leave();
-            crowd.expiries().await(LEASES, PATIENCE_SECONDS);
+            crowd.expiries().await(LEASES, TIMEOUT_SECONDS);
 
             assertThat(crowd.expiries().early()).isZero();
         }

@@ -19,7 +19,7 @@ class ClosedLoopTest {
         assertThat(connectionsTaken(2, 3)).containsExactly(0, 1, 2, 1);
     }
 
-    /** Of the first two calls of each client, in the order in which they begin. */
+    /** Returns the connections of each client's first two calls, in the order in which the calls start. */
     private static List<Integer> connectionsTaken(int clients, int connections) {
         HeldCaller caller = new HeldCaller(connections);
         LoadSpec spec = new LoadSpec(Mix.GET, clients, 0, 0, 1, new LoadSpec.KeySpec(10, false, 1), 1);
@@ -28,7 +28,7 @@ class ClosedLoopTest {
         return caller.taken;
     }
 
-    /** Answers when it is told to. */
+    /** A caller that completes calls only when the test asks it to. */
     private static final class HeldCaller extends Caller {
         private final int connections;
         private final List<Integer> taken = new ArrayList<>();

@@ -17,7 +17,7 @@ class KeyPickerTest {
         assertThat(Arrays.stream(counts).max().orElseThrow()).isLessThan(DRAWS / KEYS * 2);
     }
 
-    /** Ranks that fall on one key by chance add up, so only the head of the law is looked at. */
+    /** Several ranks may map to the same key, so only the most popular keys are checked. */
     @Test
     void zipf_overManyDraws_prefersFewKeys() {
         long[] sorted = Arrays.stream(counts(false)).sorted().toArray();

@@ -55,7 +55,9 @@ class LoadGeneratorTest {
         }
     }
 
-    /** A server that stands still once: a closed loop of one client sees one slow call, an open loop every call that was delayed. */
+    /**
+     * A server that stalls once. A closed loop of one client sees one slow call; an open loop sees every delayed call.
+     */
     @Test
     void openLoop_overAServerThatStalls_countsLatencyFromTheIntendedBegin() throws Exception {
         StallingKv kv = new StallingKv();
@@ -70,8 +72,7 @@ class LoadGeneratorTest {
                 LoadResult result =
                         new LoadGenerator(connections).run(new LoadSpec(Mix.PUT, 1, 200, 0, 2, FEW_KEYS, 1));
                 assertThat(kv.stalled.getCount()).isZero();
-                // About 120 of 400 calls were to begin during the stall: more than 5 percent of all waited over half of
-                // it.
+                // About 120 of 400 calls are scheduled during the stall, so more than 5 % wait for over half of it.
                 assertThat(result.latencyMicros().p95()).isGreaterThan(200_000);
             }
         } finally {

@@ -50,9 +50,9 @@ class WatchLoadTest {
         tally.begins(0, System.nanoTime());
         tally.begins(1, System.nanoTime());
         tally.acknowledged();
-        tally.told(0, true);
-        tally.told(0, true);
-        tally.told(0, false);
+        tally.received(0, true);
+        tally.received(0, true);
+        tally.received(0, false);
         tally.failed(1);
 
         assertThat(tally.missing()).isZero();
@@ -60,7 +60,7 @@ class WatchLoadTest {
         assertThat(tally.result().failedPuts()).isEqualTo(1);
 
         Tally other = new Tally(new WatchSpec(4, 2, 1, 2, 0, 1, 32));
-        other.told(0, true);
+        other.received(0, true);
         assertThat(other.missing()).isEqualTo(3);
     }
 

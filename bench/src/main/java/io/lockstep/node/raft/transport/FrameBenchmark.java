@@ -8,7 +8,7 @@ import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.State;
 
-/** A message with 20 KB of log entries, as bytes of the peer protocol and back. */
+/** Measures encoding and decoding a peer message with 20 KB of log entries. */
 @State(Scope.Thread)
 public class FrameBenchmark {
     private static final int BYTES = 20_000;
