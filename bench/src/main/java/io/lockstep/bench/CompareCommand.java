@@ -59,7 +59,8 @@ final class CompareCommand implements Callable<Integer> {
             names = "--first-warmup",
             defaultValue = "90",
             paramLabel = "S",
-            description = "Time for which each system is warmed up under load before the first run." + " Default: ${DEFAULT-VALUE}.")
+            description = "Time for which each system is warmed up under load before the first run."
+                    + " Default: ${DEFAULT-VALUE}.")
     int firstWarmupSeconds;
 
     @Option(
@@ -89,14 +90,17 @@ final class CompareCommand implements Callable<Integer> {
             names = "--subject",
             defaultValue = "lockstep",
             paramLabel = "SYSTEM",
-            description = "System to measure: lockstep, lockstep=OPTIONS (with more JVM options; -cp selects another" + " build), patched=FILE (Lockstep with a patch of its sources), etcd, etcd=BINARY, zookeeper or" + " null. Default: ${DEFAULT-VALUE}.")
+            description = "System to measure: lockstep, lockstep=OPTIONS (with more JVM options; -cp selects another"
+                    + " build), patched=FILE (Lockstep with a patch of its sources), etcd, etcd=BINARY, zookeeper or"
+                    + " null. Default: ${DEFAULT-VALUE}.")
     String subject = "lockstep";
 
     @Option(
             names = "--peer",
             defaultValue = "etcd",
             paramLabel = "SYSTEM",
-            description = "System to compare with, named as for --subject. etcd is found through ETCD_BIN or the PATH." + " Default: ${DEFAULT-VALUE}.")
+            description = "System to compare with, named as for --subject. etcd is found through ETCD_BIN or the PATH."
+                    + " Default: ${DEFAULT-VALUE}.")
     String peer = "etcd";
 
     @Option(names = "--followers", description = "Send calls only to the followers.")
@@ -116,7 +120,8 @@ final class CompareCommand implements Callable<Integer> {
             names = "--dir",
             defaultValue = ServerOptions.FOLDER,
             paramLabel = "FOLDER",
-            description = "Folder for the servers' data, on the disk that you want to measure." + " Default: ${DEFAULT-VALUE}.")
+            description = "Folder for the servers' data, on the disk that you want to measure."
+                    + " Default: ${DEFAULT-VALUE}.")
     Path folder = Path.of(ServerOptions.FOLDER);
 
     @Mixin

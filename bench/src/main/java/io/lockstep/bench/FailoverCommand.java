@@ -16,7 +16,11 @@ import picocli.CommandLine.Option;
 /** Kills the leader repeatedly, and measures how long writes fail. */
 @Command(
         name = "failover",
-        description = {"Kill the leader repeatedly (SIGKILL), and measure how long writes fail.", "", "Exits with 1 if an acknowledged write is lost, or the median time is above --wanted."},
+        description = {
+            "Kill the leader repeatedly (SIGKILL), and measure how long writes fail.",
+            "",
+            "Exits with 1 if an acknowledged write is lost, or the median time is above --wanted."
+        },
         mixinStandardHelpOptions = true,
         sortOptions = false)
 final class FailoverCommand extends ClusterCommand {

@@ -25,7 +25,13 @@ import picocli.CommandLine.Option;
 /** Compares a cluster that has many keys with one that has few. */
 @Command(
         name = "growth",
-        description = {"Compare a cluster that has many keys with one that has few.", "", "Both clusters take turns under puts and gets. On the large one, the command also measures" + " lists and counts of ranges, reading the head of a queue while it is consumed, and the" + " restart of all members after SIGKILL."},
+        description = {
+            "Compare a cluster that has many keys with one that has few.",
+            "",
+            "Both clusters take turns under puts and gets. On the large one, the command also measures"
+                    + " lists and counts of ranges, reading the head of a queue while it is consumed, and the"
+                    + " restart of all members after SIGKILL."
+        },
         mixinStandardHelpOptions = true,
         sortOptions = false)
 final class GrowthCommand extends ClusterCommand {
@@ -97,7 +103,8 @@ final class GrowthCommand extends ClusterCommand {
             names = "--first-warmup",
             defaultValue = "60",
             paramLabel = "S",
-            description = "Time for which each cluster is warmed up under load before the first run." + " Default: ${DEFAULT-VALUE}.")
+            description = "Time for which each cluster is warmed up under load before the first run."
+                    + " Default: ${DEFAULT-VALUE}.")
     int warmupSeconds;
 
     @Override

@@ -19,7 +19,12 @@ import picocli.CommandLine.Option;
 /** Freezes the leader's file system repeatedly, and measures the delay of writes and of a lease's expiry. */
 @Command(
         name = "hung-disk",
-        description = {"Freeze the leader's disk, and measure when writes continue and when a 5 s lease expires.", "", "Needs root. Exits with 1 if an acknowledged write is lost, or the cluster does not recover" + " within a minute."},
+        description = {
+            "Freeze the leader's disk, and measure when writes continue and when a 5 s lease expires.",
+            "",
+            "Needs root. Exits with 1 if an acknowledged write is lost, or the cluster does not recover"
+                    + " within a minute."
+        },
         mixinStandardHelpOptions = true,
         sortOptions = false)
 final class HungDiskCommand extends ClusterCommand {

@@ -17,7 +17,12 @@ import picocli.CommandLine.Option;
 /** Keeps many leases alive and then lets all of them expire, while puts run. */
 @Command(
         name = "leases",
-        description = {"Keep many leases alive, then let them all expire, and measure the effect on puts.", "", "Exits with 1 if a put or a renewal fails, or a lease expires early. The TTL counts from the" + " time when the last acknowledged renewal was sent."},
+        description = {
+            "Keep many leases alive, then let them all expire, and measure the effect on puts.",
+            "",
+            "Exits with 1 if a put or a renewal fails, or a lease expires early. The TTL counts from the"
+                    + " time when the last acknowledged renewal was sent."
+        },
         mixinStandardHelpOptions = true,
         sortOptions = false)
 final class LeasesCommand extends ClusterCommand {
@@ -33,7 +38,11 @@ final class LeasesCommand extends ClusterCommand {
             description = "Number of leases, each with one key. Default: ${DEFAULT-VALUE}.")
     int leases;
 
-    @Option(names = "--ttl", defaultValue = "30", paramLabel = "S", description = "TTL of each lease. Default: ${DEFAULT-VALUE}.")
+    @Option(
+            names = "--ttl",
+            defaultValue = "30",
+            paramLabel = "S",
+            description = "TTL of each lease. Default: ${DEFAULT-VALUE}.")
     int ttlSeconds;
 
     @Option(
@@ -54,8 +63,8 @@ final class LeasesCommand extends ClusterCommand {
             names = "--rate",
             defaultValue = "0",
             paramLabel = "N",
-            description =
-                    "Start this many puts a second instead of using --clients; 0 uses --clients." + " Default: ${DEFAULT-VALUE}.")
+            description = "Start this many puts a second instead of using --clients; 0 uses --clients."
+                    + " Default: ${DEFAULT-VALUE}.")
     int rate;
 
     @Option(

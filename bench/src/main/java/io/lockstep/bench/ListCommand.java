@@ -29,7 +29,13 @@ import picocli.CommandLine.Option;
 /** Reads one long list with RangeStream and with Range, and checks that both return the same. */
 @Command(
         name = "list",
-        description = {"Read one long list as a stream and as a single response.", "", "Shows the time to the first and the last key, and the member's memory. Exits with 1 if the" + " two results differ. For the single response, this process needs a heap of four times the" + " list's size: set it with LOCKSTEP_JVM_OPTIONS."},
+        description = {
+            "Read one long list as a stream and as a single response.",
+            "",
+            "Shows the time to the first and the last key, and the member's memory. Exits with 1 if the"
+                    + " two results differ. For the single response, this process needs a heap of four times the"
+                    + " list's size: set it with LOCKSTEP_JVM_OPTIONS."
+        },
         mixinStandardHelpOptions = true,
         sortOptions = false)
 final class ListCommand extends ClusterCommand {

@@ -35,7 +35,8 @@ final class LoadCommand implements Callable<Integer> {
             split = ",",
             defaultValue = "127.0.0.1:2379",
             paramLabel = "HOST:PORT",
-            description = "Client addresses of the servers; the load is spread over all of them." + " Default: ${DEFAULT-VALUE}.")
+            description = "Client addresses of the servers; the load is spread over all of them."
+                    + " Default: ${DEFAULT-VALUE}.")
     List<String> endpoints = List.of();
 
     @Option(
@@ -43,7 +44,8 @@ final class LoadCommand implements Callable<Integer> {
             split = ",",
             defaultValue = "put",
             paramLabel = "MIX",
-            description = "Loads to run: put, get, stale-get, txn-cas, range-100, stale-range-100 or mixed." + " Default: ${DEFAULT-VALUE}.")
+            description = "Loads to run: put, get, stale-get, txn-cas, range-100, stale-range-100 or mixed."
+                    + " Default: ${DEFAULT-VALUE}.")
     List<String> mixes = List.of();
 
     @Option(
@@ -58,7 +60,8 @@ final class LoadCommand implements Callable<Integer> {
             names = "--rate",
             defaultValue = "0",
             paramLabel = "N",
-            description = "Start this many calls a second without waiting for responses (open loop). Latency counts" + " from a call's scheduled start. --clients is then ignored.")
+            description = "Start this many calls a second without waiting for responses (open loop). Latency counts"
+                    + " from a call's scheduled start. --clients is then ignored.")
     int ratePerSecond;
 
     @Option(

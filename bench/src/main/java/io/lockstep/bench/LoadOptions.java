@@ -33,7 +33,8 @@ final class LoadOptions {
             names = "--distribution",
             defaultValue = "uniform",
             paramLabel = "uniform|zipf",
-            description = "How keys are chosen: all equally often (uniform), or some much more often (zipf)." + " Default: ${DEFAULT-VALUE}.")
+            description = "How keys are chosen: all equally often (uniform), or some much more often (zipf)."
+                    + " Default: ${DEFAULT-VALUE}.")
     String distribution = "uniform";
 
     @Option(

@@ -41,7 +41,10 @@ final class MicroCommand implements Callable<Integer> {
     @SuppressWarnings("NullAway.Init") // set by picocli
     CommandSpec command;
 
-    @Parameters(paramLabel = "PATTERN", arity = "0..1", description = "Run only the benchmarks whose name matches this regular expression, such as Read.")
+    @Parameters(
+            paramLabel = "PATTERN",
+            arity = "0..1",
+            description = "Run only the benchmarks whose name matches this regular expression, such as Read.")
     String pattern = "";
 
     @Option(

@@ -21,7 +21,13 @@ import picocli.CommandLine.Option;
 /** Measures a cluster's throughput, offers many times as much, and checks that the cluster serves and recovers. */
 @Command(
         name = "overload",
-        description = {"Offer a cluster many times the load that it can serve, and check that it keeps serving.", "", "By default, slow links between the members limit the cluster's throughput, so that one" + " machine has enough CPU to offer ten times as much. To make the servers' CPU the limit" + " instead, give servers and load separate CPUs: --link-mbit 0 --server-cpus 0 --load-cpus 1."},
+        description = {
+            "Offer a cluster many times the load that it can serve, and check that it keeps serving.",
+            "",
+            "By default, slow links between the members limit the cluster's throughput, so that one"
+                    + " machine has enough CPU to offer ten times as much. To make the servers' CPU the limit"
+                    + " instead, give servers and load separate CPUs: --link-mbit 0 --server-cpus 0 --load-cpus 1."
+        },
         mixinStandardHelpOptions = true,
         sortOptions = false)
 final class OverloadCommand extends ClusterCommand {
@@ -75,7 +81,8 @@ final class OverloadCommand extends ClusterCommand {
             names = "--link-mbit",
             defaultValue = "8",
             paramLabel = "N",
-            description = "Bandwidth of each member's link to the others, in Mbit/s for each direction; 0 means no" + " limit. Default: ${DEFAULT-VALUE}.")
+            description = "Bandwidth of each member's link to the others, in Mbit/s for each direction; 0 means no"
+                    + " limit. Default: ${DEFAULT-VALUE}.")
     int linkMbit;
 
     @Option(

@@ -24,7 +24,11 @@ import picocli.CommandLine.ParameterException;
 /** Profiles the CPU time of the members under a load. */
 @Command(
         name = "profile",
-        description = {"Profile three members under load, and show their CPU time as a table and a flame graph.", "", "Kernel functions appear only if you are root, or if kernel.perf_event_paranoid is at most 1."},
+        description = {
+            "Profile three members under load, and show their CPU time as a table and a flame graph.",
+            "",
+            "Kernel functions appear only if you are root, or if kernel.perf_event_paranoid is at most 1."
+        },
         mixinStandardHelpOptions = true,
         sortOptions = false)
 final class ProfileCommand extends ClusterCommand {
@@ -55,7 +59,8 @@ final class ProfileCommand extends ClusterCommand {
             names = "--warmup",
             defaultValue = "90",
             paramLabel = "S",
-            description = "Time for which the same load runs with 64 clients before the profile." + " Default: ${DEFAULT-VALUE}.")
+            description = "Time for which the same load runs with 64 clients before the profile."
+                    + " Default: ${DEFAULT-VALUE}.")
     int warmupSeconds;
 
     @Option(

@@ -18,7 +18,11 @@ import picocli.CommandLine.Option;
 /** Restarts the members one by one, as an upgrade does, and measures the effect on puts. */
 @Command(
         name = "restarts",
-        description = {"Restart the members one by one, the leader last, and measure the effect on puts.", "", "Like etcd's client, the load generator connects to all members and sends each call to one" + " that is up."},
+        description = {
+            "Restart the members one by one, the leader last, and measure the effect on puts.",
+            "",
+            "Like etcd's client, the load generator connects to all members and sends each call to one" + " that is up."
+        },
         mixinStandardHelpOptions = true,
         sortOptions = false)
 final class RestartsCommand extends ClusterCommand {
@@ -28,7 +32,8 @@ final class RestartsCommand extends ClusterCommand {
             names = "--rate",
             defaultValue = "500",
             paramLabel = "N",
-            description = "Number of puts started each second, without waiting for responses." + " Default: ${DEFAULT-VALUE}.")
+            description = "Number of puts started each second, without waiting for responses."
+                    + " Default: ${DEFAULT-VALUE}.")
     int rate;
 
     @Option(

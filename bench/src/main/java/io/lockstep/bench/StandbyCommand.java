@@ -17,7 +17,12 @@ import picocli.CommandLine.Option;
 /** Compares a cluster that has a standby with one that has none, at a fixed rate of puts and at full speed. */
 @Command(
         name = "standby",
-        description = {"Measure what a standby costs its source, and how far it lags.", "", "Two clusters of --system take turns, and a Lockstep standby follows one of them. All nine" + " members run on this machine."},
+        description = {
+            "Measure what a standby costs its source, and how far it lags.",
+            "",
+            "Two clusters of --system take turns, and a Lockstep standby follows one of them. All nine"
+                    + " members run on this machine."
+        },
         mixinStandardHelpOptions = true,
         sortOptions = false)
 final class StandbyCommand extends ClusterCommand {
@@ -53,7 +58,8 @@ final class StandbyCommand extends ClusterCommand {
             names = "--first-warmup",
             defaultValue = "90",
             paramLabel = "S",
-            description = "Time for which each cluster is warmed up with puts before the first run." + " Default: ${DEFAULT-VALUE}.")
+            description = "Time for which each cluster is warmed up with puts before the first run."
+                    + " Default: ${DEFAULT-VALUE}.")
     int firstWarmup;
 
     @Mixin

@@ -22,7 +22,11 @@ import picocli.CommandLine.Option;
 /** Compacts and takes backups while puts run, and measures the effect on the puts. */
 @Command(
         name = "upkeep",
-        description = {"Measure how a compaction and backups (snapshots) slow down puts.", "", "The command first writes the history, one put for each revision, which takes minutes."},
+        description = {
+            "Measure how a compaction and backups (snapshots) slow down puts.",
+            "",
+            "The command first writes the history, one put for each revision, which takes minutes."
+        },
         mixinStandardHelpOptions = true,
         sortOptions = false)
 final class UpkeepCommand extends ClusterCommand {
@@ -48,7 +52,8 @@ final class UpkeepCommand extends ClusterCommand {
             names = "--seconds",
             defaultValue = "20",
             paramLabel = "S",
-            description = "Duration of the baseline (puts alone), and of the series of backups." + " Default: ${DEFAULT-VALUE}.")
+            description = "Duration of the baseline (puts alone), and of the series of backups."
+                    + " Default: ${DEFAULT-VALUE}.")
     int seconds;
 
     @Mixin

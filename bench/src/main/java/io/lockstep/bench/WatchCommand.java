@@ -21,7 +21,13 @@ import picocli.CommandLine.Option;
 /** Measures the delivery of events to many watchers. */
 @Command(
         name = "watch",
-        description = {"Put keys at a fixed rate, and measure how late the events reach many watchers.", "", "Starts a cluster of three. Exits with 1 if an event is missing, repeated or out of order, or" + " if p99 is too high. With --peer, two systems take turns, and the command prints their ratios" + " instead of checking p99."},
+        description = {
+            "Put keys at a fixed rate, and measure how late the events reach many watchers.",
+            "",
+            "Starts a cluster of three. Exits with 1 if an event is missing, repeated or out of order, or"
+                    + " if p99 is too high. With --peer, two systems take turns, and the command prints their ratios"
+                    + " instead of checking p99."
+        },
         mixinStandardHelpOptions = true,
         sortOptions = false)
 final class WatchCommand extends ClusterCommand {
@@ -31,7 +37,8 @@ final class WatchCommand extends ClusterCommand {
             names = "--watchers",
             defaultValue = "10000",
             paramLabel = "N",
-            description = "Number of watchers. Each watches one key, and they are spread evenly over the keys." + " Default: ${DEFAULT-VALUE}.")
+            description = "Number of watchers. Each watches one key, and they are spread evenly over the keys."
+                    + " Default: ${DEFAULT-VALUE}.")
     int watchers;
 
     @Option(
@@ -45,21 +52,24 @@ final class WatchCommand extends ClusterCommand {
             names = "--rate",
             defaultValue = "1000",
             paramLabel = "N",
-            description = "Number of puts started each second, without waiting for responses." + " Default: ${DEFAULT-VALUE}.")
+            description = "Number of puts started each second, without waiting for responses."
+                    + " Default: ${DEFAULT-VALUE}.")
     int ratePerSecond;
 
     @Option(
             names = "--watchers-per-stream",
             defaultValue = "100",
             paramLabel = "N",
-            description = "Number of watchers on one gRPC stream. jetcd uses a stream for each watcher, and Go's client" + " one for all. Default: ${DEFAULT-VALUE}.")
+            description = "Number of watchers on one gRPC stream. jetcd uses a stream for each watcher, and Go's client"
+                    + " one for all. Default: ${DEFAULT-VALUE}.")
     int watchersPerStream;
 
     @Option(
             names = "--connections",
             defaultValue = "12",
             paramLabel = "N",
-            description = "Number of connections for the watch streams; the puts get as many again." + " Default: ${DEFAULT-VALUE}.")
+            description = "Number of connections for the watch streams; the puts get as many again."
+                    + " Default: ${DEFAULT-VALUE}.")
     int connections;
 
     @Option(
@@ -73,15 +83,16 @@ final class WatchCommand extends ClusterCommand {
             names = "--warmup",
             defaultValue = "20",
             paramLabel = "S",
-            description = "Time before the measurement in which events are checked but not timed." + " Default: ${DEFAULT-VALUE}.")
+            description = "Time before the measurement in which events are checked but not timed."
+                    + " Default: ${DEFAULT-VALUE}.")
     int warmupSeconds;
 
     @Option(
             names = "--first-warmup",
             defaultValue = "60",
             paramLabel = "S",
-            description =
-                    "Time for which 64 clients warm the cluster up with puts before there are watchers. With" + " --peer, an equally long warm-up with watchers is added. Default: ${DEFAULT-VALUE}.")
+            description = "Time for which 64 clients warm the cluster up with puts before there are watchers. With"
+                    + " --peer, an equally long warm-up with watchers is added. Default: ${DEFAULT-VALUE}.")
     int firstWarmupSeconds;
 
     @Option(
@@ -95,7 +106,8 @@ final class WatchCommand extends ClusterCommand {
             names = "--max-p99",
             defaultValue = "200",
             paramLabel = "MILLIS",
-            description = "Limit for the 99th percentile of the time from a put to its event." + " Default: ${DEFAULT-VALUE}.")
+            description = "Limit for the 99th percentile of the time from a put to its event."
+                    + " Default: ${DEFAULT-VALUE}.")
     int maxP99Millis;
 
     @Option(

@@ -17,9 +17,11 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
 
-/** Makes figures and series of what a run saw. */
+/** Computes the figures and chart series of a run from its samples. */
 final class Analysis {
-    /** Calls that are sent so soon after a fault count as hit by it: elections and catching up take that long. */
+    /**
+     * A call sent within this time after a fault counts as affected, because elections and catching up take that long.
+     */
     private static final long AFTERMATH_NANOS = Duration.ofSeconds(2).toNanos();
 
     private static final int BINS = 60;
@@ -127,7 +129,7 @@ final class Analysis {
                 (int) answered.stream().filter(this::isBroken).count());
     }
 
-    /** Whether the answer is older than what was asked for. */
+    /** Whether the answer is staler than the read allowed, or than the answer claimed. */
     private boolean isBroken(Sample read) {
         long trueNanos = trueNanos(read);
         boolean staler = read.provenMillis() != Sample.UNPROVEN && trueNanos > nanos(read.provenMillis());
@@ -170,7 +172,7 @@ final class Analysis {
                 some.size(), (int) some.stream().filter(Sample::inTime).count());
     }
 
-    /** Calls that had their whole time while the member was alone. */
+    /** Returns the calls to the partitioned member whose whole deadline lay within the partition. */
     private List<Sample> inMinority(List<Sample> some) {
         Optional<Fault> partition = fault(Fault.Kind.PARTITION);
         return some.stream()
@@ -202,7 +204,7 @@ final class Analysis {
         return some.stream().mapToDouble(value).max().orElse(0);
     }
 
-    /** By the time of sending. */
+    /** Groups samples into bins by the time at which they were sent. */
     private Map<Integer, List<Sample>> bins(List<Sample> some, int perBin) {
         Map<Integer, List<Sample>> bins = new TreeMap<>();
         for (Sample sample : some) {
@@ -298,7 +300,7 @@ final class Analysis {
                 compared, violations, unproven, stalestUnprovenMillis, compared == 0 ? 0 : smallestMarginMillis, pairs);
     }
 
-    /** The longest time in which no quorum write was acknowledged at the members that the fault did not hit. */
+    /** Returns the longest time in which the members that the fault did not hit acknowledged no quorum write. */
     private Optional<Double> standstill(Fault.Kind kind) {
         return fault(kind).map(fault -> {
             long[] acknowledged = of(Setting.QUORUM).stream()

@@ -6,7 +6,7 @@ import io.lockstep.lab.chart.Point;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** The sentences beneath the charts: what is to be seen, with the run's own figures. Plain text. */
+/** The captions of the charts, as plain text with the figures of the run. */
 final class Captions {
     private final LabRun run;
 
@@ -148,7 +148,7 @@ final class Captions {
                 + " times they found that they had seen an old stock, and looked again.";
     }
 
-    /** Why anyone would want which. */
+    /** Returns the summary of the trade-off between stale and linearizable reads. */
     String lesson() {
         ReadFigures stale = run.read(Setting.STALE);
         ReadFigures linearizable = run.read(Setting.LINEARIZABLE);
@@ -163,7 +163,7 @@ final class Captions {
                 + "). Every call chooses.";
     }
 
-    /** As "3 of 4". */
+    /** Formats a share as "3 of 4". */
     static String of(LabRun.Share share) {
         return Numbers.count(share.answered()) + " of " + Numbers.count(share.asked());
     }

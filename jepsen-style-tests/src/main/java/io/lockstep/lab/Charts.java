@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The charts of the page, each from the run's series. */
+/** Builds the charts of the page from the series of a run. */
 final class Charts {
     private static final double STRIP_HEIGHT = 22;
     private static final double PANEL_HEIGHT = 74;
@@ -69,7 +69,7 @@ final class Charts {
         return shares;
     }
 
-    /** One row for each setting, quiet times against faults. */
+    /** Returns the chart of latencies: one row for each setting, without and during faults. */
     String latencies() {
         Stream<RangeChart.Row> reads =
                 run.reads().stream().map(each -> latencyRow(each.setting(), each.healthy(), each.faulty()));
@@ -167,7 +167,7 @@ final class Charts {
         return time("staleness", "True and proven staleness of stale reads at each member over time", panels);
     }
 
-    /** On a logarithmic axis there is no 0: what is below a millisecond lies on the lowest line, which says so. */
+    /** Labels the lowest tick with "≤": a logarithmic axis has no 0, so smaller values are drawn there. */
     private static Scale floored(Scale scale) {
         return new Scale(
                 scale.min(),
@@ -177,7 +177,7 @@ final class Charts {
                 value -> (value == scale.min() ? "≤ " : "") + scale.label().apply(value));
     }
 
-    /** What happened to a member, in a few words. */
+    /** Names the faults that hit a member. */
     String story(int node) {
         return String.join(
                 ", ",

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** Puts together how a run was made. */
+/** Collects the facts about a run that the page lists: machine, server, seed, and what could not be measured. */
 final class Circumstances {
     private static final Duration CALL = Duration.ofSeconds(5);
 
@@ -33,7 +33,7 @@ final class Circumstances {
         facts.put("seed", String.valueOf(options.seed()));
     }
 
-    /** Something could not be measured: on a busy machine the page has what was, and says what is missing. */
+    /** Records that a part could not be measured. The page shows the other parts, and names this one. */
     void missing(String what, Exception why) {
         gaps.add(what + " (" + String.valueOf(why.getMessage()).replace('\n', ' ') + ")");
     }
@@ -70,7 +70,7 @@ final class Circumstances {
         return line("/proc/cpuinfo", "model name", System.getProperty("os.arch"));
     }
 
-    /** By the kernel's count of what runs or wants to. */
+    /** Returns the system's load average. */
     private static String load() {
         double load = ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage();
         return load < 0 ? "unknown" : String.format(Locale.ROOT, "%.1f", load);

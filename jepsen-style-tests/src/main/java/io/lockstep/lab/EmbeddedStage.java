@@ -9,13 +9,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 
-/** Three members in this process, for where there is no root: the program itself loses what crosses a partition. */
+/** Three members in this process, for running without root. Partitions are simulated by dropping messages. */
 final class EmbeddedStage implements Stage {
     private static final String LOG_FILE_PROPERTY = "lockstep.log.file";
 
     private final EmbeddedCluster cluster;
     private final Thread hook;
-    /** Guarded by this: the hook and the lab's thread may both close. */
+    /** Guarded by this: both the shutdown hook and the lab's thread may close the stage. */
     private boolean closed;
 
     private EmbeddedStage(EmbeddedCluster cluster) {
@@ -24,7 +24,7 @@ final class EmbeddedStage implements Stage {
         Runtime.getRuntime().addShutdownHook(hook);
     }
 
-    /** @param logFolder for what the members log, if nothing was logged in this process before */
+    /** @param logFolder receives the members' log, unless this process has already set up its logging */
     static EmbeddedStage start(Path logFolder) {
         if (System.getProperty(LOG_FILE_PROPERTY) == null) {
             System.setProperty(
@@ -50,7 +50,7 @@ final class EmbeddedStage implements Stage {
         return cluster.channel(node - 1);
     }
 
-    /** A call in this process finds out at once whether its member is back. */
+    /** Does nothing: in-process channels have no reconnect backoff. */
     @Override
     public void reconnect() {}
 
@@ -103,7 +103,7 @@ final class EmbeddedStage implements Stage {
         try {
             Runtime.getRuntime().removeShutdownHook(hook);
         } catch (IllegalStateException shuttingDown) {
-            // The hook runs or has run: there is nothing left to close.
+            // The JVM is shutting down, and the hook closes the cluster.
         }
     }
 }

@@ -5,13 +5,13 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * All that a run saw, as it saw it.
+ * The raw observations of a run.
  *
- * @param originNanos when the time line begins; what was sent before warmed the servers up
- * @param samples in the order in which they ended
- * @param found by setting of the writes: the keys that a linearizable read showed after the last fault; without those settings
- *     that could not be read
- * @param latestNanos by how much the lab itself was late to send, at worst
+ * @param originNanos the start of the time line; earlier calls only warmed the servers up
+ * @param samples all calls, in the order in which they ended
+ * @param found for each write setting, the keys that a linearizable read found after the last fault; a setting is
+ *     absent if that read failed
+ * @param latestNanos the longest delay with which the lab itself sent a call
  */
 record Evidence(
         long originNanos,

@@ -16,13 +16,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** The run on a cluster: workload, faults, and a last look at what is left of the writes. In the caller's thread. */
+/** Runs the workload and the faults on a cluster, then checks which writes survived. Uses the caller's thread. */
 final class Experiment {
     private static final Duration READY = Duration.ofMinutes(3);
     private static final Duration CALL = Duration.ofSeconds(5);
     /**
-     * The servers' code is not compiled at first, and nobody wants to know how slow they are then: the time line begins when
-     * all calls of a second were answered in time, or at the latest after the longer of these.
+     * The shortest warm-up, in which the JVMs compile the servers' code. The time line starts once all calls have been
+     * answered in time for two seconds, or after {@link #LONGEST_WARM_UP}.
      */
     private static final Duration WARM_UP = Duration.ofSeconds(4);
 
@@ -85,7 +85,7 @@ final class Experiment {
         }
     }
 
-    /** Writes until a write is on every member: then all of them are there and have caught up. */
+    /** Repeats a put until every member has applied it, which proves that all members are up and have caught up. */
     private void everyMemberHas(String key) throws IOException {
         PutRequest request = PutRequest.newBuilder()
                 .setKey(ByteString.copyFromUtf8(key))
@@ -99,12 +99,12 @@ final class Experiment {
                 if (answer.getHeader().getAckMissingCount() == 0) {
                     return;
                 }
-                problem = answer.getHeader().getAckMissingCount() + " members have not got a write";
+                problem = answer.getHeader().getAckMissingCount() + " members have not applied a write";
             } catch (StatusRuntimeException e) {
                 problem = String.valueOf(e.getMessage());
             }
             if (System.nanoTime() - deadline > 0) {
-                throw new IOException("the cluster is not whole: " + problem);
+                throw new IOException("not all members are up to date: " + problem);
             }
             Pause.millis(100);
         }

@@ -1,12 +1,10 @@
 package io.lockstep.lab;
 
 /**
- * A fault as it was done. To do it and to undo it take a moment each: in between it was in force for sure, and outside there
- * was nothing of it.
+ * A fault that was injected. It was certainly in effect from {@code inForceNanos} to {@code undoingNanos}, and
+ * certainly not before {@code beganNanos} or after {@code endedNanos}.
  *
- * @param node the member that it hit
- * @param beganNanos when doing it began, and {@code inForceNanos} when it was done
- * @param undoingNanos when undoing it began, and {@code endedNanos} when that was done
+ * @param node the affected member
  */
 record Fault(Kind kind, int node, long beganNanos, long inForceNanos, long undoingNanos, long endedNanos) {
     enum Kind {

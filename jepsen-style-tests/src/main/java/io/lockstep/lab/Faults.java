@@ -7,19 +7,19 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/** Does the planned faults, one after the other, each once the cluster is whole again; in the caller's thread. */
+/** Injects the planned faults in order, each after the cluster has recovered. Uses the caller's thread. */
 final class Faults {
     private static final Duration RECOVERY = Duration.ofSeconds(45);
     private static final int LEADER_ATTEMPTS = 100;
     /**
-     * Of a slow follower's link: for how long it passes nothing, and then everything. Shorter than the 200 ms after which TCP
-     * sends again, at first: what was lost comes then, and does not wait for twice that, and twice that again.
+     * How long a slow follower's link is down at a time. This is shorter than TCP's first retransmission timeout of 200
+     * ms, so lost packets are resent once, without exponential backoff.
      */
     static final Span DOWN = new Span(60, 160);
 
     static final Span UP = new Span(200, 400);
 
-    /** Picked at random, or the cuts would keep in step with what they cut. */
+    /** A range of durations. They are random so that the outages do not fall into step with periodic messages. */
     record Span(int fromMillis, int toMillis) {
         int pick(SplittableRandom random) {
             return random.nextInt(fromMillis, toMillis + 1);
@@ -45,7 +45,7 @@ final class Faults {
         this.originNanos = originNanos;
     }
 
-    /** Throws if the cluster does not recover from one; those that were done are kept. */
+    /** Injects all faults. Throws if the cluster does not recover; {@link #done} still lists the faults up to then. */
     void run(long seed) throws IOException {
         partition(await(plan.step(Fault.Kind.PARTITION)));
         slow(await(plan.step(Fault.Kind.SLOW)), new SplittableRandom(seed));
@@ -58,7 +58,7 @@ final class Faults {
         return List.copyOf(done);
     }
 
-    /** The leader, since then both sides have something to show: it leads nobody, and they have to elect. */
+    /** Partitions the leader, because that affects both sides: it loses its majority, and the others must elect. */
     private void partition(Plan.Step step) {
         cutOff = leader();
         progress.phase("partition: n" + cutOff + ", which leads, is cut off from the others");
@@ -79,7 +79,7 @@ final class Faults {
                 others.add(node);
             }
         }
-        // Another than before, if it can be: then each member has a story of its own.
+        // Prefer a member that was not partitioned, so that each member's chart shows a different fault.
         others.removeIf(node -> node == cutOff && others.size() > 1);
         int node = others.get(random.nextInt(others.size()));
         progress.phase("slow follower: n" + node + " loses its link for a moment, again and again");

@@ -10,9 +10,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** One run from a cluster's birth to its end, with its page on disk; in the caller's thread. */
+/** One run of the lab: starts a cluster, experiments on it, and writes the page. Uses the caller's thread. */
 final class Lab {
-    /** What takes its time beside the workload: start, warm-up, reading back, the shop. */
+    /** The expected time outside the workload: the start, the warm-up, reading back the writes, and the shop. */
     static final Duration BESIDE = Duration.ofSeconds(25);
 
     private static final String LOGS = "logs";
@@ -22,10 +22,8 @@ final class Lab {
     private final Progress progress;
 
     /**
-     * What to run.
-     *
-     * @param stockOfEach of the shop's items
-     * @param page the HTML file; logs and samples go beside it
+     * @param stockOfEach the initial stock of each item in the shop
+     * @param page the HTML file; logs and samples are written next to it
      */
     record Options(Plan plan, long seed, Path page, boolean inProcess, int stockOfEach, String command) {}
 
@@ -35,9 +33,9 @@ final class Lab {
     }
 
     /**
-     * Blocks until everything is over and cleared away.
+     * Blocks until the run is over and the cluster is removed.
      *
-     * @throws IOException with one line, if the cluster did not start or did not recover
+     * @throws IOException if the cluster does not start, or the results cannot be written
      */
     static LabRun run(Options options, Progress progress) throws IOException, InterruptedException {
         return new Lab(options, progress).run();
@@ -76,7 +74,7 @@ final class Lab {
         return run;
     }
 
-    /** Why there can be no hosts of our own, or empty if there can. */
+    /** Returns why the members cannot run in network namespaces, or empty if they can. */
     private static Optional<String> noHosts() {
         if (!LockstepServer.isPresent()) {
             return Optional.of("the server is not on the class path");

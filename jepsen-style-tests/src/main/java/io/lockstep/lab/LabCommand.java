@@ -16,15 +16,15 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code kv lab}. Exit codes: 0 done, 1 not possible here, or an answer broke its promise, 2 usage. */
+/** {@code kv lab}. Exits with 1 if the run fails or a read violates its consistency, and with 2 on a usage error. */
 @Command(
         name = "lab",
-        description = "Shows replication against synchronisation: a cluster under faults, drawn on one page.",
+        description = "Run a cluster under faults, and chart what each consistency level costs and guarantees.",
         mixinStandardHelpOptions = true,
         footer = {
             "",
-            "Takes about 40 seconds more than --seconds. As root, the members are processes on hosts of their own (network",
-            "namespaces); otherwise they share one process.",
+            "Takes about 40 seconds longer than --seconds. As root, each member is a process in its own network",
+            "namespace; otherwise all members run in one process.",
             "",
             "Examples:",
             "  kv lab                                 a minute of faults; the page is target/lab/lab.html",
@@ -43,20 +43,20 @@ public final class LabCommand implements Callable<Integer> {
     @Option(
             names = "--out",
             paramLabel = "DIR|FILE",
-            description = "Where the page goes: a file if it ends with .html (default: target/lab).")
+            description = "Folder for the page, or the page's file if the name ends in .html. Default: target/lab.")
     Path out = Path.of("target", "lab");
 
-    @Option(names = "--seconds", paramLabel = "N", description = "How long the workload runs, 10 to 600 (default: 60).")
+    @Option(names = "--seconds", paramLabel = "N", description = "Duration of the workload, 10 to 600. Default: 60.")
     int seconds = 60;
 
     @Option(
             names = "--seed",
             paramLabel = "N",
-            description = "Decides what is chosen at random (default: random, shown).")
+            description = "Seed for the random choices. Default: a random seed, which the page shows.")
     @Nullable
     Long seed;
 
-    @Option(names = "--in-process", description = "Three members in one process, though there may be root.")
+    @Option(names = "--in-process", description = "Run all three members in one process, even as root.")
     boolean inProcess;
 
     @Override

@@ -12,7 +12,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
-/** The run as one HTML file that needs nothing else: inline SVG and CSS, no script. */
+/** Renders a run as a self-contained HTML page, with inline SVG and CSS and no script. */
 final class LabPage {
     private final LabRun run;
     private final Charts charts;

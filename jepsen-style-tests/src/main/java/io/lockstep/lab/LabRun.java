@@ -7,16 +7,14 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What a run showed: every figure of the page and of the table, and every series of the charts. Plain values; times in
- * seconds since the time line began.
+ * The results of a run: all figures and chart series. Times are in seconds since the start of the time line.
  *
- * @param seconds how long the time line is
- * @param bands the faults, by time
- * @param cutOffNode the member that was alone during the partition
- * @param answers by member and setting
- * @param latency by setting
- * @param staleness by member, from 1
- * @param acknowledged by setting of the writes
+ * @param seconds the length of the time line
+ * @param bands the periods of the faults, in order
+ * @param cutOffNode the member that was partitioned
+ * @param answers one series for each member and setting
+ * @param staleness by member number, from 1
+ * @param acknowledged the kept and lost writes of each write setting
  */
 record LabRun(
         Circumstances circumstances,
@@ -46,13 +44,13 @@ record LabRun(
         acknowledged = Map.copyOf(acknowledged);
     }
 
-    /** In the place of a count that is not known. */
+    /** Stands for a count that is unknown. */
     static final int UNKNOWN = -1;
 
     /**
-     * How the run was made.
+     * The circumstances of the run.
      *
-     * @param facts name and value, in the order of the page
+     * @param facts names and values, in the order in which the page lists them
      * @param gaps what could not be measured, and why
      */
     record Circumstances(String command, boolean inProcess, Map<String, String> facts, List<String> gaps) {}
@@ -68,18 +66,18 @@ record LabRun(
         }
     }
 
-    /** Of the calls that were answered, in milliseconds; both 0 if there were none. */
+    /** The latency of the answered calls. Median and p99 are 0 if there were none. */
     record Quantiles(int count, double medianMillis, double p99Millis) {}
 
     /**
-     * One point of the dial for reads.
+     * The figures of one read setting.
      *
-     * @param minority at the member that was alone, sent and over while it was
-     * @param healthy of calls that met no fault
-     * @param faulty of the others
+     * @param minority calls to the partitioned member whose whole deadline lay within the partition
+     * @param healthy the latency of calls that no fault affected
+     * @param faulty the latency of the other calls
      * @param local answers from the member's own state, without asking the leader
-     * @param stalestProven of the answer that was stalest among those with a proof: true and proven, in milliseconds
-     * @param broken answers that were older than this point promises
+     * @param stalestProven true and proven staleness, in milliseconds, of the stalest answer that had a bound
+     * @param broken answers that were staler than the setting allows, or than they claimed
      */
     record ReadFigures(
             Setting setting,
@@ -95,11 +93,11 @@ record LabRun(
             int broken) {}
 
     /**
-     * One point of the dial for writes.
+     * The figures of one write setting.
      *
-     * @param lost acknowledged, and not there after the last fault; may be unknown, as the next one
-     * @param unacknowledgedFound not acknowledged, and there
-     * @param namedMissing acknowledged, naming members that had not got it
+     * @param lost acknowledged writes that were missing after the last fault, or {@link #UNKNOWN}
+     * @param unacknowledgedFound writes that were stored without being acknowledged, or {@link #UNKNOWN}
+     * @param namedMissing acknowledgements that named a member which did not have the write
      */
     record WriteFigures(
             Setting setting,
@@ -111,26 +109,26 @@ record LabRun(
             int unacknowledgedFound,
             int namedMissing) {}
 
-    /** One member's clients at one setting: answered and failed calls in each bin. */
+    /** The answered and the failed calls in each bin, for one member and one setting. */
     record Answers(int node, Setting setting, List<Point> answered, List<Point> failed) {}
 
     record Latency(List<Point> median, List<Point> p99) {}
 
-    /** Of the stale reads at one member: the highest true and the highest proven staleness of each bin, in milliseconds. */
+    /** The highest true and proven staleness of one member's stale reads in each bin, in milliseconds. */
     record Staleness(List<Point> trueMillis, List<Point> provenMillis) {}
 
-    /** By the time of the acknowledgement, in each bin: how many were kept, and how many lost. */
+    /** The acknowledged writes that were kept and lost, in bins by the time at which they were sent. */
     record Losses(List<Point> kept, List<Point> lost) {}
 
     /**
-     * Proven against true staleness, of every answer that proved one.
+     * Compares the proven staleness of the answers with their true staleness.
      *
-     * @param compared how many
-     * @param violations how many were staler than they promised
-     * @param unproven answers that may be stale and proved nothing
-     * @param stalestUnprovenMillis how stale the stalest of them was
-     * @param smallestMarginMillis proven less true, the least
-     * @param pairs by setting: (true, proven) in milliseconds
+     * @param compared the number of answers that had a bound
+     * @param violations answers that were staler than their bound
+     * @param unproven answers without a bound
+     * @param stalestUnprovenMillis the highest true staleness of an answer without a bound
+     * @param smallestMarginMillis the smallest difference between proven and true staleness
+     * @param pairs the true (x) and proven (y) staleness of each answer, in milliseconds
      */
     record Proof(
             int compared,
@@ -141,16 +139,15 @@ record LabRun(
             Map<Setting, List<Point>> pairs) {}
 
     /**
-     * For how long no quorum write was acknowledged at the members that a fault did not hit: they had to elect a leader.
-     *
-     * @param partitionMillis empty if there was no such fault
+     * How long the members that a fault did not hit acknowledged no quorum write, while they elected a leader. A value
+     * is empty if that fault was not injected.
      */
     record Standstill(Optional<Double> partitionMillis, Optional<Double> crashMillis) {}
 
     /**
-     * The shop: the same stock sold twice over.
+     * The results of selling the same stock twice: with transactions, and with stale reads and blind writes.
      *
-     * @param stock items that there were, of all kinds
+     * @param stock the initial stock of all items together
      */
     record ShopFigures(long stock, int buyers, Sales transactions, Sales staleReads) {
         private static final Sales NO_SALES = new Sales(0, 0, UNKNOWN, 0, 0);
@@ -159,11 +156,11 @@ record LabRun(
     }
 
     /**
-     * What was sold in one way.
+     * The sales with one way of buying.
      *
-     * @param left what the shop thought it still had at the end
-     * @param oversold sold or still offered, and never there
-     * @param conflicts purchases that found the stock changed since they had looked, and looked again
+     * @param left the stock that the shop showed at the end
+     * @param oversold units sold or still offered beyond the initial stock
+     * @param conflicts purchases that were repeated because the stock had changed
      */
     record Sales(long sold, long left, long oversold, long conflicts, double seconds) {}
 

@@ -5,7 +5,7 @@ import io.lockstep.lab.LabRun.WriteFigures;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The figures for the terminal. */
+/** Renders the figures of a run for the terminal. */
 final class LabTable {
     private static final String BOLD = "\u001b[1m";
     private static final String PLAIN = "\u001b[0m";
@@ -17,7 +17,7 @@ final class LabTable {
         this.colour = colour;
     }
 
-    /** Lines, without a line's end after the last. */
+    /** Returns the table, without a final line break. */
     static String of(LabRun run, boolean colour) {
         return new LabTable(colour).write(run);
     }

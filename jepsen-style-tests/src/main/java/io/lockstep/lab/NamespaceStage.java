@@ -12,9 +12,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Three processes, each on a host of its own: a network namespace behind a switch that can drop packets. Needs root. */
+/** Three processes, each in its own network namespace, joined by a bridge that can drop packets. Needs root. */
 final class NamespaceStage implements Stage {
-    /** How often the wait for a member looks whether its process still runs. */
+    /** The interval at which the wait for the members checks that their processes are still running. */
     private static final Duration SLICE = Duration.ofSeconds(1);
 
     private final Cluster cluster;
@@ -26,7 +26,7 @@ final class NamespaceStage implements Stage {
         this.logFolder = logFolder;
     }
 
-    /** The members may not be ready yet. */
+    /** Starts the members without waiting until they are ready. */
     static NamespaceStage start(Path logFolder) throws IOException {
         Cluster cluster = Cluster.start(new Cluster.Spec(LockstepServer.onClassPath(List.of()), NODES, logFolder));
         NamespaceStage stage = new NamespaceStage(cluster, logFolder);

@@ -2,11 +2,11 @@ package io.lockstep.lab;
 
 import java.util.Locale;
 
-/** How figures are written, for the page and the terminal alike. */
+/** Formats numbers for the page and the terminal. */
 final class Numbers {
     private Numbers() {}
 
-    /** With three digits at most. */
+    /** Formats a duration with about three significant digits. */
     static String millis(double millis) {
         if (millis >= 999.5) {
             return String.format(Locale.ROOT, millis >= 9_995 ? "%.1f s" : "%.2f s", millis / 1_000);
@@ -18,7 +18,7 @@ final class Numbers {
         return count == LabRun.UNKNOWN ? "unknown" : String.format(Locale.ROOT, "%,d", count);
     }
 
-    /** Whole, but never all or none when it is not quite. */
+    /** Formats a whole percentage, but never rounds to 0 % or 100 %. */
     static String percent(LabRun.Share share) {
         if (share.asked() == 0) {
             return "–";

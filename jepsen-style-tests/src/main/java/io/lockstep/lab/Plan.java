@@ -1,8 +1,8 @@
 package io.lockstep.lab;
 
 /**
- * When the faults come, as shares of the run: the quiet time before each shows what recovery took, and lets the next fault
- * begin from health.
+ * The schedule of the faults, as fractions of the run. A quiet period precedes each fault, so that the recovery from
+ * the previous one is visible and complete.
  */
 record Plan(int seconds) {
     static final int MIN_SECONDS = 10;

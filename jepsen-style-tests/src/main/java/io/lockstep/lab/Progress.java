@@ -4,8 +4,8 @@ import java.io.PrintStream;
 import java.time.Duration;
 
 /**
- * What goes on, on the terminal: one line that is drawn anew each half second, with the time that is left; in a pipe a line
- * for each phase. The lab's thread names phases, a thread of its own draws.
+ * Shows the progress of a run. On a terminal, a background thread redraws one line with the remaining time twice a
+ * second. Otherwise each phase is printed as a line. The lab's thread sets the phase.
  */
 final class Progress implements AutoCloseable {
     private static final int BAR_WIDTH = 24;
@@ -19,7 +19,7 @@ final class Progress implements AutoCloseable {
     private String phase = "";
     private boolean closed;
 
-    /** @param expected how long everything takes, about */
+    /** @param expected the approximate duration of the whole run */
     Progress(PrintStream out, boolean terminal, Duration expected) {
         this.out = out;
         this.terminal = terminal;

@@ -3,15 +3,15 @@ package io.lockstep.lab;
 import io.lockstep.api.ReadPath;
 
 /**
- * One call and what came of it. Times are of the lab's one clock: taken before the request was handed to grpc and after the
- * answer was.
+ * One call and its outcome. Both times come from the lab's clock: before the request was passed to gRPC, and after the
+ * response arrived.
  *
- * @param node the member that was asked, from 1
- * @param sequence of this setting at this member; names the key of a write
- * @param askedRevision what a session asked for, else 0
- * @param revision that the answer showed, or that a write got; 0 if it is not known
- * @param provenMillis the staleness that the answer promised not to exceed, or UNPROVEN
- * @param missing how many members an {@code all} write named as not having it
+ * @param node the member that was called, from 1
+ * @param sequence the call's number for this setting and member, which is part of a write's key
+ * @param askedRevision the minimum revision of a session read, otherwise 0
+ * @param revision the revision of the response, or 0 if it is unknown
+ * @param provenMillis the staleness bound of the response, or {@link #UNPROVEN}
+ * @param missing the number of members that an {@code all} write reported as not having the write
  */
 record Sample(
         Setting setting,
@@ -27,21 +27,21 @@ record Sample(
         int missing) {
     static final long UNPROVEN = -1;
 
-    /** What the client was told. */
+    /** The outcome as the client saw it. */
     enum Result {
         ANSWERED,
-        /** An error, or no connection. */
+        /** The call failed with an error, or found no connection. */
         REFUSED,
-        /** Nothing before the client's deadline. */
+        /** No response arrived before the deadline. */
         TIMED_OUT
     }
 
-    /** An answer came, be it late: then it counts for what it says, and not as an answer that the client got. */
+    /** Whether a response arrived. A late response is checked like any other, but does not count as available. */
     boolean answered() {
         return result == Result.ANSWERED;
     }
 
-    /** An answer came while the client waited. */
+    /** Whether a response arrived before the deadline. */
     boolean inTime() {
         return answered() && endedNanos - sentNanos <= Traffic.DEADLINE.toNanos();
     }

@@ -6,7 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
 
-/** Every call as a line, so that anyone can work the figures out again. */
+/** Writes every call as a line of CSV, so that the figures can be recomputed. */
 final class SampleFile {
     private SampleFile() {}
 

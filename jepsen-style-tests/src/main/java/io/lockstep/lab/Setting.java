@@ -3,7 +3,7 @@ package io.lockstep.lab;
 import java.util.Arrays;
 import java.util.List;
 
-/** A point of the dial, as the lab tries it. */
+/** A consistency level for reads, or an acknowledgement level for writes, that the lab tries. */
 enum Setting {
     STALE("stale", "stale", true, "what the member has"),
     BOUNDED("bounded", "bounded: 500 ms", true, "at most 500 ms behind"),
@@ -35,7 +35,7 @@ enum Setting {
         return Arrays.stream(values()).filter(setting -> !setting.isRead()).toList();
     }
 
-    /** A word for keys and for the page's data attributes. */
+    /** Returns the name that is used in keys and in the page's data attributes. */
     String id() {
         return id;
     }
@@ -48,7 +48,7 @@ enum Setting {
         return read;
     }
 
-    /** What an answer promises. */
+    /** Describes what a response at this level guarantees. */
     String meaning() {
         return meaning;
     }

@@ -4,11 +4,11 @@ import io.lockstep.client.KvClient;
 import io.lockstep.examples.Shop;
 import java.time.Duration;
 
-/** The shop of the examples, run both ways on the lab's cluster once the faults are over. */
+/** Runs the example shop on the lab's cluster after the faults: once with transactions, once with blind writes. */
 final class Shopping {
     private static final int ITEMS = 3;
     private static final int BUYERS = 12;
-    /** A shop closes when it is sold out, which takes seconds. This limit is for an overloaded machine. */
+    /** The shop normally sells out within seconds. This limit only matters on an overloaded machine. */
     private static final Duration AT_MOST = Duration.ofSeconds(60);
 
     private Shopping() {}

@@ -7,36 +7,37 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The cluster that the lab works on: three members, numbered from 1, and what can be done to them. One thread calls it,
- * but for {@link #channel}. Closing ends and removes everything, on Ctrl-C too.
+ * The lab's cluster of three members, numbered from 1, and the faults that can be injected into it. Only {@link
+ * #channel} and {@link #reconnect} may be called by other threads than the lab's. Closing the stage, or Ctrl-C, removes
+ * the cluster.
  */
 interface Stage extends AutoCloseable {
     int NODES = 3;
 
-    /** How the members are kept apart, in a sentence for the page. */
+    /** Describes for the page how the members are isolated from each other. */
     String isolation();
 
-    /** Where clients reach the members, in order: {@code host:port}. */
+    /** Returns the members' client addresses in order, as {@code host:port}. */
     List<String> endpoints();
 
-    /** To one member, for as long as the stage stands; any thread. */
+    /** Returns the channel to a member, which stays valid until the stage is closed. */
     Channel channel(int node);
 
-    /** Forgets how long a member was unreachable, so that the next call tries it. */
+    /** Resets the reconnect backoff of the channels, so that the next call tries a restarted member. */
     void reconnect();
 
     Optional<Integer> leader();
 
-    /** Waits until every member answers and knows a leader. Returns what is missing, or an empty text. */
+    /** Waits until every member answers and knows a leader. Returns the problem, or an empty string. */
     String awaitReady(Duration patience);
 
-    /** No packet passes between this member and the others; clients still reach it. */
+    /** Partitions a member from the other members. Clients still reach it. */
     void cutOff(int node);
 
-    /** All packets pass. */
+    /** Ends the partition. */
     void heal();
 
-    /** Ends a member without a farewell. */
+    /** Stops a member abruptly, like a crash. */
     void kill(int node);
 
     void start(int node) throws IOException;

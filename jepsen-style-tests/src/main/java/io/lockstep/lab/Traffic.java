@@ -24,12 +24,12 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 
 /**
- * Clients of every member at every setting. Each sends at fixed times, whether its last call was answered or not: one that
- * waited for answers would send least when the cluster is worst, and the figures would look better than what users get. A
- * call that has no answer after a second counts as failed; so no client has more calls under way than it sends in a second.
+ * The workload: one client for each member and setting. A client sends at fixed times without waiting for responses. If
+ * it waited, it would send least when the cluster is at its worst, and the figures would look too good. A call fails
+ * after one second, which bounds the calls in flight.
  *
- * <p>A client asks its one member only. A session's write goes to the next member, by number, and its read waits for that
- * write's revision.
+ * <p>A client calls only its own member. A session read asks for the revision of the newest quorum write that was
+ * acknowledged by the member with the next number.
  */
 final class Traffic implements AutoCloseable {
     static final Duration DEADLINE = Duration.ofSeconds(1);
@@ -40,19 +40,19 @@ final class Traffic implements AutoCloseable {
 
     private final Stage stage;
     private final Queue<Sample> samples = new ConcurrentLinkedQueue<>();
-    /** By member, from 1: the newest revision that a quorum write there was acknowledged with. Written by grpc's threads. */
+    /** The revision of the newest acknowledged quorum write at each member, from 1. Written by gRPC's threads. */
     private final AtomicLongArray written = new AtomicLongArray(Stage.NODES + 1);
 
     private final ByteString value = ByteString.copyFrom(new byte[VALUE_BYTES]);
     private final Thread thread;
     /** Set by the caller's thread, read by the sender's. */
     private volatile boolean stopped;
-    /** When the last call ended that was not answered in time; written by grpc's threads, read by the caller's. */
+    /** When the most recent failed or late call ended. Written by gRPC's threads, read by the caller's. */
     private volatile long lastFailureNanos = System.nanoTime();
     /** Written by the sender's thread, read after it ended. */
     private long latestNanos;
 
-    /** One client: when it sends next. */
+    /** The next call of one client, and when it is due. */
     private record Turn(Setting setting, int node, int sequence, long dueNanos) {}
 
     private Traffic(Stage stage, long seed) {
@@ -126,7 +126,7 @@ final class Traffic implements AutoCloseable {
         stub.put(request, new Note<>(turn, 0, PutResponse::getHeader));
     }
 
-    /** Takes down what becomes of a call that is about to be sent. */
+    /** Records the outcome of a call. It is created just before the call is sent, and takes the send time then. */
     private final class Note<A> implements StreamObserver<A> {
         private final Turn turn;
         private final long asked;
@@ -200,7 +200,7 @@ final class Traffic implements AutoCloseable {
         return System.nanoTime() - lastFailureNanos > 2 * DEADLINE.toNanos();
     }
 
-    /** Sends nothing more, and waits until every call has ended. */
+    /** Stops sending, waits until every call has ended, and returns the samples. */
     List<Sample> finish() throws InterruptedException {
         stopped = true;
         thread.join();
@@ -208,7 +208,7 @@ final class Traffic implements AutoCloseable {
         return new ArrayList<>(samples);
     }
 
-    /** By how much the lab itself was late to send, at worst; after {@link #finish}. */
+    /** Returns the longest delay with which the lab itself sent a call. Valid after {@link #finish}. */
     long latestNanos() {
         return latestNanos;
     }

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** What the lab concludes from histories that are written by hand. Times in milliseconds of the time line. */
+/** Checks the analysis of made-up histories. Times are in milliseconds since the start of the time line. */
 final class AnalysisTest {
     private static final long ORIGIN_NANOS = 5_000_000_000L;
     private static final Fault PARTITION =
@@ -162,7 +162,7 @@ final class AnalysisTest {
         read(Setting.STALE, 1, 2_050, 7, 0); // not yet in force
         read(Setting.STALE, 1, 2_200, 7, 0);
         read(Setting.STALE, 2, 2_200, 7, 0); // another member
-        read(Setting.STALE, 1, 5_100, 7, 0); // its second is not over when the partition ends
+        read(Setting.STALE, 1, 5_100, 7, 0); // its deadline is after the end of the partition
         LabRun run = run();
         assertThat(run.cutOffNode()).isEqualTo(1);
         assertThat(run.read(Setting.STALE).minority()).isEqualTo(new LabRun.Share(1, 1));

@@ -10,12 +10,12 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** A real browser without a window: opens a file, and tells what it made of it. */
+/** A headless browser that opens a file and returns the resulting document. */
 record Browser(Path program) {
     private static final List<String> NAMES = List.of("chromium", "chromium-browser", "google-chrome");
     private static final long PATIENCE_SECONDS = 60;
 
-    /** @param console what the page, or the browser about the page, wrote to its console */
+    /** @param console the output of the browser's console */
     record Opened(String dom, List<String> console) {}
 
     static Optional<Browser> find() {

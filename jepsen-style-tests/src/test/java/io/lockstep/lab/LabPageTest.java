@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Short real runs of the lab, and what a real browser makes of their pages. About 40 s. */
+/** Runs the lab briefly, and checks how a real browser renders the page. Takes about 40 s. */
 @Tag("cluster")
 @Tag("full")
 @Timeout(300)
@@ -39,7 +39,7 @@ final class LabPageTest {
     @TempDir
     Path folder;
 
-    /** What the browser says of a series: how many points it stands for, how many shapes it has, how large they are. */
+    /** A series as the browser drew it: the number of points, the number of shapes, and their size. */
     private record Drawn(int points, int shapes, double width, double height) {}
 
     @Test
@@ -114,7 +114,7 @@ final class LabPageTest {
         assertThat(run.shop().transactions().oversold()).isZero();
     }
 
-    /** One file, which runs nothing and loads nothing. */
+    /** Checks that the page has no script and loads no other file. */
     private static void checkText(String html) {
         assertThat(html.replace("http://www.w3.org/2000/svg", ""))
                 .doesNotContain("http:", "https:", "<script", "src=", "@import", "<link", "NaN", "Infinity", "null");

@@ -57,7 +57,8 @@ public final class Expiries {
                 .watch(new Seen())
                 .onNext(WatchRequest.newBuilder().setCreateRequest(create).build());
         if (!begun.await(BEGIN_SECONDS, TimeUnit.SECONDS)) {
-            throw new LoadFailedException("the watch on the leases' keys was not created within " + BEGIN_SECONDS + " s");
+            throw new LoadFailedException(
+                    "the watch on the leases' keys was not created within " + BEGIN_SECONDS + " s");
         }
     }
 

@@ -1,4 +1,4 @@
 package io.lockstep.lab.chart;
 
-/** A stretch of the time axis during which something was the matter. */
+/** A shaded period on the time axis, such as the duration of a fault. */
 public record Band(String label, double from, double to) {}

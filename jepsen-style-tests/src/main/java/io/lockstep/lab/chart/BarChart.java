@@ -3,9 +3,9 @@ package io.lockstep.lab.chart;
 import java.util.List;
 
 /**
- * Counts as bars that lie.
+ * A chart of horizontal bars.
  *
- * @param limit a line across all bars, with its words
+ * @param limit the value at which a line labelled {@code limitWords} crosses all bars
  */
 public record BarChart(String id, String title, String axis, double limit, String limitWords, List<Bar> bars) {
     private static final double LEFT = 260;
@@ -19,7 +19,7 @@ public record BarChart(String id, String title, String axis, double limit, Strin
         bars = List.copyOf(bars);
     }
 
-    /** Up to the limit it has one style, beyond it another. */
+    /** A bar that is drawn in {@code style} up to the limit, and in {@code beyond} past it. */
     public record Bar(String id, String title, double value, Style style, Style beyond, String words) {}
 
     public String svg() {

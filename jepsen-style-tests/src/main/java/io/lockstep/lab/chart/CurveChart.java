@@ -17,7 +17,7 @@ public record CurveChart(String id, String title, Axis x, Axis y, List<Curve> cu
 
     public record Axis(String words, Scale scale) {}
 
-    /** @param notes a word beside each point, or none */
+    /** @param notes a label for each point, or an empty list */
     public record Curve(Mark.Line line, List<String> notes) {
         public Curve {
             notes = List.copyOf(notes);

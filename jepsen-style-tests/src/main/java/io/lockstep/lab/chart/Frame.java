@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 
-/** What all charts have alike: the drawing's size, its words for those who cannot see it, patterns, legends. */
+/** The parts that all charts share: the size, the title for screen readers, fill patterns and legends. */
 final class Frame {
     private static final double LEGEND_ROW = 18;
     static final double WIDTH = 860;
@@ -62,7 +62,7 @@ final class Frame {
         return svg.close();
     }
 
-    /** Those that have an entry in the legend: one for each label. */
+    /** Returns the marks that get a legend entry: the first one for each label. */
     private static Collection<Mark> named(List<Mark> marks) {
         Map<String, Mark> byLabel = new LinkedHashMap<>();
         marks.forEach(mark -> byLabel.putIfAbsent(mark.label(), mark));
@@ -73,7 +73,7 @@ final class Frame {
         return 32 + Svg.width(mark.label(), FONT);
     }
 
-    /** What the rows of a legend take beyond the first one. */
+    /** Returns the height of the legend's rows after the first. */
     static double legendOverflow(List<Mark> marks, double x) {
         int rows = 1;
         double at = x;
@@ -87,7 +87,7 @@ final class Frame {
         return (rows - 1) * LEGEND_ROW;
     }
 
-    /** One entry beside the other, in as many rows as it takes. */
+    /** Draws the legend's entries from left to right, in as many rows as needed. */
     static void legend(Svg svg, List<Mark> marks, double x, double top) {
         double at = x;
         double y = top;

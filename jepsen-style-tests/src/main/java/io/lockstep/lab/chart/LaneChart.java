@@ -3,9 +3,9 @@ package io.lockstep.lab.chart;
 import java.util.List;
 
 /**
- * Spans of time in lanes, one above the other, on one axis of milliseconds: who did what while somebody else did something.
+ * A chart of time spans in parallel lanes, which shows what overlapped.
  *
- * @param millis where the axis ends, from 0
+ * @param millis the end of the time axis, which starts at 0
  */
 public record LaneChart(String id, String title, String axis, double millis, List<Lane> lanes) {
     private static final double LEFT = 92;
@@ -27,10 +27,10 @@ public record LaneChart(String id, String title, String axis, double millis, Lis
     }
 
     /**
-     * One box.
+     * A time span, drawn as a box.
      *
-     * @param words stand under it
-     * @param detail is shown when the pointer rests on it
+     * @param words the label below the box
+     * @param detail the tooltip
      */
     public record Span(Style style, double from, double to, String words, String detail) {}
 
@@ -76,7 +76,7 @@ public record LaneChart(String id, String title, String axis, double millis, Lis
         return LEFT + scale.share(value) * (Frame.WIDTH - LEFT - RIGHT);
     }
 
-    /** Words are left out where those of the box before stand; returns where they end. */
+    /** Draws a span, without its label if that would overlap the previous one. Returns where the labels end. */
     private static double box(Svg svg, Span span, Scale scale, double y, double free) {
         double from = x(scale, span.from());
         double width = Math.max(THINNEST, x(scale, span.to()) - from);

@@ -2,7 +2,7 @@ package io.lockstep.lab.chart;
 
 import java.util.List;
 
-/** Something that a panel draws; its identity names it in the page's data attributes. */
+/** A series in a panel. Its id names it in the page's data attributes. */
 public sealed interface Mark permits Mark.Line, Mark.Bars {
 
     String id();
@@ -13,7 +13,7 @@ public sealed interface Mark permits Mark.Line, Mark.Bars {
 
     List<Point> points();
 
-    /** A line through points, broken where there are none for more than {@code gap}. */
+    /** A line through points. It is interrupted where two points are more than {@code gap} apart. */
     record Line(String id, String label, Style style, List<Point> points, double gap) implements Mark {
         public Line {
             points = List.copyOf(points);
@@ -21,9 +21,9 @@ public sealed interface Mark permits Mark.Line, Mark.Bars {
     }
 
     /**
-     * A bar of this width around each point's x, from the values of {@code below} up.
+     * Bars of the given width, each centred on a point's x.
      *
-     * @param below what is stacked under it, with the same x values; or empty
+     * @param below the values on which the bars are stacked, with the same x values; or empty
      */
     record Bars(String id, String label, Style style, List<Point> points, List<Point> below, double width)
             implements Mark {

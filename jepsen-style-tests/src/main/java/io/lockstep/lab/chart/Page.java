@@ -9,14 +9,14 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * An HTML file that needs nothing else: inline SVG and CSS, no script. Its parts stand in the order in which they were added;
- * all words are plain text. One thread.
+ * Builds a self-contained HTML page, with inline SVG and CSS and no script. Parts appear in the order in which they are
+ * added, and all text is escaped. Not thread-safe.
  */
 public final class Page {
     private final StringBuilder html = new StringBuilder();
     private int figures;
 
-    /** @param title of the window */
+    /** @param title the title of the browser window */
     public Page(String title) {
         html.append("<!DOCTYPE html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\">\n")
                 .append("<meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\n<title>")
@@ -55,18 +55,18 @@ public final class Page {
         return element("p", words);
     }
 
-    /** Something that nobody may overlook. */
+    /** Adds a highlighted paragraph. */
     public Page notice(String words) {
         html.append("<p class=\"notice\">").append(Svg.escape(words)).append("</p>\n");
         return this;
     }
 
-    /** As a program printed it. */
+    /** Adds preformatted text. */
     public Page verbatim(String words) {
         return element("pre", words);
     }
 
-    /** One figure of a run and what it says. */
+    /** A key figure and its description. */
     public record Tile(String figure, String words) {}
 
     public Page tiles(List<Tile> tiles) {
@@ -101,7 +101,7 @@ public final class Page {
         return table("figures", caption, rows);
     }
 
-    /** The same for cells with words in them, which may be long. */
+    /** Adds a table whose cells hold text, which may be long. */
     public Page texts(String caption, List<List<String>> rows) {
         return table("texts", caption, rows);
     }
@@ -126,7 +126,7 @@ public final class Page {
         return this;
     }
 
-    /** Names and what they stand for, a line each. */
+    /** Adds a table of names and values. */
     public Page facts(String caption, Map<String, String> facts) {
         html.append("<div class=\"scroll\"><table class=\"facts\"><caption>")
                 .append(Svg.escape(caption))
@@ -147,7 +147,7 @@ public final class Page {
         return this;
     }
 
-    /** The whole file. */
+    /** Finishes the page and returns its HTML. */
     public String end() {
         return html.append("</main>\n</body>\n</html>\n").toString();
     }

@@ -1,4 +1,4 @@
 package io.lockstep.lab.chart;
 
-/** In the units of the axes. */
+/** A point in the units of the chart's axes. */
 public record Point(double x, double y) {}

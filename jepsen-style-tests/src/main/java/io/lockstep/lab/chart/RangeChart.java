@@ -2,7 +2,7 @@ package io.lockstep.lab.chart;
 
 import java.util.List;
 
-/** For each row, spans between two values on one logarithmic axis of milliseconds: a dot at the first, a bar at the second. */
+/** Rows of ranges on a logarithmic axis of milliseconds. Each range has a dot at its start and a bar at its end. */
 public record RangeChart(String id, String title, String axis, double lowest, double highest, List<Row> rows) {
     private static final double LEFT = 196;
     private static final double RIGHT = 120;
@@ -21,7 +21,7 @@ public record RangeChart(String id, String title, String axis, double lowest, do
         }
     }
 
-    /** @param words stands behind the span */
+    /** @param words the label to the right of the range */
     public record Span(String id, String label, Style style, double from, double to, String words) {}
 
     public String svg() {

@@ -6,10 +6,10 @@ import java.util.Locale;
 import java.util.function.DoubleFunction;
 
 /**
- * Where a value lies between the ends of an axis, and which values to mark.
+ * An axis: maps values to positions, and lists the ticks.
  *
- * @param logarithmic values below {@code min} are drawn at {@code min}
- * @param label writes the value of a tick
+ * @param logarithmic whether the axis is logarithmic; values below {@code min} are drawn at {@code min}
+ * @param label formats the value of a tick
  */
 public record Scale(double min, double max, boolean logarithmic, List<Double> ticks, DoubleFunction<String> label) {
 
@@ -20,14 +20,14 @@ public record Scale(double min, double max, boolean logarithmic, List<Double> ti
         ticks = List.copyOf(ticks);
     }
 
-    /** From 0 to a round number at or above {@code highest}, in about so many steps. */
+    /** Returns an axis from 0 to a round number at or above {@code highest}, with about {@code steps} steps. */
     public static Scale linear(double highest, int steps, DoubleFunction<String> label) {
         double step = roundUp(Math.max(highest, 1e-9) / steps);
         double end = Math.ceil(highest / step - 1e-9) * step;
         return upTo(Math.max(end, step), step, label);
     }
 
-    /** From 0 to exactly {@code end}. */
+    /** Returns an axis from 0 to exactly {@code end}. */
     public static Scale time(double end) {
         return upTo(end, roundUp(end / 12), Scale::plain);
     }
@@ -40,11 +40,11 @@ public record Scale(double min, double max, boolean logarithmic, List<Double> ti
         return new Scale(0, end, false, ticks, label);
     }
 
-    /** Milliseconds by powers of ten, to 1, 2 or 5 times one that is at or above {@code highestMillis}. */
+    /** Returns a logarithmic axis of milliseconds that ends at a round number at or above {@code highestMillis}. */
     public static Scale millis(double lowestMillis, double highestMillis) {
         double end = roundUp(Math.max(highestMillis, 2 * lowestMillis));
         List<Double> ticks = new ArrayList<>();
-        // The last power has no label if the end, which has one, is near.
+        // The last power of ten gets no tick if its label would be too close to that of the end.
         for (double tick = lowestMillis; tick < end / 2.5; tick *= 10) {
             ticks.add(tick);
         }
@@ -52,7 +52,7 @@ public record Scale(double min, double max, boolean logarithmic, List<Double> ti
         return new Scale(lowestMillis, end, true, ticks, Scale::duration);
     }
 
-    /** 1, 2 or 5 times a power of ten. */
+    /** Rounds up to 1, 2 or 5 times a power of ten. */
     private static double roundUp(double value) {
         double power = Math.pow(10, Math.floor(Math.log10(value)));
         for (double factor : new double[] {1, 2, 5}) {
@@ -71,7 +71,7 @@ public record Scale(double min, double max, boolean logarithmic, List<Double> ti
         return millis >= 1_000 ? plain(millis / 1_000) + " s" : plain(millis) + " ms";
     }
 
-    /** 0 at the beginning of the axis, 1 at its end. */
+    /** Returns the position of a value: 0 at the start of the axis, 1 at its end. */
     double share(double value) {
         double inside = Math.min(max, Math.max(min, value));
         return logarithmic ? Math.log(inside / min) / Math.log(max / min) : (inside - min) / (max - min);

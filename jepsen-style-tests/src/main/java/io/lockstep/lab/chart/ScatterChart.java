@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Pairs of milliseconds against the diagonal, both axes logarithmic and alike. Pairs that would be drawn within two units
- * of another of their series are drawn once.
+ * A scatter plot of milliseconds with a diagonal, on two identical logarithmic axes. Points of a series that fall into
+ * the same cell of a fine grid are drawn once.
  */
 public record ScatterChart(String id, String title, Words words, double highestMillis, List<Series> series) {
     private static final double LOWEST_MILLIS = 1;
@@ -21,7 +21,7 @@ public record ScatterChart(String id, String title, Words words, double highestM
         series = List.copyOf(series);
     }
 
-    /** @param below is written into the half under the diagonal, a line each */
+    /** @param below lines of text for the area below the diagonal */
     public record Words(String x, String y, String diagonal, List<String> below) {}
 
     public record Series(String id, String label, Style style, List<Point> points) {

@@ -1,12 +1,12 @@
 package io.lockstep.lab.chart;
 
 /**
- * How a series looks. No two on one chart differ by colour alone, so that they can be told apart in print and by every eye.
- * The colours are those of Okabe and Ito, made for that.
+ * The appearance of a series. Series in one chart differ in more than colour, so that they can be told apart in print
+ * and by colour-blind readers. The colours follow the palette of Okabe and Ito.
  *
- * @param dash of lines, as in SVG; empty: solid
- * @param pattern what bars are filled with
- * @param marker of single points
+ * @param dash the SVG dash pattern of lines; empty for solid lines
+ * @param pattern the fill of bars
+ * @param marker the shape of points
  */
 public record Style(String colour, double width, String dash, Pattern pattern, Marker marker) {
     public static final String BLUE = "#0072B2";

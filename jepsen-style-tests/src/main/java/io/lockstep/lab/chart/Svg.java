@@ -6,7 +6,7 @@ import java.util.Locale;
 
 /** Writes SVG: elements with attributes given as name, value, name, value. */
 final class Svg {
-    /** About what a letter of the sans-serif fonts takes on average, as a share of the font size. */
+    /** The average width of a sans-serif letter, as a fraction of the font size. */
     private static final double LETTER = 0.54;
 
     private final StringBuilder text = new StringBuilder();
@@ -36,7 +36,7 @@ final class Svg {
         return this;
     }
 
-    /** What a browser shows when the pointer rests, and what a screen reader reads. */
+    /** Adds a title, which browsers show as a tooltip and screen readers read out. */
     Svg title(String words) {
         text.append("<title>").append(escape(words)).append("</title>\n");
         return this;
@@ -55,7 +55,7 @@ final class Svg {
         text.append(' ').append(name).append("=\"").append(escape(written)).append('"');
     }
 
-    /** At a tenth of a unit: nobody sees more, and pages stay small. */
+    /** Rounds to one decimal place. More precision is invisible, and would only enlarge the page. */
     static String number(double value) {
         long tenths = Math.round(value * 10);
         return tenths % 10 == 0 ? String.valueOf(tenths / 10) : String.format(Locale.ROOT, "%.1f", tenths / 10.0);

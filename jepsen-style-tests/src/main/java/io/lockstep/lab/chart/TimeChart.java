@@ -4,10 +4,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Panels one above the other on one time axis, with the faults as shaded bands through all of them.
+ * Stacked panels on one time axis, with shaded bands across all panels.
  *
- * @param title what it shows, for those who cannot see it
- * @param seconds where the time axis ends
+ * @param title the description for screen readers
+ * @param seconds the end of the time axis
  */
 public record TimeChart(String id, String title, double seconds, List<Band> bands, List<Panel> panels) {
     private static final double LEFT = 204;
@@ -58,10 +58,10 @@ public record TimeChart(String id, String title, double seconds, List<Band> band
         return LEFT + time.share(seconds) * (Frame.WIDTH - LEFT - RIGHT);
     }
 
-    /** Where a band's label stands: its middle, and in which row above the panels, 0 the lowest. */
+    /** The position of a band's label: its centre, and its row above the panels, where 0 is the lowest. */
     private record Label(double middle, int row) {}
 
-    /** In as few rows as they need not to overlap. */
+    /** Places the bands' labels in as few rows as possible without overlap. */
     private List<Label> labels(Scale time) {
         List<Double> ends = new ArrayList<>();
         List<Label> labels = new ArrayList<>();
@@ -107,7 +107,7 @@ public record TimeChart(String id, String title, double seconds, List<Band> band
         }
     }
 
-    /** Over the panels, so that they show where bars fill a panel. */
+    /** Draws the edges of the bands on top of the panels, so that bars do not hide them. */
     private void edges(Svg svg, Scale time, double top, double bottom) {
         StringBuilder edges = new StringBuilder();
         for (Band band : bands) {
@@ -199,7 +199,7 @@ public record TimeChart(String id, String title, double seconds, List<Band> band
             boolean begins = point.x() - lastX > line.gap();
             String at = Svg.number(x(time, point.x())) + ","
                     + Svg.number(bottom - panel.y().share(point.y()) * panel.height());
-            // A round end makes a point without neighbours visible.
+            // A segment of zero length with round ends makes an isolated point visible.
             stroke.append(begins ? "M" + at + "h0" : "L" + at);
             lastX = point.x();
         }

@@ -1,6 +1,6 @@
 /**
- * Charts as SVG text: made for paper as much as for a screen, with nothing to load and nothing to run. Pure functions of
- * values; any thread.
+ * Renders charts as SVG and pages as HTML, for screen and print, without scripts or external files. The lab, the fault
+ * tests and the benchmarks call it from any thread.
  */
 @NullMarked
 package io.lockstep.lab.chart;
