@@ -1,12 +1,12 @@
 package io.lockstep.bench;
 
 import io.grpc.StatusRuntimeException;
-import io.lockstep.bench.compare.LocalCluster;
 import io.lockstep.bench.compare.ServerSystem;
 import io.lockstep.bench.load.LoadFailedException;
 import io.lockstep.bench.load.LoadResult;
 import io.lockstep.bench.load.LoadSpec;
 import io.lockstep.bench.load.Mix;
+import io.lockstep.harness.cluster.LoopbackCluster;
 import io.lockstep.text.TextTable;
 import java.io.IOException;
 import java.util.Locale;
@@ -28,25 +28,25 @@ abstract class ClusterCommand implements Callable<Integer> {
 
     /** A measurement on a running cluster. Returns true if the cluster met the command's criteria. */
     interface Measurement {
-        boolean on(LocalCluster cluster) throws IOException, InterruptedException;
+        boolean on(LoopbackCluster cluster) throws IOException, InterruptedException;
     }
 
     /** Starts a cluster of the system. */
     interface Start {
-        LocalCluster cluster() throws IOException, InterruptedException;
+        LoopbackCluster cluster() throws IOException, InterruptedException;
     }
 
     /** Starts a cluster, measures it, and removes it. Prints a failure as one line, and returns the exit code. */
     final int measure(ServerSystem system, long linkBytesPerSecond, Measurement measurement)
             throws IOException, InterruptedException {
-        return measure(system, () -> LocalCluster.start(system, servers.folder(), linkBytesPerSecond), measurement);
+        return measure(system, () -> LoopbackCluster.start(system, servers.folder(), linkBytesPerSecond), measurement);
     }
 
     final int measure(ServerSystem system, Start start, Measurement measurement)
             throws IOException, InterruptedException {
-        try (LocalCluster cluster = start.cluster()) {
+        try (LoopbackCluster cluster = start.cluster()) {
             return measurement.on(cluster) ? 0 : 1;
-        } catch (LoadFailedException e) {
+        } catch (LoadFailedException | LoopbackCluster.Failure e) {
             return failed(String.valueOf(e.getMessage()));
         } catch (StatusRuntimeException e) {
             return failed(system.label() + "  failed a call:  " + e.getMessage());

@@ -5,6 +5,7 @@ import io.lockstep.bench.compare.ServerSystem;
 import io.lockstep.bench.load.LoadFailedException;
 import io.lockstep.bench.load.LoadSpec;
 import io.lockstep.bench.load.Mix;
+import io.lockstep.harness.cluster.LoopbackCluster;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -187,7 +188,7 @@ final class CompareCommand implements Callable<Integer> {
                 Files.writeString(html, ComparePage.of(machine, ratios, measured, ceiling));
             }
             return 0;
-        } catch (LoadFailedException e) {
+        } catch (LoadFailedException | LoopbackCluster.Failure e) {
             err.println(e.getMessage());
             return 1;
         }

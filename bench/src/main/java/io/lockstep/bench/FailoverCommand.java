@@ -1,10 +1,10 @@
 package io.lockstep.bench;
 
-import io.lockstep.bench.compare.LocalCluster;
 import io.lockstep.bench.compare.Spread;
 import io.lockstep.bench.failover.SteadyWriter;
 import io.lockstep.bench.load.Connections;
 import io.lockstep.bench.load.LoadSpec;
+import io.lockstep.harness.cluster.LoopbackCluster;
 import io.lockstep.text.TextTable;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -47,7 +47,7 @@ final class FailoverCommand extends ClusterCommand {
         return measure(this::failOver);
     }
 
-    private boolean failOver(LocalCluster cluster) throws IOException, InterruptedException {
+    private boolean failOver(LoopbackCluster cluster) throws IOException, InterruptedException {
         int members = cluster.endpoints().size();
         try (Connections connections = new Connections(new LoadSpec.Target(cluster.endpoints(), members));
                 SteadyWriter writer = new SteadyWriter(connections, members)) {

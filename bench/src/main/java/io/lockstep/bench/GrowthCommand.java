@@ -6,7 +6,6 @@ import io.lockstep.api.PutRequest;
 import io.lockstep.api.RangeRequest;
 import io.lockstep.bench.compare.Comparison;
 import io.lockstep.bench.compare.Comparison.Measured;
-import io.lockstep.bench.compare.LocalCluster;
 import io.lockstep.bench.compare.ServerSystem;
 import io.lockstep.bench.compare.Spread;
 import io.lockstep.bench.load.Connections;
@@ -14,6 +13,7 @@ import io.lockstep.bench.load.LoadGenerator;
 import io.lockstep.bench.load.LoadSpec;
 import io.lockstep.bench.load.LoadSpec.KeySpec;
 import io.lockstep.bench.load.Mix;
+import io.lockstep.harness.cluster.LoopbackCluster;
 import io.lockstep.text.TextTable;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -117,7 +117,7 @@ final class GrowthCommand extends ClusterCommand {
         ServerSystem system = servers.system(command);
         return measure(system, 0, many -> {
             fill(many, ofMany);
-            try (LocalCluster small = LocalCluster.start(system, servers.folder())) {
+            try (LoopbackCluster small = LoopbackCluster.start(system, servers.folder())) {
                 fill(small, ofFew);
                 loads(small, many);
             }
@@ -134,7 +134,7 @@ final class GrowthCommand extends ClusterCommand {
     }
 
     /** Writes all keys, warms the cluster up, and waits until it is idle. */
-    private void fill(LocalCluster cluster, LoadSpec load) throws IOException, InterruptedException {
+    private void fill(LoopbackCluster cluster, LoadSpec load) throws IOException, InterruptedException {
         long begin = System.nanoTime();
         LoadSpec.Target target = LoadSpec.Target.of(cluster.endpoints(), clients);
         try (Connections connections = new Connections(target)) {
@@ -155,7 +155,7 @@ final class GrowthCommand extends ClusterCommand {
         say("at rest after %.0f s more", (System.nanoTime() - begin) / 1e9);
     }
 
-    private void loads(LocalCluster small, LocalCluster large) throws IOException, InterruptedException {
+    private void loads(LoopbackCluster small, LoopbackCluster large) throws IOException, InterruptedException {
         TextTable table = new TextTable(
                 "median of " + pairs, figure(few) + " keys", figure(keys) + " keys", "ratio", "least", "most");
         List<Measured> allOfFew = new ArrayList<>();
@@ -226,7 +226,7 @@ final class GrowthCommand extends ClusterCommand {
     }
 
     /** Uses stale reads: linearizable ones would add the same time to every range, and hide the differences. */
-    private void ranges(LocalCluster cluster) {
+    private void ranges(LoopbackCluster cluster) {
         int small = keys / SMALL_RANGE_SHARE;
         int large = keys / LARGE_RANGE_SHARE;
         try (Connections connections = new Connections(LoadSpec.Target.of(cluster.endpoints(), 1))) {
@@ -281,7 +281,7 @@ final class GrowthCommand extends ClusterCommand {
      * a key back. The deleted keys must not slow down that read. Gets of a single key are measured alongside as the
      * baseline.
      */
-    private void queue(LocalCluster cluster) {
+    private void queue(LoopbackCluster cluster) {
         int part = Math.min(keys / TAKEN_SHARE, MOST_TAKEN) / LISTED / QUEUE_PARTS;
         int roundsPerLook = Math.max(1, part / QUEUE_LOOKS);
         TextTable table = new TextTable("from a queue just served, median ms", "its first key", "a get");
@@ -317,7 +317,7 @@ final class GrowthCommand extends ClusterCommand {
     }
 
     /** Kills and restarts all members several times. Puts precede each kill, so that the start has a log to replay. */
-    private void startAgain(LocalCluster cluster) throws IOException, InterruptedException {
+    private void startAgain(LoopbackCluster cluster) throws IOException, InterruptedException {
         List<Double> starts = new ArrayList<>();
         for (int start = 0; start < STARTS; start++) {
             Comparison.measure(cluster, load(Mix.PUT, keys));

@@ -1,6 +1,5 @@
 package io.lockstep.bench;
 
-import io.lockstep.bench.compare.LocalCluster;
 import io.lockstep.bench.compare.ServerSystem;
 import io.lockstep.bench.compare.Spread;
 import io.lockstep.bench.failover.AbandonedLease;
@@ -8,6 +7,7 @@ import io.lockstep.bench.failover.SteadyWriter;
 import io.lockstep.bench.load.Connections;
 import io.lockstep.bench.load.LoadSpec;
 import io.lockstep.harness.cluster.FreezableDisks;
+import io.lockstep.harness.cluster.LoopbackCluster;
 import io.lockstep.text.TextTable;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -50,14 +50,14 @@ final class HungDiskCommand extends ClusterCommand {
         try (FreezableDisks disks = FreezableDisks.create(system.members())) {
             return measure(
                     system,
-                    () -> LocalCluster.startIn(disks.dataFolders(), system, servers.folder()),
+                    () -> LoopbackCluster.startIn(disks.dataFolders(), system, servers.folder()),
                     cluster -> hang(cluster, disks));
         } catch (IOException e) {
             return failed(String.valueOf(e.getMessage()));
         }
     }
 
-    private boolean hang(LocalCluster cluster, FreezableDisks disks) throws IOException, InterruptedException {
+    private boolean hang(LoopbackCluster cluster, FreezableDisks disks) throws IOException, InterruptedException {
         int members = cluster.endpoints().size();
         try (Connections connections = new Connections(new LoadSpec.Target(cluster.endpoints(), members));
                 SteadyWriter writer = new SteadyWriter(connections, members)) {

@@ -1,6 +1,5 @@
 package io.lockstep.bench;
 
-import io.lockstep.bench.compare.LocalCluster;
 import io.lockstep.bench.lease.Expiries;
 import io.lockstep.bench.lease.LeaseCrowd;
 import io.lockstep.bench.load.Connections;
@@ -8,6 +7,7 @@ import io.lockstep.bench.load.LoadGenerator;
 import io.lockstep.bench.load.LoadResult;
 import io.lockstep.bench.load.LoadSpec;
 import io.lockstep.bench.load.Mix;
+import io.lockstep.harness.cluster.LoopbackCluster;
 import io.lockstep.text.TextTable;
 import java.io.IOException;
 import picocli.CommandLine.Command;
@@ -84,7 +84,7 @@ final class LeasesCommand extends ClusterCommand {
         return measure(this::leases);
     }
 
-    private boolean leases(LocalCluster cluster) throws InterruptedException {
+    private boolean leases(LoopbackCluster cluster) throws InterruptedException {
         LoadSpec.Target target = LoadSpec.Target.of(cluster.endpoints(), clients);
         try (Observer observer = new Observer(cluster);
                 Connections connections = new Connections(target);

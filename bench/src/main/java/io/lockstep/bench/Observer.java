@@ -6,7 +6,7 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.lockstep.api.MaintenanceGrpc;
 import io.lockstep.api.StatusRequest;
 import io.lockstep.api.StatusResponse;
-import io.lockstep.bench.compare.LocalCluster;
+import io.lockstep.harness.cluster.LoopbackCluster;
 import io.lockstep.harness.process.ProcessUsage;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
 final class Observer implements AutoCloseable {
     private static final long STATUS_DEADLINE_SECONDS = 5;
 
-    private final LocalCluster cluster;
+    private final LoopbackCluster cluster;
     private final List<ManagedChannel> channels = new ArrayList<>();
     private final ScheduledExecutorService clock = Executors.newSingleThreadScheduledExecutor(task -> {
         Thread thread = new Thread(task, "bench-observer");
@@ -35,7 +35,7 @@ final class Observer implements AutoCloseable {
     private int asked;
     private int answered;
 
-    Observer(LocalCluster cluster) {
+    Observer(LoopbackCluster cluster) {
         this.cluster = cluster;
         for (String endpoint : cluster.endpoints()) {
             channels.add(NettyChannelBuilder.forTarget("dns:///" + endpoint)

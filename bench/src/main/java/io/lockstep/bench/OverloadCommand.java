@@ -1,6 +1,5 @@
 package io.lockstep.bench;
 
-import io.lockstep.bench.compare.LocalCluster;
 import io.lockstep.bench.compare.ServerSystem;
 import io.lockstep.bench.load.Connections;
 import io.lockstep.bench.load.Flood;
@@ -9,6 +8,7 @@ import io.lockstep.bench.load.LoadGenerator;
 import io.lockstep.bench.load.LoadResult;
 import io.lockstep.bench.load.LoadSpec;
 import io.lockstep.bench.load.Mix;
+import io.lockstep.harness.cluster.LoopbackCluster;
 import io.lockstep.text.TextTable;
 import java.io.IOException;
 import java.time.Duration;
@@ -128,7 +128,7 @@ final class OverloadCommand extends ClusterCommand {
         });
     }
 
-    private Outcome measure(LocalCluster cluster, Observer observer, LoadSpec normal) throws InterruptedException {
+    private Outcome measure(LoopbackCluster cluster, Observer observer, LoadSpec normal) throws InterruptedException {
         LoadSpec.Target target = LoadSpec.Target.of(cluster.endpoints(), LoadSpec.MAX_CLIENTS);
         try (Connections connections = new Connections(target, Duration.ofSeconds(timeoutSeconds))) {
             LoadGenerator generator = new LoadGenerator(connections);

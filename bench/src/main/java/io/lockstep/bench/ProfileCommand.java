@@ -1,7 +1,6 @@
 package io.lockstep.bench;
 
 import io.lockstep.bench.compare.Comparison;
-import io.lockstep.bench.compare.LocalCluster;
 import io.lockstep.bench.compare.ServerSystem;
 import io.lockstep.bench.load.Connections;
 import io.lockstep.bench.load.LoadGenerator;
@@ -10,6 +9,7 @@ import io.lockstep.bench.load.LoadSpec;
 import io.lockstep.bench.load.Mix;
 import io.lockstep.bench.profile.CpuProfile;
 import io.lockstep.bench.profile.CpuProfiler;
+import io.lockstep.harness.cluster.LoopbackCluster;
 import io.lockstep.text.TextTable;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -86,7 +86,7 @@ final class ProfileCommand extends ClusterCommand {
         return measure(system, 0, cluster -> profile(cluster, warmUp, load));
     }
 
-    private boolean profile(LocalCluster cluster, LoadSpec warmUp, LoadSpec load)
+    private boolean profile(LoopbackCluster cluster, LoadSpec warmUp, LoadSpec load)
             throws IOException, InterruptedException {
         LoadSpec.Target target = LoadSpec.Target.of(cluster.endpoints(), Comparison.WARM_UP_CLIENTS);
         try (Connections connections = new Connections(target)) {

@@ -1,10 +1,10 @@
 package io.lockstep.bench;
 
-import io.lockstep.bench.compare.LocalCluster;
 import io.lockstep.bench.load.Connections;
 import io.lockstep.bench.load.LoadGenerator;
 import io.lockstep.bench.load.LoadSpec;
 import io.lockstep.bench.load.Mix;
+import io.lockstep.harness.cluster.LoopbackCluster;
 import io.lockstep.text.TextTable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -81,7 +81,7 @@ final class RestartsCommand extends ClusterCommand {
         });
     }
 
-    private void restartAll(LocalCluster cluster) throws InterruptedException {
+    private void restartAll(LoopbackCluster cluster) throws InterruptedException {
         List<Integer> members = new ArrayList<>(List.of(0, 1, 2));
         Integer leader = cluster.leader();
         members.remove(leader);

@@ -1,10 +1,10 @@
 package io.lockstep.bench;
 
 import io.lockstep.bench.StandbyTurns.Turn;
-import io.lockstep.bench.compare.LocalCluster;
 import io.lockstep.bench.compare.Spread;
 import io.lockstep.bench.load.LoadSpec;
 import io.lockstep.bench.load.Mix;
+import io.lockstep.harness.cluster.LoopbackCluster;
 import io.lockstep.text.TextTable;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -75,8 +75,9 @@ final class StandbyCommand extends ClusterCommand {
         LoadSpec steady = load(Mix.PUT, 1, rate, 0, seconds, options);
         LoadSpec highest = load(Mix.PUT, clients, 0, 0, seconds, options);
         return measure(single -> {
-            try (LocalCluster source = LocalCluster.start(servers.system(command), servers.folder());
-                    LocalCluster standby = LocalCluster.start(servers.named("lockstep", command), servers.folder());
+            try (LoopbackCluster source = LoopbackCluster.start(servers.system(command), servers.folder());
+                    LoopbackCluster standby =
+                            LoopbackCluster.start(servers.named("lockstep", command), servers.folder());
                     StandbyTurns alone = new StandbyTurns(single, single, clients);
                     StandbyTurns followed = new StandbyTurns(source, standby, clients)) {
                 followed.follow();

@@ -1,10 +1,10 @@
 package io.lockstep.bench;
 
-import io.lockstep.bench.compare.LocalCluster;
 import io.lockstep.bench.load.Connections;
 import io.lockstep.bench.load.LoadGenerator;
 import io.lockstep.bench.load.LoadResult;
 import io.lockstep.bench.load.LoadSpec;
+import io.lockstep.harness.cluster.LoopbackCluster;
 import io.lockstep.proto.site.FollowSiteRequest;
 import io.lockstep.proto.site.SitesGrpc;
 import java.io.IOException;
@@ -20,12 +20,12 @@ final class StandbyTurns implements AutoCloseable {
     /** The result of one run. CPU times are in microseconds for each put, summed over the members of a site. */
     record Turn(LoadResult puts, double sourceCpuMicros, double standbyCpuMicros, StandbyLag lag) {}
 
-    private final LocalCluster source;
-    private final LocalCluster standby;
+    private final LoopbackCluster source;
+    private final LoopbackCluster standby;
     private final Connections toSource;
     private final Connections toStandby;
 
-    StandbyTurns(LocalCluster source, LocalCluster standby, int clients) {
+    StandbyTurns(LoopbackCluster source, LoopbackCluster standby, int clients) {
         this.source = source;
         this.standby = standby;
         this.toSource = new Connections(LoadSpec.Target.of(source.endpoints(), clients));
@@ -53,7 +53,7 @@ final class StandbyTurns implements AutoCloseable {
         return new Turn(puts, cpuMicros(source, sourceBefore, puts), cpuMicros(standby, standbyBefore, puts), lag);
     }
 
-    private static double cpuMicros(LocalCluster site, double secondsBefore, LoadResult puts) throws IOException {
+    private static double cpuMicros(LoopbackCluster site, double secondsBefore, LoadResult puts) throws IOException {
         return 1e6 * (site.usage().cpuSeconds() - secondsBefore) / Math.max(1, puts.operations());
     }
 

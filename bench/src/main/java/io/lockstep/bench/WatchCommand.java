@@ -1,7 +1,6 @@
 package io.lockstep.bench;
 
 import io.lockstep.bench.compare.Comparison;
-import io.lockstep.bench.compare.LocalCluster;
 import io.lockstep.bench.compare.ServerMemory;
 import io.lockstep.bench.compare.ServerSystem;
 import io.lockstep.bench.load.Connections;
@@ -10,6 +9,7 @@ import io.lockstep.bench.load.Mix;
 import io.lockstep.bench.watch.WatchLoad;
 import io.lockstep.bench.watch.WatchResult;
 import io.lockstep.bench.watch.WatchSpec;
+import io.lockstep.harness.cluster.LoopbackCluster;
 import io.lockstep.text.TextTable;
 import java.io.IOException;
 import java.util.List;
@@ -149,11 +149,11 @@ final class WatchCommand extends ClusterCommand {
         within("--pairs", pairs, 1, MAX_PAIRS);
         ServerSystem other = servers.named(peer, command);
         return measure(system, 0, cluster -> {
-            try (LocalCluster theirs = LocalCluster.start(other, servers.folder())) {
+            try (LoopbackCluster theirs = LoopbackCluster.start(other, servers.folder())) {
                 int half = (firstWarmupSeconds + 1) / 2;
                 // The load generator is cold at first too, so the first cluster gets fewer puts. This order evens that
                 // out.
-                for (LocalCluster each : List.of(cluster, theirs, theirs, cluster)) {
+                for (LoopbackCluster each : List.of(cluster, theirs, theirs, cluster)) {
                     warmUp(each, half);
                     watchedWarmUp(each, spec, half);
                 }
@@ -163,7 +163,7 @@ final class WatchCommand extends ClusterCommand {
     }
 
     /** Warms up with puts at full speed. At the measured rate, the JVM would need far longer to compile its code. */
-    private void warmUp(LocalCluster cluster, int forSeconds) throws IOException, InterruptedException {
+    private void warmUp(LoopbackCluster cluster, int forSeconds) throws IOException, InterruptedException {
         if (forSeconds == 0) {
             return;
         }
@@ -172,14 +172,14 @@ final class WatchCommand extends ClusterCommand {
     }
 
     /** Warms up the code that only watchers use. */
-    private void watchedWarmUp(LocalCluster cluster, WatchSpec spec, int forSeconds)
+    private void watchedWarmUp(LoopbackCluster cluster, WatchSpec spec, int forSeconds)
             throws IOException, InterruptedException {
         if (forSeconds > 0) {
             run(cluster, spec.lasting(forSeconds), () -> {});
         }
     }
 
-    private boolean measure(LocalCluster cluster, WatchSpec spec) throws IOException, InterruptedException {
+    private boolean measure(LoopbackCluster cluster, WatchSpec spec) throws IOException, InterruptedException {
         ServerMemory without = ServerMemory.of(cluster);
         WatchPairs.Run run = run(cluster, spec, () -> memory(without, ServerMemory.of(cluster)));
         say("CPU time of all members: %.2f ms for each put, with its events", run.cpuMillis());
@@ -191,7 +191,7 @@ final class WatchCommand extends ClusterCommand {
         void look() throws IOException, InterruptedException;
     }
 
-    private WatchPairs.Run run(LocalCluster cluster, WatchSpec spec, WithWatchers look)
+    private WatchPairs.Run run(LoopbackCluster cluster, WatchSpec spec, WithWatchers look)
             throws IOException, InterruptedException {
         LoadSpec.Target target = target(cluster);
         try (Connections forPuts = new Connections(target);
@@ -208,7 +208,7 @@ final class WatchCommand extends ClusterCommand {
     }
 
     /** The runs of a pair are adjacent and their order alternates, so that the machine's speed affects both alike. */
-    private boolean compare(LocalCluster ours, LocalCluster theirs, WatchSpec spec)
+    private boolean compare(LoopbackCluster ours, LoopbackCluster theirs, WatchSpec spec)
             throws IOException, InterruptedException {
         WatchPairs measured = new WatchPairs(ours.label(), theirs.label());
         for (int pair = 1; pair <= pairs; pair++) {
@@ -226,12 +226,12 @@ final class WatchCommand extends ClusterCommand {
         return measured.areWhole();
     }
 
-    private WatchPairs.Run settled(LocalCluster cluster, WatchSpec spec) throws IOException, InterruptedException {
+    private WatchPairs.Run settled(LoopbackCluster cluster, WatchSpec spec) throws IOException, InterruptedException {
         cluster.settle();
         return run(cluster, spec, () -> {});
     }
 
-    private LoadSpec.Target target(LocalCluster cluster) {
+    private LoadSpec.Target target(LoopbackCluster cluster) {
         return checked(() -> new LoadSpec.Target(cluster.endpoints(), connections));
     }
 

@@ -1,9 +1,11 @@
 package io.lockstep.bench.compare;
 
 import io.lockstep.bench.load.Caller;
+import io.lockstep.bench.load.Connections;
 import io.lockstep.bench.load.LoadGenerator;
 import io.lockstep.bench.load.LoadResult;
 import io.lockstep.bench.load.LoadSpec;
+import io.lockstep.harness.cluster.LoopbackCluster;
 import io.lockstep.harness.process.ProcessUsage;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -61,16 +63,24 @@ public final class Comparison {
     /** Starts both systems, runs each load {@code count} times on each, and kills them. */
     public List<Pair> pairs(int count, ServerSystem subject, ServerSystem peer)
             throws IOException, InterruptedException {
-        try (LocalCluster ours = started(subject)) {
-            try (LocalCluster theirs = started(peer)) {
+        try (LoopbackCluster ours = started(subject)) {
+            try (LoopbackCluster theirs = started(peer)) {
                 List<Pair> pairs = new ArrayList<>();
                 for (int pair = 0; pair < count; pair++) {
                     pairs.add(new Pair(
                             new Run(subject.label(), new ArrayList<>()), new Run(peer.label(), new ArrayList<>())));
                 }
                 for (LoadSpec load : loads) {
-                    for (int pair = 0; pair < count; pair++) {
-                        measure(load, pair, ours, theirs, pairs.get(pair));
+                    for (int number = 0; number < count; number++) {
+                        progress.accept(described(load) + ", pair " + (number + 1));
+                        Pair pair = pairs.get(number);
+                        if (number % 2 == 0) {
+                            pair.peer().measured().add(measure(peer, theirs, load));
+                            pair.subject().measured().add(measure(subject, ours, load));
+                        } else {
+                            pair.subject().measured().add(measure(subject, ours, load));
+                            pair.peer().measured().add(measure(peer, theirs, load));
+                        }
                     }
                 }
                 return pairs;
@@ -78,49 +88,40 @@ public final class Comparison {
         }
     }
 
-    private void measure(LoadSpec load, int number, LocalCluster ours, LocalCluster theirs, Pair pair)
-            throws IOException, InterruptedException {
-        progress.accept(described(load) + ", pair " + (number + 1));
-        if (number % 2 == 0) {
-            pair.peer().measured().add(measure(theirs, load, followersOnly));
-            pair.subject().measured().add(measure(ours, load, followersOnly));
-        } else {
-            pair.subject().measured().add(measure(ours, load, followersOnly));
-            pair.peer().measured().add(measure(theirs, load, followersOnly));
-        }
-    }
-
     private static String described(LoadSpec load) {
         return load.mix().label() + ", " + LoadSpec.pace(load.clients(), load.ratePerSecond());
     }
 
-    /** Runs one load on an idle cluster, and waits until the cluster is idle again. */
-    public static Measured measure(LocalCluster cluster, LoadSpec load) throws IOException, InterruptedException {
-        return measure(cluster, load, false);
+    /** Runs one load on an idle cluster of the etcd v3 API, and waits until the cluster is idle again. */
+    public static Measured measure(LoopbackCluster cluster, LoadSpec load) throws IOException, InterruptedException {
+        Measured measured = under(Connections::new, cluster, cluster.endpoints(), load);
+        cluster.settle();
+        return measured;
     }
 
-    private static Measured measure(LocalCluster cluster, LoadSpec load, boolean followersOnly)
+    private Measured measure(ServerSystem system, LoopbackCluster cluster, LoadSpec load)
             throws IOException, InterruptedException {
-        Measured measured = under(cluster, followersOnly ? cluster.followers() : cluster.endpoints(), load);
+        Measured measured =
+                under(system::connect, cluster, followersOnly ? cluster.followers() : cluster.endpoints(), load);
         cluster.settle();
         return measured;
     }
 
     /** Starts a system, runs every load once, and kills the system. */
     public Run run(ServerSystem system) throws IOException, InterruptedException {
-        try (LocalCluster cluster = started(system)) {
+        try (LoopbackCluster cluster = started(system)) {
             List<Measured> measured = new ArrayList<>();
             for (LoadSpec load : loads) {
                 progress.accept(described(load) + ", " + system.label());
-                measured.add(under(cluster, cluster.endpoints(), load));
+                measured.add(under(system::connect, cluster, cluster.endpoints(), load));
             }
             return new Run(system.label(), measured);
         }
     }
 
-    private LocalCluster started(ServerSystem system) throws IOException, InterruptedException {
+    private LoopbackCluster started(ServerSystem system) throws IOException, InterruptedException {
         progress.accept("starting " + system.label() + (firstWarmUpSeconds == 0 ? "" : ", warming it up"));
-        LocalCluster cluster = LocalCluster.start(system, folder);
+        LoopbackCluster cluster = LoopbackCluster.start(system, folder);
         try {
             LoadSpec first = loads.get(0).withAtLeast(WARM_UP_CLIENTS);
             LoadSpec.Target target = LoadSpec.Target.of(cluster.endpoints(), first.clients());
@@ -131,7 +132,7 @@ public final class Comparison {
             int seconds = Math.max(1, firstWarmUpSeconds / loads.size());
             for (int i = 0; System.nanoTime() - endNanos < 0; i++) {
                 LoadSpec next = loads.get(i % loads.size()).withAtLeast(WARM_UP_CLIENTS);
-                under(cluster, cluster.endpoints(), next.lasting(seconds));
+                under(system::connect, cluster, cluster.endpoints(), next.lasting(seconds));
             }
             cluster.settle();
             return cluster;
@@ -141,10 +142,14 @@ public final class Comparison {
         }
     }
 
-    private static Measured under(LocalCluster cluster, List<String> endpoints, LoadSpec load)
+    private interface Connector {
+        Caller connect(LoadSpec.Target target) throws IOException;
+    }
+
+    private static Measured under(Connector connector, LoopbackCluster cluster, List<String> endpoints, LoadSpec load)
             throws IOException, InterruptedException {
         LoadSpec.Target target = LoadSpec.Target.of(endpoints, load.mostOutstanding());
-        try (Caller caller = cluster.connect(target)) {
+        try (Caller caller = connector.connect(target)) {
             // The CPU time includes the warm-up. That is the same for both systems, so the ratio holds.
             double cpuBefore = cluster.usage().cpuSeconds();
             LoadResult result = new LoadGenerator(caller).run(load);

@@ -1,6 +1,7 @@
 package io.lockstep.bench.compare;
 
 import io.lockstep.bench.load.LoadFailedException;
+import io.lockstep.harness.cluster.LoopbackCluster;
 import io.lockstep.harness.process.ProcessUsage;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -23,7 +24,7 @@ public record ServerMemory(OptionalLong liveHeapBytes, long residentMiB) {
     private static final Pattern TOTAL = Pattern.compile("(?m)^Total\\s+\\d+\\s+(\\d+)");
     private static final long JCMD_TIMEOUT_SECONDS = 60;
 
-    public static ServerMemory of(LocalCluster cluster) throws IOException, InterruptedException {
+    public static ServerMemory of(LoopbackCluster cluster) throws IOException, InterruptedException {
         long live = 0;
         boolean known = true;
         long residentMiB = 0;

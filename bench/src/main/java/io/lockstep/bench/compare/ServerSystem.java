@@ -6,6 +6,7 @@ import io.lockstep.bench.load.LoadFailedException;
 import io.lockstep.bench.load.LoadSpec;
 import io.lockstep.bench.load.Mix;
 import io.lockstep.bench.load.ZooKeeperSessions;
+import io.lockstep.harness.cluster.LoopbackCluster;
 import io.lockstep.harness.server.ClassArchive;
 import io.lockstep.harness.server.EtcdServer;
 import io.lockstep.harness.server.LockstepServer;
@@ -23,23 +24,24 @@ import java.util.regex.Pattern;
 import org.apache.zookeeper.Version;
 
 /** A system that can be measured, and how its members are started. */
-public sealed interface ServerSystem {
+public sealed interface ServerSystem extends LoopbackCluster.Servers {
     /** The prefix of a name that selects Lockstep with more JVM options. */
     String LOCKSTEP_WITH = "lockstep=";
 
     /** The prefix of a name that selects Lockstep with a patch. */
     String PATCHED = "patched=";
 
-    /** The name in tables. */
-    String label();
-
-    /** How many members its cluster has. */
+    @Override
     default int members() {
         return 3;
     }
 
-    /** The command that starts a member in the foreground. */
-    List<String> command(ServerKind.Launch launch);
+    @Override
+    default boolean answers(String endpoint) throws IOException {
+        try (Caller caller = connect(new LoadSpec.Target(List.of(endpoint), 1))) {
+            return caller.isServed();
+        }
+    }
 
     /** Opens the connections through which a load calls the members. */
     default Caller connect(LoadSpec.Target target) throws IOException {

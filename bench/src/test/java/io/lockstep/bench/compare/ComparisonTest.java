@@ -8,9 +8,9 @@ import io.lockstep.api.KVGrpc;
 import io.lockstep.api.PutRequest;
 import io.lockstep.api.RangeRequest;
 import io.lockstep.bench.load.Connections;
-import io.lockstep.bench.load.LoadFailedException;
 import io.lockstep.bench.load.LoadSpec;
 import io.lockstep.bench.load.Mix;
+import io.lockstep.harness.cluster.LoopbackCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -73,7 +73,7 @@ class ComparisonTest {
     @Test
     @Tag("full")
     void followers_areAllButTheLeader() throws Exception {
-        try (LocalCluster cluster = LocalCluster.start(ServerSystem.named("lockstep", JAVA_OPTIONS), folder)) {
+        try (LoopbackCluster cluster = LoopbackCluster.start(ServerSystem.named("lockstep", JAVA_OPTIONS), folder)) {
             List<String> followers = cluster.followers();
 
             assertThat(followers).hasSize(2).isSubsetOf(cluster.endpoints());
@@ -84,11 +84,11 @@ class ComparisonTest {
     @Test
     @Tag("full")
     void usage_ofAClusterThatLostAMember_saysSo() throws Exception {
-        try (LocalCluster cluster = LocalCluster.start(new ServerSystem.Null(), folder)) {
+        try (LoopbackCluster cluster = LoopbackCluster.start(new ServerSystem.Null(), folder)) {
             assertThat(cluster.usage().residentMiB()).isPositive();
             cluster.kill(0);
             assertThatThrownBy(cluster::usage)
-                    .isInstanceOf(LoadFailedException.class)
+                    .isInstanceOf(LoopbackCluster.Failure.class)
                     .hasMessageStartingWith("member n1 of null has ended with 137; its log ends with:");
         }
     }
@@ -111,7 +111,7 @@ class ComparisonTest {
         ServerSystem idle = ServerSystem.named("patched=" + patch, JAVA_OPTIONS);
         assertThat(idle.label()).isEqualTo("idle-state");
         ByteString key = ByteString.copyFromUtf8("k");
-        try (LocalCluster cluster = LocalCluster.start(idle, folder);
+        try (LoopbackCluster cluster = LoopbackCluster.start(idle, folder);
                 Connections connections = new Connections(new LoadSpec.Target(cluster.endpoints(), 3))) {
             KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(connections.channel(0));
             kv.put(PutRequest.newBuilder().setKey(key).build());

@@ -1,6 +1,5 @@
-package io.lockstep.bench.compare;
+package io.lockstep.harness.network;
 
-import io.lockstep.harness.network.Relay;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -10,16 +9,16 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /** Links between members with limited bandwidth: a relay in front of each member's peer port. */
-final class SlowLinks implements AutoCloseable {
+public final class SlowLinks implements AutoCloseable {
     private final long bytesPerSecond;
     private final List<Relay> relays = new ArrayList<>();
 
-    SlowLinks(long bytesPerSecond) {
+    public SlowLinks(long bytesPerSecond) {
         this.bytesPerSecond = bytesPerSecond;
     }
 
     /** Starts a relay to this peer port, and returns the relay's port. The member may start later, and may restart. */
-    int before(int peerPort) throws IOException {
+    public int before(int peerPort) throws IOException {
         InetAddress here = InetAddress.getLoopbackAddress();
         Optional<Relay.Gates> gates =
                 Optional.of(new Relay.Gates(new Limit(bytesPerSecond), new Limit(bytesPerSecond)));

@@ -1,4 +1,4 @@
-package io.lockstep.bench.compare;
+package io.lockstep.harness.network;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
