@@ -3,10 +3,10 @@ package io.lockstep.node.read;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Keeps the staleness bound fresh when there are no linearizable reads to do so. Starts a read round every 100 ms if a
- * client has asked for the bound in the last 30 s, and otherwise every second.
+ * Gives reads the staleness bound, and keeps it fresh when there are no linearizable reads to do so. Starts a read
+ * round every 100 ms if a client has asked for the bound in the last 30 s, and otherwise every second.
  */
-public final class BoundProbe {
+public final class BoundProbe implements Staleness {
     private static final long WANTED_NANOS = TimeUnit.SECONDS.toNanos(30);
     private static final long BUSY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -25,7 +25,13 @@ public final class BoundProbe {
         this.bound = bound;
     }
 
-    /** Records that a client has asked for the staleness bound. Any thread may call. */
+    @Override
+    public Proof newest() {
+        StalenessBound.Mark proven = bound.proven();
+        return proven == null ? () -> UNPROVEN : proven::ageMillis;
+    }
+
+    @Override
     public void asked() {
         lastAskedNanos = System.nanoTime();
     }

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * owns its lock. Any thread may call, and no method blocks. If a read starts a round, its own thread asks the round's
  * questions. Reads complete on their callers' executors, in one task per executor and round.
  */
-public final class ReadGate implements AutoCloseable {
+public final class ReadGate implements ReadBarrier, AutoCloseable {
     private final Questions questions;
     private final Supplier<Executor> callerExecutor;
     private final StalenessBound bound;
@@ -60,36 +60,18 @@ public final class ReadGate implements AutoCloseable {
         this.rounds = new ReadRounds(limits, System.nanoTime());
     }
 
-    /**
-     * Completes once this node has every write that was acknowledged before the call. At a standby, that includes the
-     * writes acknowledged by the site that it follows.
-     *
-     * @param deadlineNanos on the clock of {@link System#nanoTime}
-     * @return fails with {@link KvException.Failed}: NO_LEADER, SOURCE_UNREACHABLE, SITE_SUPERSEDED, TIMEOUT,
-     *     TOO_MANY_REQUESTS or STOPPED
-     */
+    @Override
     public CompletableFuture<Long> await(long deadlineNanos) {
         return add(WaitingRead.NEWEST, deadlineNanos, ReadRounds::add);
     }
 
-    /**
-     * Completes once this node has applied everything that this cluster had committed before the call. It does not
-     * contact another site, so it suits state that is local to the cluster, such as members, users and leases. The
-     * result is the commit index that was awaited: any node that has applied it is just as up to date.
-     *
-     * @param deadlineNanos on the clock of {@link System#nanoTime}
-     * @return fails with {@link KvException.Failed}: NO_LEADER, TIMEOUT, TOO_MANY_REQUESTS or STOPPED
-     */
+    /** The result is the commit index that was awaited: any node that has applied it is just as up to date. */
+    @Override
     public CompletableFuture<Long> awaitCluster(long deadlineNanos) {
         return add(WaitingRead.OF_CLUSTER, deadlineNanos, ReadRounds::add);
     }
 
-    /**
-     * Completes once this node's view has the revision.
-     *
-     * @return fails with {@link KvException.Rejected} FUTURE_REVISION if the cluster does not have it either, or as
-     *     {@link #await} does
-     */
+    @Override
     public CompletableFuture<?> awaitRevision(long revision, long deadlineNanos) {
         return here.revision() >= revision
                 ? CompletableFuture.completedFuture(null)

@@ -1,5 +1,7 @@
 package io.lockstep.node.rpc;
 
+import io.lockstep.node.read.ReadBarrier;
+import io.lockstep.node.read.Staleness;
 import io.lockstep.node.rpc.auth.LogIns;
 import io.lockstep.node.watch.WatchHub;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
@@ -16,7 +18,7 @@ public record NodeServices(
         String productVersion,
         Writes writes,
         Leases leases,
-        ReadGate readGate,
+        ReadBarrier readGate,
         Views views,
         Staleness staleness,
         WatchHub watches,

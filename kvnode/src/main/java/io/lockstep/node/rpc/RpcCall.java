@@ -1,5 +1,6 @@
 package io.lockstep.node.rpc;
 
+import io.lockstep.node.read.Staleness;
 import com.google.protobuf.Message;
 import io.lockstep.api.ReadPath;
 import io.lockstep.node.error.KvError;

@@ -33,6 +33,12 @@ public interface Sites {
     /** Runs the work once this member has asked the other sites whether one of them has taken over. */
     <T> CompletableFuture<T> afterFirstCheck(long deadlineNanos, Supplier<CompletableFuture<T>> work);
 
+    /**
+     * Extends the wait of a linearizable read of keys, if necessary, until this member knows that no other site has
+     * taken over. Usually that is known already, and the same future is returned.
+     */
+    CompletableFuture<?> confirmRead(CompletableFuture<?> gate);
+
     CompletableFuture<SetSite> follow(FollowSiteRequest request);
 
     /** Returns the change that makes this site stop accepting writes, so that the successor can take over. */

@@ -10,7 +10,7 @@ import io.lockstep.node.ports.Listeners;
 import io.lockstep.node.rpc.LiveMetrics;
 import io.lockstep.node.rpc.LongAnswers;
 import io.lockstep.node.rpc.NodeServices;
-import io.lockstep.node.rpc.Staleness;
+import io.lockstep.node.read.Staleness;
 import io.lockstep.node.rpc.Views;
 import io.lockstep.node.rpc.port.ClientPort;
 import io.lockstep.node.version.Version;
@@ -54,12 +54,12 @@ final class ClientSide {
                 Version.TEXT,
                 replication.writes,
                 replication.leases,
-                replication.reads,
+                replication.gate,
                 replication.stops.map(on -> on.around(views)).orElse(views),
                 replication
                         .stops
-                        .<Staleness>map(on -> on.around(replication.reads))
-                        .orElse(replication.reads),
+                        .<Staleness>map(on -> on.around(replication.probe))
+                        .orElse(replication.probe),
                 storage.watches,
                 new GroupStatus(storage, replication),
                 background.upkeep,

@@ -48,7 +48,7 @@ final class NodeReplication {
 
     final Optional<StepStops> stops = StepStops.configured();
     final ReadGate gate;
-    final NodeReads reads;
+    final BoundProbe probe;
 
     final Expiry expiry;
     final NodeLeases leases;
@@ -84,7 +84,7 @@ final class NodeReplication {
                 storage::level);
         thisSite = new ThisSite(siteSetup, storage::view, proposer::propose, clientLoops::any);
         lead = parts.opened(new LeadCheck(thisSite, site, gate::awaitCluster));
-        reads = new NodeReads(gate, bound, new BoundProbe(gate, bound), lead);
+        probe = new BoundProbe(gate, bound);
 
         elsewhere = parts.opened(new AppliedElsewhere(link::askApplied, config.electionTimeout()));
         writes = new NodeWrites(memberId, proposer, elsewhere, storage.state, lead);
@@ -143,7 +143,7 @@ final class NodeReplication {
         return List.of(
                 proposer::onTick,
                 nowNanos -> gate.onTick(nowNanos, link.hasLeader()),
-                reads.probe()::onTick,
+                probe::onTick,
                 elsewhere::onTick,
                 lead::onTick,
                 expiry::onTick,

@@ -110,6 +110,11 @@ final class NodeSites implements Sites {
     }
 
     @Override
+    public CompletableFuture<?> confirmRead(CompletableFuture<?> gate) {
+        return replication.lead.read(gate);
+    }
+
+    @Override
     public CompletableFuture<SetSite> follow(FollowSiteRequest request) {
         return requests.follow(request);
     }

@@ -63,7 +63,7 @@ final class StateComparison implements CorruptionCheck.Cluster, AutoCloseable {
             return CompletableFuture.failedFuture(e);
         }
         return replication
-                .reads
+                .gate
                 .awaitRevision(request.getRevision(), System.nanoTime() + WAIT_NANOS)
                 .thenCompose(there ->
                         check.answer(new CorruptionCheck.Question(request.getRevision(), request.getCompactRevision())))
@@ -101,7 +101,7 @@ final class StateComparison implements CorruptionCheck.Cluster, AutoCloseable {
 
     @Override
     public CompletableFuture<?> caughtUp() {
-        return replication.reads.awaitCluster(System.nanoTime() + WAIT_NANOS);
+        return replication.gate.awaitCluster(System.nanoTime() + WAIT_NANOS);
     }
 
     @Override

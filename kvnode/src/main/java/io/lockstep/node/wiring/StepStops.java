@@ -4,7 +4,7 @@ import io.lockstep.node.mvcc.ReadView;
 import io.lockstep.node.read.Position;
 import io.lockstep.node.read.RoundQuestion;
 import io.lockstep.node.read.StalenessBound;
-import io.lockstep.node.rpc.Staleness;
+import io.lockstep.node.read.Staleness;
 import io.lockstep.node.rpc.Views;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,5 +1,7 @@
 package io.lockstep.node.rpc;
 
+import io.lockstep.node.read.ReadBarrier;
+import io.lockstep.node.read.Staleness;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.lockstep.api.AlarmMember;
@@ -61,7 +63,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The node behind the port, in memory: enough of a store to tell answers apart, and switches for what can go wrong. */
 public final class FakeNode
-        implements Writes, Leases, ReadGate, Views, NodeStatus, Staleness, Space, MemberCare, Members {
+        implements Writes, Leases, ReadBarrier, Views, NodeStatus, Staleness, Space, MemberCare, Members {
     public static final long CLUSTER_ID = 0xCAFEL << 48;
     public static final long MEMBER_ID = 0x8000_0000_0000_0001L;
 

@@ -42,6 +42,11 @@ public final class FakeSites implements Sites {
     }
 
     @Override
+    public CompletableFuture<?> confirmRead(CompletableFuture<?> gate) {
+        return gate;
+    }
+
+    @Override
     public CompletableFuture<SetSite> follow(FollowSiteRequest request) {
         return next();
     }

@@ -10,7 +10,7 @@ import io.lockstep.node.error.KvException;
 import io.lockstep.node.mvcc.ReadView;
 import io.lockstep.node.rpc.AccessRule;
 import io.lockstep.node.rpc.NodeServices;
-import io.lockstep.node.rpc.ReadGate;
+import io.lockstep.node.read.ReadBarrier;
 import io.lockstep.node.rpc.Rpc;
 import io.lockstep.node.rpc.RpcCall;
 import io.lockstep.node.rpc.StreamRpc;
@@ -44,7 +44,7 @@ public final class Authorization {
     private static final ByteString FIRST_KEY = ByteString.copyFrom(new byte[1]);
 
     private final Views views;
-    private final ReadGate gate;
+    private final ReadBarrier gate;
     private final CallerAccess access;
 
     public Authorization(NodeServices services) {

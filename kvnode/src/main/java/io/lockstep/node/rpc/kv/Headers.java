@@ -5,7 +5,7 @@ import io.lockstep.api.ResponseHeader;
 import io.lockstep.node.apply.CommandResult;
 import io.lockstep.node.mvcc.ReadView;
 import io.lockstep.node.rpc.NodeServices;
-import io.lockstep.node.rpc.Staleness;
+import io.lockstep.node.read.Staleness;
 import io.lockstep.node.rpc.Views;
 import io.lockstep.proto.site.SiteRecord;
 import io.lockstep.proto.timeline.Timelines;

@@ -14,7 +14,7 @@ import io.lockstep.node.mvcc.ReadView;
 import io.lockstep.node.rpc.NodeServices;
 import io.lockstep.node.rpc.Rpc;
 import io.lockstep.node.rpc.RpcCall;
-import io.lockstep.node.rpc.Staleness;
+import io.lockstep.node.read.Staleness;
 import io.lockstep.node.rpc.StreamCall;
 import io.lockstep.node.rpc.StreamListener;
 import io.lockstep.node.rpc.StreamRpc;

@@ -3,7 +3,7 @@ package io.lockstep.node.rpc.kv;
 import io.lockstep.api.RangeRequest;
 import io.lockstep.api.TxnRequest;
 import io.lockstep.node.rpc.CallDial;
-import io.lockstep.node.rpc.Staleness;
+import io.lockstep.node.read.Staleness;
 import java.util.OptionalLong;
 
 /**

@@ -12,7 +12,7 @@ import io.lockstep.node.mvcc.ReadView;
 import io.lockstep.node.rpc.LongAnswers;
 import io.lockstep.node.rpc.NodeServices;
 import io.lockstep.node.rpc.RpcCall;
-import io.lockstep.node.rpc.Staleness;
+import io.lockstep.node.read.Staleness;
 import io.lockstep.node.rpc.access.Authorization;
 import io.lockstep.node.rpc.intake.OpenCalls;
 import io.lockstep.proto.site.SiteRecord;
@@ -174,7 +174,8 @@ public final class Reads {
 
     /** Reads keys or leases linearizably. At a standby, that includes the writes which its source has acknowledged. */
     public <R> CompletableFuture<R> linearizable(RpcCall call, Cost cost, Body<R> body) {
-        return behind(services.readGate().await(call.deadlineNanos()), call, cost, body);
+        CompletableFuture<?> gate = services.readGate().await(call.deadlineNanos());
+        return behind(services.sites().confirmRead(gate), call, cost, body);
     }
 
     /**
