@@ -44,22 +44,13 @@ public record RpcLimits(Requests requests, Reads reads, Calls calls, Streams str
     /** How much larger than its request a gRPC message may be; the same as in etcd. */
     private static final int MESSAGE_OVERHEAD_BYTES = 512 * 1024;
 
-    public static RpcLimits defaults() {
-        Runtime jvm = Runtime.getRuntime();
+    /** Returns the limits with the given settings. The other limits are fixed, or follow from the machine. */
+    public static RpcLimits of(int maxRequestBytes, int maxTxnOps, int maxCallsPerConnection) {
         return new RpcLimits(
-                new Requests(1536 * 1024, 128, Duration.ofSeconds(7)),
-                new Reads(Math.max(2, jvm.availableProcessors()), 4096, Duration.ofSeconds(1)),
-                new Calls(8192, 32_768, NetworkMemory.ofThisProcess().answerBytes()),
+                new Requests(maxRequestBytes, maxTxnOps, Duration.ofSeconds(7)),
+                new Reads(Math.max(2, Runtime.getRuntime().availableProcessors()), 4096, Duration.ofSeconds(1)),
+                new Calls(maxCallsPerConnection, 32_768, NetworkMemory.ofThisProcess().answerBytes()),
                 new Streams(65_536, Duration.ofSeconds(3), Duration.ofMinutes(5)));
-    }
-
-    /** The same limits with those that have a setting. */
-    public RpcLimits with(int maxRequestBytes, int maxTxnOps, int maxCallsPerConnection) {
-        return new RpcLimits(
-                new Requests(maxRequestBytes, maxTxnOps, requests.timeout()),
-                reads,
-                new Calls(maxCallsPerConnection, calls.maxOpen(), calls.maxAnswerBytes()),
-                streams);
     }
 
     public RpcLimits with(Reads other) {

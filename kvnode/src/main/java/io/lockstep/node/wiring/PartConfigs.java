@@ -113,8 +113,7 @@ final class PartConfigs {
 
     private static RpcLimits clientLimits(NodeConfig config) {
         NodeLimits given = config.limits();
-        return RpcLimits.defaults()
-                .with(given.maxRequestBytes(), given.maxTxnOps(), given.maxConcurrentStreams())
+        return RpcLimits.of(given.maxRequestBytes(), given.maxTxnOps(), given.maxConcurrentStreams())
                 .withElectionTimeout(config.electionTimeout());
     }
 

@@ -53,7 +53,7 @@ class ServiceTableTest {
             .build();
 
     private final FakeNode node = new FakeNode();
-    private final ServiceTable table = table(RpcLimits.defaults(), Runnable::run);
+    private final ServiceTable table = table(TestLimits.DEFAULTS, Runnable::run);
 
     @Test
     void put_cancelledBefore_isNotProposed() {
@@ -110,7 +110,7 @@ class ServiceTableTest {
     @Test
     void scan_goneOrLateBehindTheQueue_isNotRead() {
         List<Runnable> queue = new ArrayList<>();
-        ServiceTable queued = table(RpcLimits.defaults(), queue::add);
+        ServiceTable queued = table(TestLimits.DEFAULTS, queue::add);
         RpcCall gone = call();
         CompletableFuture<?> first = call(queued, "etcdserverpb.KV/Range", LOCAL_SCAN, gone);
         CompletableFuture<?> second =
@@ -129,7 +129,7 @@ class ServiceTableTest {
     @Test
     void scan_queuedForTooLong_isRefusedAndNotRead() {
         List<Runnable> queue = new ArrayList<>();
-        RpcLimits impatient = RpcLimits.defaults().with(new RpcLimits.Reads(1, 1, Duration.ZERO));
+        RpcLimits impatient = TestLimits.DEFAULTS.with(new RpcLimits.Reads(1, 1, Duration.ZERO));
         CompletableFuture<?> scan = call(table(impatient, queue::add), "etcdserverpb.KV/Range", LOCAL_SCAN, call());
         queue.forEach(Runnable::run);
 
@@ -138,7 +138,7 @@ class ServiceTableTest {
 
     @Test
     void read_whileAnswersOfOthersFillTheMemory_isRefused() {
-        RpcLimits limits = RpcLimits.defaults();
+        RpcLimits limits = TestLimits.DEFAULTS;
         OpenCalls openCalls = new OpenCalls(limits);
         ServiceTable full = ClientApi.table(node.services(), limits, openCalls, Runnable::run, node.health());
         openCalls.hold(limits.calls().maxAnswerBytes());
@@ -150,7 +150,7 @@ class ServiceTableTest {
 
     @Test
     void scan_queueFull_refusedAndPointReadStillAnswered() {
-        ServiceTable full = table(RpcLimits.defaults(), task -> {
+        ServiceTable full = table(TestLimits.DEFAULTS, task -> {
             throw new RejectedExecutionException();
         });
 
@@ -161,7 +161,7 @@ class ServiceTableTest {
 
     @Test
     void shortRange_needsNoReadPool() throws Exception {
-        ServiceTable full = table(RpcLimits.defaults(), task -> {
+        ServiceTable full = table(TestLimits.DEFAULTS, task -> {
             throw new RejectedExecutionException();
         });
         node.rangesAreShort = true;

@@ -1,5 +1,6 @@
 package io.lockstep.node.rpc.admin;
 
+import io.lockstep.node.rpc.TestLimits;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -57,8 +58,8 @@ class AuthenticatingTest {
     private String logIn(String password) {
         ServiceTable table = ClientApi.table(
                 node.services(),
-                RpcLimits.defaults(),
-                new OpenCalls(RpcLimits.defaults()),
+                TestLimits.DEFAULTS,
+                new OpenCalls(TestLimits.DEFAULTS),
                 Runnable::run,
                 node.health());
         @SuppressWarnings("unchecked") // Of the method that is asked for.

@@ -1,5 +1,6 @@
 package io.lockstep.node.rpc.admin;
 
+import io.lockstep.node.rpc.TestLimits;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -33,7 +34,7 @@ class SitesServiceTest {
 
     private final FakeNode node = new FakeNode();
     private final ServiceTable table = ClientApi.table(
-            node.services(), RpcLimits.defaults(), new OpenCalls(RpcLimits.defaults()), Runnable::run, node.health());
+            node.services(), TestLimits.DEFAULTS, new OpenCalls(TestLimits.DEFAULTS), Runnable::run, node.health());
 
     @SuppressWarnings("unchecked") // The table holds each method with its own types.
     private <Q extends Message, R> R call(MethodDescriptor<Q, R> method, Q request) {

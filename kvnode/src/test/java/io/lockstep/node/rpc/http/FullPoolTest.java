@@ -1,5 +1,6 @@
 package io.lockstep.node.rpc.http;
 
+import io.lockstep.node.rpc.TestLimits;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -24,7 +25,7 @@ import org.junit.jupiter.api.Test;
 /** The gateway while every thread and place of the read pool is taken by scans. */
 class FullPoolTest {
     private static final RpcLimits ONE_THREAD =
-            RpcLimits.defaults().with(new RpcLimits.Reads(1, 1, Duration.ofDays(1)));
+            TestLimits.DEFAULTS.with(new RpcLimits.Reads(1, 1, Duration.ofDays(1)));
 
     /** Reads on the pool, whatever it finds. */
     private static final TxnRequest SCAN = TxnRequest.newBuilder()

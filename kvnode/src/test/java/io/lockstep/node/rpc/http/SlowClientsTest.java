@@ -1,5 +1,6 @@
 package io.lockstep.node.rpc.http;
 
+import io.lockstep.node.rpc.TestLimits;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lockstep.node.rpc.EchoStream;
@@ -155,7 +156,7 @@ class SlowClientsTest {
     void streamsNeverRead_moreThanThereIsMemoryFor_endTheOldest() throws Exception {
         EchoStream echo = new EchoStream();
         echo.answerSnapshotsWith(1_000_000);
-        port = new TestPort(RpcLimits.defaults(), holding(HELD / 8), echo.table());
+        port = new TestPort(TestLimits.DEFAULTS, holding(HELD / 8), echo.table());
 
         for (int i = 0; i < 5; i++) {
             TestPort.write(connect(), "POST /v3/maintenance/snapshot HTTP/1.1\r\nContent-Length: 2\r\n\r\n{}");

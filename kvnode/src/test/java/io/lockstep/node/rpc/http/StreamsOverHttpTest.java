@@ -1,5 +1,6 @@
 package io.lockstep.node.rpc.http;
 
+import io.lockstep.node.rpc.TestLimits;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lockstep.node.rpc.EchoStream;
@@ -24,7 +25,7 @@ class StreamsOverHttpTest {
 
     @BeforeEach
     void start() throws IOException {
-        port = new TestPort(RpcLimits.defaults().withElectionTimeout(Duration.ofMillis(100)), echo.table());
+        port = new TestPort(TestLimits.DEFAULTS.withElectionTimeout(Duration.ofMillis(100)), echo.table());
     }
 
     @AfterEach

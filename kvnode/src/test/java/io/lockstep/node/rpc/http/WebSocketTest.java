@@ -1,5 +1,6 @@
 package io.lockstep.node.rpc.http;
 
+import io.lockstep.node.rpc.TestLimits;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -33,7 +34,7 @@ class WebSocketTest {
 
     @BeforeEach
     void start() throws IOException {
-        port = new TestPort(RpcLimits.defaults(), echo.table());
+        port = new TestPort(TestLimits.DEFAULTS, echo.table());
     }
 
     @AfterEach

@@ -1,5 +1,6 @@
 package io.lockstep.node.rpc.kv;
 
+import io.lockstep.node.rpc.TestLimits;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -47,10 +48,10 @@ class RangeStreamServiceTest {
 
     /** New streams are refused from three unread chunks on. */
     private static final RpcLimits LIMITS = new RpcLimits(
-            RpcLimits.defaults().requests(),
-            RpcLimits.defaults().reads(),
+            TestLimits.DEFAULTS.requests(),
+            TestLimits.DEFAULTS.reads(),
             new RpcLimits.Calls(100, 100, 12L * RangeChunks.CHUNK_BYTES),
-            RpcLimits.defaults().streams());
+            TestLimits.DEFAULTS.streams());
 
     @TempDir
     Path directory;

@@ -1,5 +1,6 @@
 package io.lockstep.node.rpc.kv;
 
+import io.lockstep.node.rpc.TestLimits;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -26,7 +27,7 @@ class RequestChecksTest {
     private static final String DUPLICATE = "etcdserver: duplicate key given in txn request";
     private static final String TOO_MANY = "etcdserver: too many operations in txn request";
 
-    private final RequestChecks checks = new RequestChecks(RpcLimits.defaults());
+    private final RequestChecks checks = new RequestChecks(TestLimits.DEFAULTS);
 
     @Test
     void range_emptyKey_refused() {
@@ -57,7 +58,7 @@ class RequestChecksTest {
 
     @Test
     void write_largerThanTheLimit_refused() {
-        int limit = RpcLimits.defaults().requests().maxBytes();
+        int limit = TestLimits.DEFAULTS.requests().maxBytes();
         int overhead = put("k", "").getSerializedSize() + 5;
         PutRequest fits = PutRequest.newBuilder()
                 .setKey(utf8("k"))

@@ -1,5 +1,6 @@
 package io.lockstep.node.rpc.kv;
 
+import io.lockstep.node.rpc.TestLimits;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -57,7 +58,7 @@ class StandbyCallsTest {
 
     private final FakeNode node = new FakeNode();
     private final ServiceTable table = ClientApi.table(
-            node.services(), RpcLimits.defaults(), new OpenCalls(RpcLimits.defaults()), Runnable::run, node.health());
+            node.services(), TestLimits.DEFAULTS, new OpenCalls(TestLimits.DEFAULTS), Runnable::run, node.health());
 
     private void standAs(Role role) {
         node.site = SiteRecord.newBuilder()

@@ -1,5 +1,6 @@
 package io.lockstep.node.rpc.port;
 
+import io.lockstep.node.rpc.TestLimits;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -20,7 +21,7 @@ import org.junit.jupiter.api.Test;
 class ClientApiTest {
     private final FakeNode node = new FakeNode();
     private final ServiceTable table = ClientApi.table(
-            node.services(), RpcLimits.defaults(), new OpenCalls(RpcLimits.defaults()), Runnable::run, node.health());
+            node.services(), TestLimits.DEFAULTS, new OpenCalls(TestLimits.DEFAULTS), Runnable::run, node.health());
 
     @Test
     void methodWithoutRow_failsAndSaysWhatToAdd() {

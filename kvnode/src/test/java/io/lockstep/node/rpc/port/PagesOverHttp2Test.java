@@ -1,5 +1,6 @@
 package io.lockstep.node.rpc.port;
 
+import io.lockstep.node.rpc.TestLimits;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -32,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Pages and the gateway on a connection that gRPC uses too, as behind a reverse proxy. */
 class PagesOverHttp2Test {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
-    private static final RpcLimits LIMITS = RpcLimits.defaults();
+    private static final RpcLimits LIMITS = TestLimits.DEFAULTS;
     private static final String KEEP_ALIVE = "/v3/lease/keepalive";
     private static final PutRequest PUT =
             PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")).build();

@@ -1,5 +1,6 @@
 package io.lockstep.node.rpc.port;
 
+import io.lockstep.node.rpc.TestLimits;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.ClientCall;
@@ -42,7 +43,7 @@ class StreamsOverGrpcTest {
     }
 
     private TestPort start() throws IOException {
-        return start(RpcLimits.defaults().withElectionTimeout(Duration.ofMillis(100)));
+        return start(TestLimits.DEFAULTS.withElectionTimeout(Duration.ofMillis(100)));
     }
 
     private TestPort start(RpcLimits limits) throws IOException {
@@ -246,7 +247,7 @@ class StreamsOverGrpcTest {
     /** Where etcd has no bound: docs/use/divergence.md. */
     @Test
     void streams_beyondTheBoundOfTheirConnection_waitAtTheClientForOneThatEnds() throws IOException {
-        TestPort started = start(RpcLimits.defaults().with(1 << 20, 128, 2));
+        TestPort started = start(RpcLimits.of(1 << 20, 128, 2));
         List<Client<LeaseKeepAliveRequest, LeaseKeepAliveResponse>> served =
                 List.of(keepAlive(started, false), keepAlive(started, false));
         served.forEach(client -> client.request(10));
@@ -275,7 +276,7 @@ class StreamsOverGrpcTest {
     }
 
     private static RpcLimits withStreams(int maxOpenStreams) {
-        return RpcLimits.defaults()
+        return TestLimits.DEFAULTS
                 .with(new RpcLimits.Streams(maxOpenStreams, Duration.ofSeconds(3), Duration.ofMinutes(5)));
     }
 

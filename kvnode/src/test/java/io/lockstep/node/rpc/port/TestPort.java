@@ -1,5 +1,6 @@
 package io.lockstep.node.rpc.port;
 
+import io.lockstep.node.rpc.TestLimits;
 import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
@@ -26,7 +27,7 @@ import java.util.function.UnaryOperator;
 
 /** A client port on a free port of the loopback, and clients of every kind for it. */
 public final class TestPort implements AutoCloseable {
-    public static final RpcLimits LIMITS = RpcLimits.defaults();
+    public static final RpcLimits LIMITS = TestLimits.DEFAULTS;
 
     public final FakeNode node;
     private final EventLoops loops = new EventLoops(2, "test-port");

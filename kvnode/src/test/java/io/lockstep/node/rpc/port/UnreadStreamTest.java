@@ -1,5 +1,6 @@
 package io.lockstep.node.rpc.port;
 
+import io.lockstep.node.rpc.TestLimits;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -45,7 +46,7 @@ class UnreadStreamTest {
 
     @BeforeEach
     void start() throws IOException {
-        RpcLimits limits = RpcLimits.defaults().with(new RpcLimits.Streams(100, Duration.ofSeconds(3), PATIENCE));
+        RpcLimits limits = TestLimits.DEFAULTS.with(new RpcLimits.Streams(100, Duration.ofSeconds(3), PATIENCE));
         port = new TestPort(node, limits, HttpLimits.of(limits), Optional.empty());
     }
 
