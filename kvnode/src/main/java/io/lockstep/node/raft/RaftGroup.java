@@ -146,7 +146,7 @@ public final class RaftGroup implements AutoCloseable {
                     new KvException.Failed(node == null && !life.isClosed() ? KvError.NO_LEADER : KvError.STOPPED));
             return;
         }
-        Proposal proposal = new Proposal(listener);
+        ProposalClosure proposal = new ProposalClosure(listener);
         try {
             node.jraft().apply(new Task(entry, proposal, expectedTerm));
         } catch (IllegalStateException e) {

@@ -8,14 +8,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** JRaft's closure of one proposal. It notifies the listener once, even if JRaft runs it twice. */
-final class Proposal implements Closure {
-    private static final Logger LOG = LoggerFactory.getLogger(Proposal.class);
+final class ProposalClosure implements Closure {
+    private static final Logger LOG = LoggerFactory.getLogger(ProposalClosure.class);
 
     private final ProposalListener listener;
     /** Whether the closure has run. Set by JRaft's threads, or by the proposing thread after an exception. */
     private final AtomicBoolean ended = new AtomicBoolean();
 
-    Proposal(ProposalListener listener) {
+    ProposalClosure(ProposalListener listener) {
         this.listener = listener;
     }
 
