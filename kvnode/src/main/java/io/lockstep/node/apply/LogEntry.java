@@ -10,7 +10,7 @@ final class LogEntry {
     private static final byte FORMAT = 0x01;
 
     /**
-     * How deeply messages may be nested. No entry reaches this limit, because {@code rpc.RequestChecks} enforces a far
+     * How deeply messages may be nested. No entry reaches this limit, because {@code RequestChecks} enforces a far
      * lower one on requests.
      */
     private static final int MAX_NESTED_MESSAGES = 1_000;

@@ -1,6 +1,5 @@
 package io.lockstep.node.read;
 
-import io.lockstep.node.error.KvException;
 import io.lockstep.proto.site.SiteRecord;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,10 +1,10 @@
 package io.lockstep.node.rpc;
 
-import io.lockstep.node.read.Staleness;
 import com.google.protobuf.Message;
 import io.lockstep.api.ReadPath;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.mvcc.LongAnswer;
+import io.lockstep.node.read.Staleness;
 import io.lockstep.node.rpc.auth.Credentials;
 import java.time.Duration;
 import java.util.Locale;

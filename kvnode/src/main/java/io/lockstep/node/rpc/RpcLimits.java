@@ -49,7 +49,10 @@ public record RpcLimits(Requests requests, Reads reads, Calls calls, Streams str
         return new RpcLimits(
                 new Requests(maxRequestBytes, maxTxnOps, Duration.ofSeconds(7)),
                 new Reads(Math.max(2, Runtime.getRuntime().availableProcessors()), 4096, Duration.ofSeconds(1)),
-                new Calls(maxCallsPerConnection, 32_768, NetworkMemory.ofThisProcess().answerBytes()),
+                new Calls(
+                        maxCallsPerConnection,
+                        32_768,
+                        NetworkMemory.ofThisProcess().answerBytes()),
                 new Streams(65_536, Duration.ofSeconds(3), Duration.ofMinutes(5)));
     }
 

@@ -1,7 +1,5 @@
 package io.lockstep.node.rpc;
 
-import io.lockstep.node.read.ReadBarrier;
-import io.lockstep.node.read.Staleness;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.lockstep.api.AlarmMember;
@@ -32,6 +30,8 @@ import io.lockstep.node.mvcc.KeyChange;
 import io.lockstep.node.mvcc.LongAnswer;
 import io.lockstep.node.mvcc.RangeResult;
 import io.lockstep.node.mvcc.ReadView;
+import io.lockstep.node.read.ReadBarrier;
+import io.lockstep.node.read.Staleness;
 import io.lockstep.node.rpc.admin.HealthService;
 import io.lockstep.node.rpc.auth.LogIns;
 import io.lockstep.node.rpc.auth.Passwords;

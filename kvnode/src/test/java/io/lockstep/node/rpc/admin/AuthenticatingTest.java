@@ -1,6 +1,5 @@
 package io.lockstep.node.rpc.admin;
 
-import io.lockstep.node.rpc.TestLimits;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -12,8 +11,8 @@ import io.lockstep.node.auth.KnownUsers;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.rpc.FakeNode;
 import io.lockstep.node.rpc.RpcCall;
-import io.lockstep.node.rpc.RpcLimits;
 import io.lockstep.node.rpc.ServiceTable;
+import io.lockstep.node.rpc.TestLimits;
 import io.lockstep.node.rpc.UnaryRpc;
 import io.lockstep.node.rpc.auth.JwtKeys;
 import io.lockstep.node.rpc.auth.JwtTokens;
@@ -57,11 +56,7 @@ class AuthenticatingTest {
 
     private String logIn(String password) {
         ServiceTable table = ClientApi.table(
-                node.services(),
-                TestLimits.DEFAULTS,
-                new OpenCalls(TestLimits.DEFAULTS),
-                Runnable::run,
-                node.health());
+                node.services(), TestLimits.DEFAULTS, new OpenCalls(TestLimits.DEFAULTS), Runnable::run, node.health());
         @SuppressWarnings("unchecked") // Of the method that is asked for.
         UnaryRpc<AuthenticateRequest, AuthenticateResponse> rpc = (UnaryRpc<AuthenticateRequest, AuthenticateResponse>)
                 table.find(AuthGrpc.getAuthenticateMethod().getFullMethodName());

@@ -1,6 +1,5 @@
 package io.lockstep.node.rpc.http;
 
-import io.lockstep.node.rpc.TestLimits;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -11,6 +10,7 @@ import io.lockstep.api.RequestOp;
 import io.lockstep.api.TxnRequest;
 import io.lockstep.node.apply.CommandResult;
 import io.lockstep.node.rpc.RpcLimits;
+import io.lockstep.node.rpc.TestLimits;
 import io.lockstep.node.rpc.port.TestPort;
 import java.net.http.HttpResponse;
 import java.time.Duration;
@@ -24,8 +24,7 @@ import org.junit.jupiter.api.Test;
 
 /** The gateway while every thread and place of the read pool is taken by scans. */
 class FullPoolTest {
-    private static final RpcLimits ONE_THREAD =
-            TestLimits.DEFAULTS.with(new RpcLimits.Reads(1, 1, Duration.ofDays(1)));
+    private static final RpcLimits ONE_THREAD = TestLimits.DEFAULTS.with(new RpcLimits.Reads(1, 1, Duration.ofDays(1)));
 
     /** Reads on the pool, whatever it finds. */
     private static final TxnRequest SCAN = TxnRequest.newBuilder()

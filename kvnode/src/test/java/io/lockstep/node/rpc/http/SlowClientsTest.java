@@ -1,10 +1,9 @@
 package io.lockstep.node.rpc.http;
 
-import io.lockstep.node.rpc.TestLimits;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lockstep.node.rpc.EchoStream;
-import io.lockstep.node.rpc.RpcLimits;
+import io.lockstep.node.rpc.TestLimits;
 import io.lockstep.node.rpc.port.TestPort;
 import java.io.IOException;
 import java.net.Socket;

@@ -1,6 +1,5 @@
 package io.lockstep.node.rpc.kv;
 
-import io.lockstep.node.rpc.TestLimits;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -24,6 +23,7 @@ import io.lockstep.node.rpc.ServiceTable;
 import io.lockstep.node.rpc.StreamCall;
 import io.lockstep.node.rpc.StreamListener;
 import io.lockstep.node.rpc.StreamRpc;
+import io.lockstep.node.rpc.TestLimits;
 import io.lockstep.node.rpc.intake.Admission;
 import io.lockstep.node.rpc.intake.OpenCalls;
 import io.lockstep.node.rpc.port.ClientApi;

@@ -1,6 +1,5 @@
 package io.lockstep.node.rpc.kv;
 
-import io.lockstep.node.rpc.TestLimits;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -15,7 +14,7 @@ import io.lockstep.api.TxnRequest;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.rpc.CallDial;
-import io.lockstep.node.rpc.RpcLimits;
+import io.lockstep.node.rpc.TestLimits;
 import java.util.Collections;
 import java.util.List;
 import java.util.OptionalLong;

@@ -1,6 +1,5 @@
 package io.lockstep.node.rpc.port;
 
-import io.lockstep.node.rpc.TestLimits;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -9,8 +8,8 @@ import io.lockstep.node.rpc.AccessRule;
 import io.lockstep.node.rpc.FakeNode;
 import io.lockstep.node.rpc.JsonPaths;
 import io.lockstep.node.rpc.Rpc;
-import io.lockstep.node.rpc.RpcLimits;
 import io.lockstep.node.rpc.ServiceTable;
+import io.lockstep.node.rpc.TestLimits;
 import io.lockstep.node.rpc.UnaryRpc;
 import io.lockstep.node.rpc.intake.OpenCalls;
 import java.util.ArrayList;

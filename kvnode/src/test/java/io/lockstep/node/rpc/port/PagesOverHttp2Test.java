@@ -1,6 +1,5 @@
 package io.lockstep.node.rpc.port;
 
-import io.lockstep.node.rpc.TestLimits;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -10,6 +9,7 @@ import io.lockstep.api.PutRequest;
 import io.lockstep.node.rpc.EchoStream;
 import io.lockstep.node.rpc.FakeNode;
 import io.lockstep.node.rpc.RpcLimits;
+import io.lockstep.node.rpc.TestLimits;
 import io.lockstep.node.rpc.http.HttpLimits;
 import io.lockstep.node.rpc.port.RawHttp2.Answer;
 import io.lockstep.node.tls.TestCa;

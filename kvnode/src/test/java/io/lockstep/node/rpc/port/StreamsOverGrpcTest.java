@@ -1,6 +1,5 @@
 package io.lockstep.node.rpc.port;
 
-import io.lockstep.node.rpc.TestLimits;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.ClientCall;
@@ -17,6 +16,7 @@ import io.lockstep.api.SnapshotRequest;
 import io.lockstep.api.SnapshotResponse;
 import io.lockstep.node.rpc.EchoStream;
 import io.lockstep.node.rpc.RpcLimits;
+import io.lockstep.node.rpc.TestLimits;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -276,8 +276,8 @@ class StreamsOverGrpcTest {
     }
 
     private static RpcLimits withStreams(int maxOpenStreams) {
-        return TestLimits.DEFAULTS
-                .with(new RpcLimits.Streams(maxOpenStreams, Duration.ofSeconds(3), Duration.ofMinutes(5)));
+        return TestLimits.DEFAULTS.with(
+                new RpcLimits.Streams(maxOpenStreams, Duration.ofSeconds(3), Duration.ofMinutes(5)));
     }
 
     private Client<LeaseKeepAliveRequest, LeaseKeepAliveResponse> keepAlive(TestPort at, boolean hasLeader) {

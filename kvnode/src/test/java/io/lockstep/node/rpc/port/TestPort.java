@@ -1,6 +1,5 @@
 package io.lockstep.node.rpc.port;
 
-import io.lockstep.node.rpc.TestLimits;
 import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
@@ -8,6 +7,7 @@ import io.lockstep.node.loops.EventLoops;
 import io.lockstep.node.rpc.FakeNode;
 import io.lockstep.node.rpc.RpcLimits;
 import io.lockstep.node.rpc.ServiceTable;
+import io.lockstep.node.rpc.TestLimits;
 import io.lockstep.node.rpc.http.HttpAccess;
 import io.lockstep.node.rpc.http.HttpLimits;
 import java.io.IOException;

@@ -1,6 +1,5 @@
 package io.lockstep.node.rpc.port;
 
-import io.lockstep.node.rpc.TestLimits;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -19,6 +18,7 @@ import io.lockstep.api.WatchResponse;
 import io.lockstep.node.rpc.Backup;
 import io.lockstep.node.rpc.FakeNode;
 import io.lockstep.node.rpc.RpcLimits;
+import io.lockstep.node.rpc.TestLimits;
 import io.lockstep.node.rpc.http.HttpLimits;
 import java.io.IOException;
 import java.time.Duration;

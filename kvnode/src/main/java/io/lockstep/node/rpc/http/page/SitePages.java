@@ -58,7 +58,9 @@ final class SitePages {
 
     /** A linearizable read shows that the site has a majority, has asked the other sites, and is not fenced. */
     CompletableFuture<HttpAnswer> leader(HttpRequestIn request, RpcCall call) {
-        return inRole(Role.LEADS, () -> services.sites().confirmRead(services.readGate().await(call.deadlineNanos())));
+        return inRole(
+                Role.LEADS,
+                () -> services.sites().confirmRead(services.readGate().await(call.deadlineNanos())));
     }
 
     /** Asks only this cluster, because a standby serves stale reads even while its source is down. */
