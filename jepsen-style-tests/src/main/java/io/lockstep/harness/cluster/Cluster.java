@@ -1,5 +1,6 @@
 package io.lockstep.harness.cluster;
 
+import io.lockstep.client.Endpoint;
 import io.lockstep.harness.disk.Disk;
 import io.lockstep.harness.disk.LoopDisk;
 import io.lockstep.harness.network.Hosts;
@@ -10,10 +11,6 @@ import io.lockstep.harness.process.KeptFiles;
 import io.lockstep.harness.process.RunFolder;
 import io.lockstep.harness.process.Tool;
 import io.lockstep.harness.server.ServerKind;
-import io.lockstep.jepsen.client.BulkClient;
-import io.lockstep.jepsen.client.NodeClient;
-import io.lockstep.jepsen.client.Operator;
-import io.lockstep.jepsen.client.SiteOperator;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -216,24 +213,19 @@ public final class Cluster implements AutoCloseable {
         return address(node).peerUrl();
     }
 
-    /** A new client of one node; the caller closes it. */
-    public NodeClient connect(int node) {
-        return new NodeClient(host(node), CLIENT_PORT);
-    }
-
-    /** The same for many keys. */
-    public BulkClient connectBulk(int node, int valueBytes) {
-        return new BulkClient(host(node), CLIENT_PORT, valueBytes);
-    }
-
-    /** The same for what operators ask a node for. */
+    /** Returns an operator who talks to this node. */
     public Operator operator(int node) {
-        return new Operator(host(node), CLIENT_PORT);
+        return new Operator(host(node) + ":" + CLIENT_PORT, Operator.TIMEOUT);
     }
 
-    /** The same for what operators ask a site for, by its leader if there is one. */
-    public SiteOperator siteOperator() {
-        return new SiteOperator(host(health.leader().orElse(1)), CLIENT_PORT);
+    /** Returns an operator for requests about sites, who talks to the leader, or to node 1 if there is no leader. */
+    public Operator siteOperator() {
+        return new Operator(clientTarget(health.leader().orElse(1)), Operator.SITE_TIMEOUT);
+    }
+
+    /** Returns the members' client ports for the Java client. */
+    public List<Endpoint> endpoints() {
+        return urls().stream().map(Endpoint::parse).toList();
     }
 
     /** What a node says of itself, also one of the standby; empty if it does not answer within a second. */
@@ -406,9 +398,7 @@ public final class Cluster implements AutoCloseable {
     /** Has one node compact the history up to a revision. */
     public void compact(int node, long revision) {
         compactions.add(new Compaction(revision, System.nanoTime()));
-        try (Operator operator = operator(node)) {
-            operator.compact(revision);
-        }
+        operator(node).ask(client -> client.maintenance().compact(revision, false));
     }
 
     /** Notes that members may forget what was before a revision, since some time. */

@@ -2,7 +2,6 @@ package io.lockstep.harness.cluster;
 
 import io.lockstep.harness.process.Pause;
 import io.lockstep.harness.server.ServerKind;
-import io.lockstep.jepsen.client.NodeClient;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -25,32 +24,32 @@ public final class Health implements AutoCloseable {
     private static final Duration METRICS_PATIENCE = Duration.ofSeconds(30);
 
     private final List<ServerKind.Address> addresses;
-    private final List<NodeClient> clients;
+    private final List<NodeProbe> probes;
     private final IntPredicate isAlive;
 
     /** @param isAlive whether a node's process runs */
     Health(List<ServerKind.Address> addresses, IntPredicate isAlive) {
         this.addresses = List.copyOf(addresses);
-        this.clients = addresses.stream()
-                .map(address -> new NodeClient(address.host(), address.clientPort()))
+        this.probes = addresses.stream()
+                .map(address -> new NodeProbe(address.host(), address.clientPort()))
                 .toList();
         this.isAlive = isAlive;
     }
 
     private IntStream nodes() {
-        return IntStream.rangeClosed(1, clients.size());
+        return IntStream.rangeClosed(1, probes.size());
     }
 
     /** Empty if the node does not answer within a second. */
     public Optional<NodeStatus> status(int node) {
-        return clients.get(node - 1).status();
+        return probes.get(node - 1).status();
     }
 
     /** The node that says that it leads; of several, the one in the highest term. */
     public Optional<Integer> leader() {
         Optional<Integer> leader = Optional.empty();
         long highestTerm = -1;
-        for (int node = 1; node <= clients.size(); node++) {
+        for (int node = 1; node <= probes.size(); node++) {
             Optional<NodeStatus> status = status(node).filter(NodeStatus::leads);
             if (status.isPresent() && status.get().term() > highestTerm) {
                 highestTerm = status.get().term();
@@ -87,7 +86,7 @@ public final class Health implements AutoCloseable {
 
     /** Waits until every node answers a linearizable read, which a standby does once it has all that its source has. */
     public String awaitReads(Duration patience) {
-        return await(patience, node -> clients.get(node - 1).answersRead(), this::isCorrupt, "without a read");
+        return await(patience, node -> probes.get(node - 1).answersRead(), this::isCorrupt, "without a read");
     }
 
     /** Waits until some node acknowledges a write. Returns false if none does. */
@@ -97,7 +96,7 @@ public final class Health implements AutoCloseable {
 
     /** Waits until each node of some majority has acknowledged a write. Returns why not, or an empty text. */
     public String awaitWritesOfMajority(Duration patience) {
-        int majority = clients.size() / 2 + 1;
+        int majority = probes.size() / 2 + 1;
         Set<Integer> writers = awaitWriters(majority, patience);
         return writers.size() >= majority
                 ? ""
@@ -109,14 +108,14 @@ public final class Health implements AutoCloseable {
         long deadline = System.nanoTime() + patience.toNanos();
         Set<Integer> writers = new HashSet<>();
         while (true) {
-            for (int node = 1; node <= clients.size() && writers.size() < wanted; node++) {
+            for (int node = 1; node <= probes.size() && writers.size() < wanted; node++) {
                 if (!writers.contains(node) && acknowledgesWrite(node)) {
                     writers.add(node);
                 }
             }
             if (writers.size() >= wanted
                     || System.nanoTime() - deadline > 0
-                    || nodes().filter(isAlive).count() <= clients.size() / 2
+                    || nodes().filter(isAlive).count() <= probes.size() / 2
                     || nodes().anyMatch(this::isCorrupt)) {
                 return writers;
             }
@@ -129,7 +128,7 @@ public final class Health implements AutoCloseable {
     }
 
     private boolean acknowledgesWrite(int node) {
-        return isReady(node) && clients.get(node - 1).acknowledgesWrite();
+        return isReady(node) && probes.get(node - 1).acknowledgesWrite();
     }
 
     private boolean isCorrupt(int node) {
@@ -161,6 +160,6 @@ public final class Health implements AutoCloseable {
 
     @Override
     public void close() {
-        clients.forEach(NodeClient::close);
+        probes.forEach(NodeProbe::close);
     }
 }

@@ -1,14 +1,11 @@
 package io.lockstep.harness.cluster;
 
-import io.grpc.StatusRuntimeException;
+import io.lockstep.client.ClientException;
 import io.lockstep.harness.network.Cable;
 import io.lockstep.harness.process.Pause;
-import io.lockstep.jepsen.history.Promotion;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CopyOnWriteArrayList;
 
 /** A second cluster that follows the first one, revision by revision, and the cable between the two. */
 public final class Standby implements AutoCloseable {
@@ -19,8 +16,6 @@ public final class Standby implements AutoCloseable {
     private final Cluster source;
     private final Cluster cluster;
     private final Cable cable;
-    /** Written by the nemesis thread, read by others. */
-    private final List<Promotion> promotions = new CopyOnWriteArrayList<>();
 
     private Standby(Cluster source, Cluster cluster, Cable cable) {
         this.source = source;
@@ -55,10 +50,10 @@ public final class Standby implements AutoCloseable {
         String missing = cluster.health().awaitReady(patience);
         long deadline = System.nanoTime() + patience.toNanos();
         while (missing.isEmpty()) {
-            try (var operator = cluster.siteOperator()) {
-                operator.follow(source.urls(), false);
+            try {
+                cluster.siteOperator().ask(client -> client.sites().follow(source.endpoints(), false));
                 return cluster.health().awaitReads(patience);
-            } catch (StatusRuntimeException e) {
+            } catch (ClientException e) {
                 boolean ended = cluster.nodes().stream().noneMatch(cluster::isAlive);
                 if (ended || System.nanoTime() - deadline > 0) {
                     return "the standby does not follow: " + e.getMessage();
@@ -67,15 +62,6 @@ public final class Standby implements AutoCloseable {
             }
         }
         return missing;
-    }
-
-    /** Notes a promotion that is over. */
-    public void promoted(Promotion promotion) {
-        promotions.add(promotion);
-    }
-
-    public List<Promotion> promotions() {
-        return List.copyOf(promotions);
     }
 
     @Override

@@ -13,8 +13,6 @@ import io.lockstep.api.RangeResponse;
 import io.lockstep.api.TxnRequest;
 import io.lockstep.api.TxnResponse;
 import io.lockstep.client.ClientException;
-import io.lockstep.client.Consistency;
-import io.lockstep.client.GetOptions;
 import io.lockstep.client.KvClient;
 import io.lockstep.client.Session;
 import io.lockstep.client.UnknownOutcome;
@@ -76,27 +74,29 @@ public final class KvClientCaller implements Caller {
     private record Requests(KvClient client) implements Wire.Api {
         @Override
         public RangeResponse range(RangeRequest request) {
-            return client.range(request).join();
+            return client.raw().range(request).join();
         }
 
         @Override
         public PutResponse put(PutRequest request) {
-            return client.put(request).join();
+            return client.raw().put(request).join();
         }
 
         @Override
         public DeleteRangeResponse delete(DeleteRangeRequest request) {
-            return client.delete(request).join();
+            return client.raw().delete(request).join();
         }
 
         @Override
         public TxnResponse txn(TxnRequest request) {
-            return client.txn(request).join();
+            return client.raw().txn(request).join();
         }
 
         @Override
         public CompactionResponse compact(CompactionRequest request) {
-            return client.compact(request.getRevision(), request.getPhysical()).join();
+            return client.maintenance()
+                    .compact(request.getRevision(), request.getPhysical())
+                    .join();
         }
     }
 
@@ -118,7 +118,11 @@ public final class KvClientCaller implements Caller {
 
         private CompletableFuture<RangeResponse> ask(ByteString key) {
             if (!keepsToken) {
-                return client.get(key, GetOptions.DEFAULT.consistency(Consistency.stale()));
+                return client.raw()
+                        .range(RangeRequest.newBuilder()
+                                .setKey(key)
+                                .setSerializable(true)
+                                .build());
             }
             Session.Token seen = token.toKvClient();
             if (seen.revision() > 0) {

@@ -6,7 +6,6 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import io.lockstep.api.CompactionRequest;
 import io.lockstep.api.CompactionResponse;
-import io.lockstep.api.Compare;
 import io.lockstep.api.DeleteRangeRequest;
 import io.lockstep.api.DeleteRangeResponse;
 import io.lockstep.api.HashKVRequest;
@@ -16,12 +15,9 @@ import io.lockstep.api.PutRequest;
 import io.lockstep.api.PutResponse;
 import io.lockstep.api.RangeRequest;
 import io.lockstep.api.RangeResponse;
-import io.lockstep.api.RequestOp;
-import io.lockstep.api.StatusRequest;
-import io.lockstep.api.StatusResponse;
 import io.lockstep.api.TxnRequest;
 import io.lockstep.api.TxnResponse;
-import io.lockstep.harness.cluster.NodeStatus;
+import io.lockstep.harness.cluster.Cluster;
 import io.lockstep.jepsen.history.Action;
 import io.lockstep.jepsen.history.Answer;
 import io.lockstep.jepsen.history.Version;
@@ -33,13 +29,10 @@ import java.util.stream.Collectors;
 /** A client of one node. Each call is sent at most once. */
 public final class NodeClient implements Caller {
     public static final long DEFAULT_DEADLINE_MILLIS = 1_500;
-    private static final long STATUS_DEADLINE_MILLIS = 1_000;
     private static final long HASH_DEADLINE_MILLIS = 10_000;
     private static final int MAX_ANSWER_BYTES = 64 << 20;
     /** As many revisions are searched for a deletion. */
     private static final int DELETION_WITHIN = 30;
-
-    private static final String NO_KEY = "never";
 
     private final ManagedChannel channel;
     private final KVGrpc.KVBlockingStub kv;
@@ -53,6 +46,11 @@ public final class NodeClient implements Caller {
                 .build();
         this.kv = KVGrpc.newBlockingStub(channel);
         this.maintenance = MaintenanceGrpc.newBlockingStub(channel);
+    }
+
+    /** Returns a new client of one of the cluster's nodes. The caller closes it. */
+    public static NodeClient of(Cluster cluster, int node) {
+        return new NodeClient(cluster.host(node), Cluster.CLIENT_PORT);
     }
 
     @Override
@@ -145,43 +143,6 @@ public final class NodeClient implements Caller {
                 .findFirst();
     }
 
-    /**
-     * Whether this node has a write acknowledged within a second. It takes the whole way through the log and changes nothing, as its condition
-     * never holds.
-     */
-    public boolean acknowledgesWrite() {
-        Compare never = Compare.newBuilder()
-                .setKey(ByteString.copyFromUtf8(NO_KEY))
-                .setResult(Compare.CompareResult.LESS)
-                .setTarget(Compare.CompareTarget.VERSION)
-                .setVersion(0)
-                .build();
-        TxnRequest write = TxnRequest.newBuilder()
-                .addCompare(never)
-                .addSuccess(RequestOp.newBuilder().setRequestPut(Wire.putOf(NO_KEY, "")))
-                .build();
-        try {
-            return !kv.withDeadlineAfter(STATUS_DEADLINE_MILLIS, TimeUnit.MILLISECONDS)
-                    .txn(write)
-                    .getSucceeded();
-        } catch (StatusRuntimeException e) {
-            channel.resetConnectBackoff();
-            return false;
-        }
-    }
-
-    /** Whether this node answers a linearizable read within a second. */
-    public boolean answersRead() {
-        try {
-            kv.withDeadlineAfter(STATUS_DEADLINE_MILLIS, TimeUnit.MILLISECONDS)
-                    .range(Wire.key(NO_KEY).build());
-            return true;
-        } catch (StatusRuntimeException e) {
-            channel.resetConnectBackoff();
-            return false;
-        }
-    }
-
     /** Up to which revision this node's history is compacted; it is not if that is below 1. */
     public long compactRevision() {
         return maintenance
@@ -196,24 +157,6 @@ public final class NodeClient implements Caller {
                 .withDeadlineAfter(HASH_DEADLINE_MILLIS, TimeUnit.MILLISECONDS)
                 .hashKV(HashKVRequest.newBuilder().setRevision(revision).build())
                 .getHash();
-    }
-
-    /** Empty if there is no answer within a second. */
-    public Optional<NodeStatus> status() {
-        try {
-            StatusResponse answer = maintenance
-                    .withDeadlineAfter(STATUS_DEADLINE_MILLIS, TimeUnit.MILLISECONDS)
-                    .status(StatusRequest.getDefaultInstance());
-            return Optional.of(new NodeStatus(
-                    answer.getHeader().getMemberId(),
-                    answer.getLeader(),
-                    answer.getHeader().getRaftTerm(),
-                    answer.getHeader().getRevision(),
-                    answer.getErrorsList().stream().anyMatch(error -> error.contains("alarm:CORRUPT"))));
-        } catch (StatusRuntimeException e) {
-            channel.resetConnectBackoff();
-            return Optional.empty();
-        }
     }
 
     @Override

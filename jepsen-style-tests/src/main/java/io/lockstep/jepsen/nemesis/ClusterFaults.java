@@ -1,13 +1,18 @@
 package io.lockstep.jepsen.nemesis;
 
+import com.google.protobuf.ByteString;
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.lockstep.api.RangeRequest;
+import io.lockstep.client.ClientException;
+import io.lockstep.client.Consistency;
 import io.lockstep.harness.cluster.Cluster;
 import io.lockstep.harness.cluster.NodeStatus;
+import io.lockstep.harness.cluster.Operator;
 import io.lockstep.harness.disk.Syncs;
 import io.lockstep.harness.process.Pause;
 import io.lockstep.harness.server.ServerKind;
 import io.lockstep.jepsen.client.NodeClient;
-import io.lockstep.jepsen.client.Operator;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -16,8 +21,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -52,7 +55,7 @@ final class ClusterFaults {
                 if (attempt.run()) {
                     return "";
                 }
-            } catch (StatusRuntimeException | IOException e) {
+            } catch (StatusRuntimeException | ClientException | IOException e) {
                 why = ": " + e.getMessage();
             }
             Pause.millis(RETRY_MILLIS);
@@ -60,16 +63,14 @@ final class ClusterFaults {
         return otherwise + why;
     }
 
-    private static <T> T ask(Cluster cluster, int node, Function<Operator, T> question) {
-        try (Operator operator = cluster.operator(node)) {
-            return question.apply(operator);
-        }
-    }
-
-    static void tell(Cluster cluster, int node, Consumer<Operator> request) {
-        try (Operator operator = cluster.operator(node)) {
-            request.accept(operator);
-        }
+    /** Asks the node {@code other} whether {@code node} is in the list of members. */
+    private static boolean isMember(Cluster cluster, int other, int node) {
+        return cluster
+                .operator(other)
+                .ask(client -> client.cluster().members(Consistency.linearizable()))
+                .getMembersList()
+                .stream()
+                .anyMatch(member -> member.getPeerURLsList().equals(List.of(cluster.peerUrl(node))));
     }
 
     /** Removes a dead node from the cluster. It joins again without its data, as a new member. */
@@ -133,9 +134,8 @@ final class ClusterFaults {
     static String remove(Cluster cluster, int other, int node, long member) throws IOException {
         cluster.leaves(node, System.nanoTime());
         return within(PATIENCE, "n" + node + " was not removed", () -> {
-            if (ask(cluster, other, operator -> operator.memberAt(cluster.peerUrl(node)))
-                    .isPresent()) {
-                tell(cluster, other, operator -> operator.remove(member));
+            if (isMember(cluster, other, node)) {
+                cluster.operator(other).ask(client -> client.cluster().remove(member));
             }
             return true;
         });
@@ -148,9 +148,8 @@ final class ClusterFaults {
      */
     static String comeBack(Cluster cluster, int other, int node) throws IOException {
         String problems = within(PATIENCE, "n" + node + " was not added", () -> {
-            if (ask(cluster, other, operator -> operator.memberAt(cluster.peerUrl(node)))
-                    .isEmpty()) {
-                tell(cluster, other, operator -> operator.add(cluster.peerUrl(node)));
+            if (!isMember(cluster, other, node)) {
+                cluster.operator(other).ask(client -> client.cluster().add(List.of(cluster.peerUrl(node)), false));
             }
             return true;
         });
@@ -198,7 +197,9 @@ final class ClusterFaults {
                     if (cluster.health().leader().equals(Optional.of(next))) {
                         return true;
                     }
-                    tell(cluster, Aim.leader(cluster), operator -> operator.moveLeader(member));
+                    cluster.operator(Aim.leader(cluster))
+                            .ask(client -> client.maintenance()
+                                    .moveLeader(client.endpoints().get(0), member));
                     return false;
                 });
             }
@@ -242,15 +243,31 @@ final class ClusterFaults {
                     int leader = Aim.leader(cluster);
                     long revision = lastDeletion(cluster, leader, Collections.min(revisions));
                     cluster.compact(leader, revision);
-                    boolean gone = ask(cluster, leader, operator -> operator.isCompacted(revision - 1));
+                    boolean gone = isCompacted(cluster.operator(leader), revision - 1);
                     return gone ? "" : "revision " + (revision - 1) + " can still be read";
                 },
                 () -> "");
     }
 
+    private static boolean isCompacted(Operator operator, long revision) {
+        RangeRequest read = RangeRequest.newBuilder()
+                .setKey(ByteString.copyFromUtf8("k"))
+                .setRevision(revision)
+                .build();
+        try {
+            operator.ask(client -> client.raw().range(read));
+            return false;
+        } catch (ClientException e) {
+            if (e.code() == Status.Code.OUT_OF_RANGE) {
+                return true;
+            }
+            throw e;
+        }
+    }
+
     /** History is compacted up to a deletion, since servers have lost deletions exactly there. */
     private static long lastDeletion(Cluster cluster, int node, long revision) {
-        try (NodeClient client = cluster.connect(node)) {
+        try (NodeClient client = NodeClient.of(cluster, node)) {
             return client.lastDeletion(revision);
         }
     }

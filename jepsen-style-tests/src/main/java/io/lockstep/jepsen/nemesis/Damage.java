@@ -235,7 +235,7 @@ final class Damage implements Fault {
     }
 
     private long hash(int node, long revision) {
-        try (NodeClient client = cluster.connect(node)) {
+        try (NodeClient client = NodeClient.of(cluster, node)) {
             return client.hash(revision);
         }
     }

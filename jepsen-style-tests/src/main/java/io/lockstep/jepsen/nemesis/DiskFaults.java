@@ -1,9 +1,10 @@
 package io.lockstep.jepsen.nemesis;
 
-import io.grpc.StatusRuntimeException;
+import io.lockstep.api.AlarmMember;
+import io.lockstep.client.ClientException;
 import io.lockstep.harness.cluster.Cluster;
+import io.lockstep.harness.cluster.Operator;
 import io.lockstep.harness.process.Pause;
-import io.lockstep.jepsen.client.Operator;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -59,12 +60,17 @@ final class DiskFaults {
     private static String disarm(Cluster cluster) {
         for (int attempt = 0; attempt < DISARM_ATTEMPTS; attempt++) {
             Pause.millis(DISARM_RETRY_MILLIS);
-            try (Operator operator = cluster.operator(1 + attempt % cluster.size())) {
-                if (cluster.health().awaitReady(Nemesis.RECOVERY).isEmpty() && !operator.hasAlarms()) {
+            Operator operator = cluster.operator(1 + attempt % cluster.size());
+            try {
+                boolean ready = cluster.health().awaitReady(Nemesis.RECOVERY).isEmpty();
+                List<AlarmMember> alarms =
+                        operator.ask(client -> client.maintenance().alarms()).getAlarmsList();
+                if (ready && alarms.isEmpty()) {
                     return "";
                 }
-                operator.disarm();
-            } catch (StatusRuntimeException e) {
+                alarms.forEach(
+                        alarm -> operator.ask(client -> client.maintenance().disarm(alarm)));
+            } catch (ClientException e) {
                 // Ask again: the members have just come back.
             }
         }

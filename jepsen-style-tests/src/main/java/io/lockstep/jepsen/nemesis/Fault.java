@@ -1,7 +1,9 @@
 package io.lockstep.jepsen.nemesis;
 
 import io.lockstep.harness.process.Pause;
+import io.lockstep.jepsen.history.Promotion;
 import java.io.IOException;
+import java.util.List;
 
 /** One fault at work, made for one step of a plan. Each method returns what shows that it had no effect, or an empty text. */
 interface Fault {
@@ -20,6 +22,11 @@ interface Fault {
     /** What is worth telling of what it did, or an empty text; once it has ended. */
     default String detail() {
         return "";
+    }
+
+    /** Returns the promotions of a site that this fault has requested. Call it after {@link #end}. */
+    default List<Promotion> promotions() {
+        return List.of();
     }
 
     /** A part of a fault. */

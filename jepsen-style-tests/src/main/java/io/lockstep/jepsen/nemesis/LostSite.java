@@ -2,12 +2,12 @@ package io.lockstep.jepsen.nemesis;
 
 import io.lockstep.harness.cluster.Cluster;
 import io.lockstep.harness.process.Pause;
-import io.lockstep.jepsen.client.SiteOperator;
 import io.lockstep.jepsen.history.Promotion;
 import io.lockstep.proto.site.SiteRecord;
 import io.lockstep.proto.site.SiteRecord.Role;
 import java.io.IOException;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The site that leads is lost with its newest writes, and the standby is promoted. Then the old one returns, says what the other lacks,
@@ -71,6 +71,12 @@ final class LostSite implements Fault {
             }
 
             @Override
+            public List<Promotion> promotions() {
+                return Stream.concat(first.promotions().stream(), second.promotions().stream())
+                        .toList();
+            }
+
+            @Override
             public String detail() {
                 return first.detail() + second.detail();
             }
@@ -88,9 +94,7 @@ final class LostSite implements Fault {
         problems += ClusterFaults.within(Nemesis.RECOVERY, "the standby was not promoted", () -> {
             sentNanos = Math.min(sentNanos, System.nanoTime());
             if (SiteFaults.role(standby) != Role.LEADS) {
-                try (SiteOperator operator = standby.siteOperator()) {
-                    var unused = operator.lead(true);
-                }
+                SiteCalls.of(standby).lead(true);
             }
             return true;
         });
@@ -102,22 +106,22 @@ final class LostSite implements Fault {
 
     @Override
     public String end() throws IOException {
-        try {
-            return comeBack() + (switchesBack ? SiteFaults.handOver(standby, cluster, false) : "");
-        } finally {
-            if (sentNanos != Promotion.NEVER) {
-                sites.standby()
-                        .promoted(new Promotion(
-                                sites.size(),
-                                standby == sites,
-                                sharedRevision,
-                                skipped,
-                                sentNanos,
-                                endedNanos,
-                                followsNanos,
-                                lost));
-            }
-        }
+        return comeBack() + (switchesBack ? SiteFaults.handOver(standby, cluster, false) : "");
+    }
+
+    @Override
+    public List<Promotion> promotions() {
+        return sentNanos == Promotion.NEVER
+                ? List.of()
+                : List.of(new Promotion(
+                        sites.size(),
+                        standby == sites,
+                        sharedRevision,
+                        skipped,
+                        sentNanos,
+                        endedNanos,
+                        followsNanos,
+                        lost));
     }
 
     private String comeBack() throws IOException {
@@ -130,16 +134,12 @@ final class LostSite implements Fault {
         endedNanos = System.nanoTime();
         Pause.millis(SiteFaults.HEARD_MILLIS);
         problems += ClusterFaults.within(Nemesis.RECOVERY, "the old primary does not say what is lost", () -> {
-            try (SiteOperator operator = cluster.siteOperator()) {
-                lost = operator.changes(sharedRevision + 1, SiteFaults.revision(cluster));
-            }
+            lost = LostChanges.read(cluster.siteOperator(), sharedRevision + 1, SiteFaults.revision(cluster));
             return true;
         });
         problems += ClusterFaults.within(Nemesis.RECOVERY, "the old primary does not follow", () -> {
             if (SiteFaults.role(cluster) != Role.FOLLOWS) {
-                try (SiteOperator operator = cluster.siteOperator()) {
-                    operator.follow(standby.urls(), true);
-                }
+                cluster.siteOperator().ask(client -> client.sites().follow(standby.endpoints(), true));
             }
             return true;
         });

@@ -2,8 +2,10 @@ package io.lockstep.jepsen.nemesis;
 
 import io.lockstep.harness.cluster.Cluster;
 import io.lockstep.harness.process.Pause;
+import io.lockstep.jepsen.history.Promotion;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
@@ -25,6 +27,7 @@ public final class Nemesis {
     private final Plan plan;
     private final Consumer<FaultRecord> done;
     private final LongPredicate clientWroteSince;
+    private final List<Promotion> promotions = new ArrayList<>();
     private boolean hasAwaitedClient;
 
     /**
@@ -48,6 +51,11 @@ public final class Nemesis {
                 return;
             }
         }
+    }
+
+    /** Returns the promotions of a site that the faults have requested so far. */
+    public List<Promotion> promotions() {
+        return List.copyOf(promotions);
     }
 
     /** Leaves no fault behind, whatever happened before. Returns what could not be undone, or an empty text. */
@@ -86,6 +94,7 @@ public final class Nemesis {
         }
         long ended = System.nanoTime();
         problems += attempt(fault::end); // also if it did not begin as it should: half of it may be there
+        promotions.addAll(fault.promotions());
         boolean effective = problems.isEmpty();
         String detail = effective ? "nodes " + nodes + fault.detail() : problems;
         return new FaultRecord(step.kind(), nodes, began, ended, awaitRecovery(ended), effective, detail, outage);

@@ -4,7 +4,6 @@ import io.lockstep.harness.cluster.Cluster;
 import io.lockstep.harness.cluster.NodeStatus;
 import io.lockstep.harness.network.Cable;
 import io.lockstep.harness.process.Pause;
-import io.lockstep.jepsen.client.SiteOperator;
 import io.lockstep.proto.site.Site;
 import io.lockstep.proto.site.SiteRecord.Role;
 import io.lockstep.proto.site.SiteStatusResponse;
@@ -53,18 +52,13 @@ final class SiteFaults {
     static String handOver(Cluster from, Cluster to, boolean alone) throws IOException {
         String yielded = ClusterFaults.within(Nemesis.RECOVERY, "a site does not yield", () -> {
             if (role(from) == Role.LEADS) {
-                Site other = site(to);
-                try (SiteOperator operator = from.siteOperator()) {
-                    operator.yieldTo(other);
-                }
+                SiteCalls.of(from).yieldTo(site(to));
             }
             return true;
         });
         String leads = ClusterFaults.within(Nemesis.RECOVERY, "a site does not take over", () -> {
             if (!alone && role(to) != Role.LEADS) {
-                try (SiteOperator operator = to.siteOperator()) {
-                    var unused = operator.lead(false);
-                }
+                SiteCalls.of(to).lead(false);
             }
             return role(to) == Role.LEADS;
         });
@@ -74,9 +68,7 @@ final class SiteFaults {
     }
 
     static SiteStatusResponse status(Cluster cluster) {
-        try (SiteOperator operator = cluster.siteOperator()) {
-            return operator.status();
-        }
+        return SiteCalls.of(cluster).status();
     }
 
     static Role role(Cluster cluster) {
@@ -139,12 +131,9 @@ final class SiteFaults {
 
     /** By all of its members since they were started: each counts its own. */
     private static long copies(Cluster standby) {
-        long copies = 0;
-        for (int node : standby.nodes()) {
-            try (SiteOperator operator = new SiteOperator(standby.host(node), Cluster.CLIENT_PORT)) {
-                copies += operator.status().getLink().getCopies();
-            }
-        }
-        return copies;
+        return standby.nodes().stream()
+                .mapToLong(node ->
+                        new SiteCalls(standby.operator(node)).status().getLink().getCopies())
+                .sum();
     }
 }

@@ -5,8 +5,8 @@ import io.lockstep.client.SiteStatus;
 import io.lockstep.harness.cluster.Backup;
 import io.lockstep.harness.cluster.Cluster;
 import io.lockstep.harness.cluster.Gate;
-import io.lockstep.jepsen.client.NodeClient;
-import io.lockstep.jepsen.client.SiteOperator;
+import io.lockstep.harness.cluster.NodeProbe;
+import io.lockstep.harness.cluster.Operator;
 import io.lockstep.proto.site.Site;
 import io.lockstep.proto.site.SiteRecord.Role;
 import java.io.IOException;
@@ -41,9 +41,10 @@ final class SiteRepairs {
         long beganNanos = System.nanoTime();
         return Fault.of(() -> startEmpty(standby), () -> {
             String problems;
-            try (SiteOperator operator = new SiteOperator(standby.host(1), Gate.OPERATOR_PORT)) {
+            Operator operator = new Operator(standby.host(1) + ":" + Gate.OPERATOR_PORT, Operator.SITE_TIMEOUT);
+            try {
                 problems = ClusterFaults.within(Nemesis.RECOVERY, "the empty standby does not follow", () -> {
-                    operator.follow(cluster.urls(), false);
+                    operator.ask(client -> client.sites().follow(cluster.endpoints(), false));
                     return true;
                 });
                 problems += awaitReadsOfOperator(standby);
@@ -76,9 +77,9 @@ final class SiteRepairs {
     private static String awaitReadsOfOperator(Cluster site) {
         StringBuilder problems = new StringBuilder();
         for (int node : site.nodes()) {
-            try (NodeClient client = new NodeClient(site.host(node), Gate.OPERATOR_PORT)) {
+            try (NodeProbe probe = new NodeProbe(site.host(node), Gate.OPERATOR_PORT)) {
                 problems.append(ClusterFaults.within(
-                        Nemesis.RECOVERY, "wiped n" + node + " answers no read", client::answersRead));
+                        Nemesis.RECOVERY, "wiped n" + node + " answers no read", probe::answersRead));
             }
         }
         return problems.toString();
@@ -95,10 +96,9 @@ final class SiteRepairs {
                         gate.open();
                         var unused = standby.health().awaitReads(Nemesis.RECOVERY);
                         Site successor = SiteFaults.site(standby);
-                        try (SiteOperator operator = cluster.siteOperator()) {
-                            gate.closeTo(standby);
-                            operator.yieldTo(successor);
-                        }
+                        SiteCalls leader = SiteCalls.of(cluster);
+                        gate.closeTo(standby);
+                        leader.yieldTo(successor);
                     }
                     return true;
                 }),
@@ -129,6 +129,6 @@ final class SiteRepairs {
     }
 
     private static KvClient clientOf(Cluster site) {
-        return KvClient.builder().endpoints(site.urls().toArray(String[]::new)).build();
+        return KvClient.builder().endpoints(site.endpoints()).build();
     }
 }

@@ -1,8 +1,10 @@
 package io.lockstep.jepsen.nemesis;
 
+import io.lockstep.jepsen.history.Promotion;
 import java.io.IOException;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.stream.Stream;
 
 /** Two faults at one time: the second comes and goes while the first lasts. */
 final class Together implements Fault {
@@ -62,6 +64,12 @@ final class Together implements Fault {
             outerProblems = outer.end();
         }
         return named(problems + outerProblems);
+    }
+
+    @Override
+    public List<Promotion> promotions() {
+        return Stream.concat(outer.promotions().stream(), inner.promotions().stream())
+                .toList();
     }
 
     @Override

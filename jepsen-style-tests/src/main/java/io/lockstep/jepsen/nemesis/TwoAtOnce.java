@@ -1,7 +1,8 @@
 package io.lockstep.jepsen.nemesis;
 
 import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
+import io.lockstep.client.ClientException;
+import io.lockstep.client.KvClient;
 import io.lockstep.harness.cluster.Cluster;
 import io.lockstep.harness.process.OwnThread;
 import io.lockstep.harness.process.Pause;
@@ -11,6 +12,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Two members are removed at the same time, and the leader is cut off from both as soon as one removal was refused. JRaft answers stale
@@ -47,8 +50,11 @@ final class TwoAtOnce implements Fault {
         leaving.forEach(node -> members.put(node, ClusterFaults.member(cluster, node)));
         cluster.excuse(leaving);
         long sentNanos = System.nanoTime();
+        KvClient client = cluster.operator(asked).connect();
         members.forEach((node, member) ->
-                removals.put(node, CompletableFuture.supplyAsync(() -> remove(member), new OwnThread())));
+                removals.put(node, client.cluster().remove(member).handle((response, failure) -> outcomeOf(failure))));
+        var unused = CompletableFuture.allOf(removals.values().toArray(CompletableFuture<?>[]::new))
+                .thenRunAsync(client::close, new OwnThread());
         String problem = awaitRefusal();
         removals.forEach((node, removal) -> {
             if (removal.getNow(Removal.OPEN) != Removal.REFUSED) {
@@ -58,16 +64,15 @@ final class TwoAtOnce implements Fault {
         return problem + apart.begin();
     }
 
-    private Removal remove(long member) {
-        try {
-            ClusterFaults.tell(cluster, asked, operator -> operator.remove(member));
+    private static Removal outcomeOf(@Nullable Throwable failure) {
+        if (failure == null) {
             return Removal.ACKNOWLEDGED;
-        } catch (StatusRuntimeException e) {
-            boolean refused = e.getStatus().getCode() == Status.Code.FAILED_PRECONDITION
-                    || String.valueOf(e.getStatus().getDescription())
-                            .startsWith("lockstep: voters change one at a time");
-            return refused ? Removal.REFUSED : Removal.OPEN;
         }
+        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+        boolean refused = cause instanceof ClientException known
+                && (known.code() == Status.Code.FAILED_PRECONDITION
+                        || known.reason().startsWith("lockstep: voters change one at a time"));
+        return refused ? Removal.REFUSED : Removal.OPEN;
     }
 
     /** The other one has been taken then. Both may be, if the second came late: that shows nothing. */

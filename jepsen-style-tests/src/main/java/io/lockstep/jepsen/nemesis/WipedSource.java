@@ -6,7 +6,6 @@ import io.lockstep.harness.cluster.Gate;
 import io.lockstep.jepsen.client.CallException;
 import io.lockstep.jepsen.client.NodeClient;
 import io.lockstep.jepsen.client.Parallel;
-import io.lockstep.jepsen.client.SiteOperator;
 import io.lockstep.jepsen.history.Action;
 import io.lockstep.jepsen.workload.SitesWorkload;
 import java.io.IOException;
@@ -86,10 +85,8 @@ final class WipedSource implements Fault {
 
     /** A standby that does not reach its source has a problem too, which proves nothing. */
     private boolean isRefused() {
-        try (SiteOperator operator = standby.siteOperator()) {
-            String problem = operator.status().getLink().getProblem();
-            return problem.contains("another store") || problem.contains("another cluster");
-        }
+        String problem = SiteFaults.status(standby).getLink().getProblem();
+        return problem.contains("another store") || problem.contains("another cluster");
     }
 
     private Backup backup() {

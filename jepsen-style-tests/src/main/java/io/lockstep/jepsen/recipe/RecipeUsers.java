@@ -73,7 +73,7 @@ public final class RecipeUsers implements AutoCloseable {
     }
 
     private Workplace workplace(String name, KvClient client) {
-        return new Workplace(client, client.withPrefix(prefix), prefix, name, crew::isWorking, random.split());
+        return new Workplace(client, client.keys().withPrefix(prefix), prefix, name, crew::isWorking, random.split());
     }
 
     /** All members can be reached again: ends the work, reads the counter and empties the queue. */

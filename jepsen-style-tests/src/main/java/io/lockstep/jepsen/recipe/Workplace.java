@@ -9,6 +9,7 @@ import io.lockstep.harness.process.Pause;
 import io.lockstep.jepsen.history.Outcome;
 import java.time.Duration;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletionException;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -57,9 +58,9 @@ public record Workplace(
     /** Ends the lease without its owner's knowledge, as an operator can. Returns whether it has certainly ended. */
     boolean endBehindItsBack(Lease lease) {
         try {
-            var unused = client.sync().revokeLease(lease.id());
+            client.leases().revoke(lease.id()).join();
             return true;
-        } catch (ClientException mayHaveEnded) {
+        } catch (CompletionException mayHaveEnded) {
             return false;
         }
     }
@@ -69,11 +70,11 @@ public record Workplace(
         lease.close();
         for (int attempt = 0; attempt < MAX_END_ATTEMPTS; attempt++) {
             try {
-                if (client.sync().leaseTimeToLive(lease.id(), false).getTTL() < 0) {
+                if (client.leases().timeToLive(lease.id(), false).join().getTTL() < 0) {
                     return System.nanoTime();
                 }
-                var unused = client.sync().revokeLease(lease.id());
-            } catch (ClientException askAgain) {
+                client.leases().revoke(lease.id()).join();
+            } catch (CompletionException askAgain) {
                 Pause.millis(RETRY_MILLIS);
             }
         }

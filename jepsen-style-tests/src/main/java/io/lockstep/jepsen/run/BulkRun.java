@@ -115,7 +115,7 @@ public final class BulkRun {
         List<BulkClient> clients = new ArrayList<>();
         for (int node : cluster.nodes()) {
             if (node != spared) {
-                clients.add(cluster.connectBulk(node, options.valueBytes()));
+                clients.add(new BulkClient(cluster.host(node), Cluster.CLIENT_PORT, options.valueBytes()));
             }
         }
         Semaphore outstanding = new Semaphore(OUTSTANDING);
@@ -143,7 +143,7 @@ public final class BulkRun {
         for (int node : cluster.nodes()) {
             BitSet found = new BitSet(options.keys());
             ConcurrentLinkedQueue<String> wrong = new ConcurrentLinkedQueue<>();
-            try (BulkClient client = cluster.connectBulk(node, options.valueBytes())) {
+            try (BulkClient client = new BulkClient(cluster.host(node), Cluster.CLIENT_PORT, options.valueBytes())) {
                 awaitCaughtUp(client, node);
                 client.readBack(options.keys(), found::set, wrong::add);
             } catch (StatusRuntimeException e) {

@@ -16,7 +16,7 @@ record FinalReads(Cluster cluster, Workload workload, Recorder recorder, long se
     /** Returns the first read that was not answered, if there is one. */
     Optional<String> run() {
         for (int node : cluster.nodesOfAllSites()) {
-            try (NodeClient connection = cluster.connect(node)) {
+            try (NodeClient connection = NodeClient.of(cluster, node)) {
                 int threads = Clients.THREADS + cluster.nodesOfAllSites().size();
                 Client.Settings settings =
                         new Client.Settings(Clients.THREADS + node - 1, threads, seed, 0, false, false);

@@ -103,7 +103,7 @@ final class FinalStates {
     }
 
     private long compactRevision(int node) {
-        try (NodeClient connection = cluster.connect(node)) {
+        try (NodeClient connection = NodeClient.of(cluster, node)) {
             return Math.max(0, connection.compactRevision());
         }
     }
@@ -117,7 +117,7 @@ final class FinalStates {
     }
 
     private void read(int node) {
-        try (NodeClient connection = cluster.connect(node)) {
+        try (NodeClient connection = NodeClient.of(cluster, node)) {
             long revision = revision(node);
             EventLog log = chronicle.isPresent() ? heard(chronicle.get(), node, revision) : LogReader.read(connection);
             long hashed = chronicle.isPresent() ? revision : log.lastRevision();

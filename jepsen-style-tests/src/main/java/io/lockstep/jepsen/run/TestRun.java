@@ -61,6 +61,9 @@ public final class TestRun {
     /** From the nemesis thread too. */
     private final List<String> livenessProblems = new CopyOnWriteArrayList<>();
 
+    /** Written by the nemesis thread before it ends, read by this thread afterwards. */
+    private Promotions promotions = new Promotions(List.of());
+
     private TestRun(TestOptions options, Consumer<Cluster> alongside, Consumer<String> progress) {
         this.options = options;
         this.alongside = alongside;
@@ -161,17 +164,8 @@ public final class TestRun {
             }
             results.add(ServerLogs.check(cluster.logs(), cluster.surprises()));
             return new Observed(
-                    originNanos,
-                    log,
-                    states.samples(),
-                    Effects.Counters.of(cluster),
-                    cluster.lives(),
-                    promotions(cluster));
+                    originNanos, log, states.samples(), Effects.Counters.of(cluster), cluster.lives(), promotions);
         }
-    }
-
-    private static Promotions promotions(Cluster cluster) {
-        return new Promotions(cluster.hasStandby() ? cluster.standby().promotions() : List.of());
     }
 
     private Leeway leeway(Cluster cluster) {
@@ -227,7 +221,7 @@ public final class TestRun {
         if (cluster.hasStandby()) {
             List<String> hosts =
                     cluster.nodesOfAllSites().stream().map(cluster::host).toList();
-            return new Chronicle(hosts, cluster.size(), Cluster.CLIENT_PORT, () -> promotions(cluster));
+            return new Chronicle(hosts, cluster.size(), Cluster.CLIENT_PORT, () -> promotions);
         }
         boolean forgets = options.faults().contains(FaultKind.COMPACTION) || workload.needsChronicle();
         List<Integer> nodes = forgets ? cluster.nodes() : List.of();
@@ -261,6 +255,7 @@ public final class TestRun {
                 nemesis.run(originNanos);
                 alongside.accept(cluster);
             } finally {
+                promotions = new Promotions(nemesis.promotions());
                 time.faultsEnded(System.nanoTime());
             }
         };

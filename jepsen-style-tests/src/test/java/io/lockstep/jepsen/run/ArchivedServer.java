@@ -1,11 +1,11 @@
 package io.lockstep.jepsen.run;
 
 import io.lockstep.harness.cluster.Cluster;
+import io.lockstep.harness.cluster.NodeProbe;
 import io.lockstep.harness.process.RunFolder;
 import io.lockstep.harness.process.ServerProcess;
 import io.lockstep.harness.server.LockstepServer;
 import io.lockstep.harness.server.ServerKind;
-import io.lockstep.jepsen.client.NodeClient;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -62,8 +62,8 @@ final class ArchivedServer {
                 new ProcessBuilder(
                         server.command(new ServerKind.Launch(alone, List.of(alone), "rehearsal", data, false))),
                 data.resolve("log"));
-        try (NodeClient client = new NodeClient(host, Cluster.CLIENT_PORT)) {
-            node.awaitReady(client::acknowledgesWrite, PATIENCE);
+        try (NodeProbe probe = new NodeProbe(host, Cluster.CLIENT_PORT)) {
+            node.awaitReady(probe::acknowledgesWrite, PATIENCE);
             node.stop(PATIENCE);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.google.protobuf.ByteString;
 import io.lockstep.client.KvClient;
+import io.lockstep.harness.cluster.NodeProbe;
 import io.lockstep.harness.cluster.NodeStatus;
+import io.lockstep.harness.cluster.Operator;
 import io.lockstep.harness.process.Pause;
 import io.lockstep.jepsen.check.Certificate;
 import io.lockstep.jepsen.check.CheckResult;
@@ -14,7 +16,6 @@ import io.lockstep.jepsen.check.Evidence;
 import io.lockstep.jepsen.check.Verdict;
 import io.lockstep.jepsen.client.LogReader;
 import io.lockstep.jepsen.client.NodeClient;
-import io.lockstep.jepsen.client.Operator;
 import io.lockstep.jepsen.history.Operation;
 import io.lockstep.jepsen.history.Recorder;
 import io.lockstep.jepsen.workload.Workload;
@@ -222,12 +223,12 @@ final class MixedVersionsTest {
     /** A member refuses any addition as "unhealthy" until it has connected again to the one that was restarted. */
     private Throwable refusalOfAnIpv6Member() {
         AtomicReference<Throwable> refusal = new AtomicReference<>();
-        try (Operator operator = new Operator(HOST, clientPorts.get(0))) {
-            until(() -> {
-                refusal.set(catchThrowable(() -> operator.add(IPV6)));
-                return !String.valueOf(refusal.get()).contains("unhealthy cluster");
-            });
-        }
+        Operator operator = new Operator(HOST + ":" + clientPorts.get(0), Operator.TIMEOUT);
+        until(() -> {
+            refusal.set(catchThrowable(
+                    () -> operator.ask(client -> client.cluster().add(List.of(IPV6), false))));
+            return !String.valueOf(refusal.get()).contains("unhealthy cluster");
+        });
         return refusal.get();
     }
 
@@ -235,13 +236,12 @@ final class MixedVersionsTest {
     private void compare() {
         List<NodeClient> clients =
                 clientPorts.stream().map(port -> new NodeClient(HOST, port)).toList();
+        List<NodeProbe> probes =
+                clientPorts.stream().map(port -> new NodeProbe(HOST, port)).toList();
         try {
-            for (NodeClient client : clients) {
-                until(client::acknowledgesWrite);
-            }
-            long revision = clients.stream()
-                    .mapToLong(
-                            client -> client.status().map(NodeStatus::revision).orElse(0L))
+            probes.forEach(probe -> until(probe::acknowledgesWrite));
+            long revision = probes.stream()
+                    .mapToLong(probe -> probe.status().map(NodeStatus::revision).orElse(0L))
                     .min()
                     .orElseThrow();
             Map<String, Long> hashes = IntStream.range(0, MEMBERS)
@@ -255,6 +255,7 @@ final class MixedVersionsTest {
             stages.put(System.nanoTime(), String.join(" ", versions));
         } finally {
             clients.forEach(NodeClient::close);
+            probes.forEach(NodeProbe::close);
         }
     }
 }

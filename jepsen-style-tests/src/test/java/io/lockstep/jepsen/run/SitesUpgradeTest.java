@@ -11,6 +11,7 @@ import io.lockstep.client.PutOptions;
 import io.lockstep.client.SiteStatus;
 import io.lockstep.client.SiteStatus.Role;
 import io.lockstep.client.Sites;
+import io.lockstep.harness.cluster.NodeProbe;
 import io.lockstep.harness.process.Pause;
 import io.lockstep.jepsen.client.CallException;
 import io.lockstep.jepsen.client.NodeClient;
@@ -67,7 +68,7 @@ final class SitesUpgradeTest {
         a.runRelease();
         b.runRelease();
         b.sites().follow(List.of(Endpoint.parse(a.url)), false).join();
-        MixedVersionsTest.until(b.direct::answersRead);
+        MixedVersionsTest.until(b.probe::answersRead);
         a.writer.start();
         b.writer.start();
         assertFollows(b, a);
@@ -116,7 +117,7 @@ final class SitesUpgradeTest {
             a.client.leases().grant(ttl, 7).join();
             a.client.put(key, key, PutOptions.DEFAULT.lease(7)).join();
             a.client.put(key, key).join();
-            MixedVersionsTest.until(b.direct::answersRead);
+            MixedVersionsTest.until(b.probe::answersRead);
             a.client.leases().revoke(7).join();
         }
         for (int i = 0; i < 9; i++) {
@@ -169,7 +170,7 @@ final class SitesUpgradeTest {
         source.awaitWrites(WRITES_A_STEP);
         Map<String, Long> acknowledged = new HashMap<>(a.acknowledged);
         acknowledged.putAll(b.acknowledged);
-        MixedVersionsTest.until(standby.direct::answersRead);
+        MixedVersionsTest.until(standby.probe::answersRead);
         var scan = standby.direct.perform(new Action.Scan(PREFIX, Consistency.LINEARIZABLE), PATIENCE.toMillis());
         assertThat(scan.versions().stream().collect(Collectors.toMap(Version::key, Version::modRevision)))
                 .containsAllEntriesOf(acknowledged);
@@ -184,6 +185,7 @@ final class SitesUpgradeTest {
         private final String url;
         private final KvClient client;
         private final NodeClient direct;
+        private final NodeProbe probe;
         private final Thread writer = new Thread(this::write);
         /** The revision of each key. Written by the writer, read by the test. */
         private final Map<String, Long> acknowledged = new ConcurrentHashMap<>();
@@ -199,6 +201,7 @@ final class SitesUpgradeTest {
             this.url = "http://" + HOST + ":" + port;
             this.client = KvClient.builder().endpoints(url).build();
             this.direct = new NodeClient(HOST, port);
+            this.probe = new NodeProbe(HOST, port);
         }
 
         void runRelease() throws Exception {
@@ -273,6 +276,7 @@ final class SitesUpgradeTest {
             stopWriter();
             client.close();
             direct.close();
+            probe.close();
             stop();
         }
     }

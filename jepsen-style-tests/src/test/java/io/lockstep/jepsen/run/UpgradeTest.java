@@ -140,7 +140,7 @@ final class UpgradeTest {
     }
 
     private static long hash(Cluster cluster, int node, long revision) {
-        try (NodeClient client = cluster.connect(node)) {
+        try (NodeClient client = NodeClient.of(cluster, node)) {
             return client.hash(revision);
         }
     }
