@@ -34,10 +34,12 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code kv jepsen}. Exit codes: 0 valid, 1 invalid or unknown or not possible here, 2 usage. */
+/**
+ * The command {@code kv jepsen}. It exits with 0 if the result is valid, with 2 for wrong usage, and otherwise with 1.
+ */
 @Command(
         name = "jepsen",
-        description = "Tests a cluster of real processes with real faults, and judges what its clients saw.",
+        description = "Injects faults into a real cluster, and checks the answers that its clients got.",
         mixinStandardHelpOptions = true,
         subcommands = {MatrixCommand.class, MutantsCommand.class},
         synopsisSubcommandLabel = "COMMAND")
@@ -51,7 +53,7 @@ public final class JepsenCommand implements Runnable {
     @Nullable
     CommandSpec spec;
 
-    /** What client libraries say of each call that failed stands in the history. */
+    /** Turns down logging by default: the history records every failed call anyway. */
     public JepsenCommand() {
         if (System.getProperty(LOG_LEVEL) == null) {
             System.setProperty(LOG_LEVEL, "ERROR");
@@ -70,8 +72,11 @@ public final class JepsenCommand implements Runnable {
         }
     }
 
-    /** Runs a test. */
-    @Command(name = "test", description = "Runs a cluster with clients and faults.", mixinStandardHelpOptions = true)
+    @Command(
+            name = "test",
+            description =
+                    "Runs one test: starts a cluster, runs clients while it injects faults, and checks the results.",
+            mixinStandardHelpOptions = true)
     int test(@Mixin TestRequest request, @Mixin ServerOptions servers) {
         CommandLine test = subcommand("test");
         PrintWriter out = test.getOut();
@@ -98,19 +103,28 @@ public final class JepsenCommand implements Runnable {
         }
     }
 
-    /** Loads many keys, kills all nodes, and reads everything back. */
     @Command(
             name = "bulk",
-            description = "Loads many keys, kills all nodes at once, and reads every key back on each (needs root).",
+            description =
+                    "Loads many keys, kills all nodes at once, and reads every key back from each node (needs root).",
             mixinStandardHelpOptions = true)
     int bulk(
-            @Option(names = "--keys", defaultValue = "1000000", paramLabel = "N", description = "${DEFAULT-VALUE}")
+            @Option(
+                            names = "--keys",
+                            defaultValue = "1000000",
+                            paramLabel = "N",
+                            description = "How many keys to write (default: ${DEFAULT-VALUE}).")
                     int keys,
-            @Option(names = "--value-bytes", defaultValue = "256", paramLabel = "N", description = "${DEFAULT-VALUE}")
+            @Option(
+                            names = "--value-bytes",
+                            defaultValue = "256",
+                            paramLabel = "N",
+                            description = "The size of each value (default: ${DEFAULT-VALUE}).")
                     int valueBytes,
             @Option(
                             names = "--away",
-                            description = "One node is cut off for half of the load and has to catch up by a snapshot.")
+                            description =
+                                    "Partitions one node for half of the load, so that it has to catch up from a snapshot.")
                     boolean away,
             @Mixin ServerOptions servers) {
         CommandLine bulk = subcommand("bulk");
@@ -119,7 +133,7 @@ public final class JepsenCommand implements Runnable {
             BulkOptions options = new BulkOptions(servers.kind(), keys, valueBytes, away, servers.results);
             List<String> problems = BulkRun.run(options, line -> print(out, line));
             problems.forEach(problem -> print(out, problem));
-            print(out, problems.isEmpty() ? "VALID: nothing acknowledged is lost" : "INVALID");
+            print(out, problems.isEmpty() ? "VALID: no acknowledged write is lost" : "INVALID");
             return problems.isEmpty() ? DONE : FAILED;
         } catch (IllegalArgumentException e) {
             throw new ParameterException(bulk, e.getMessage());
@@ -132,19 +146,26 @@ public final class JepsenCommand implements Runnable {
         }
     }
 
-    /** Judges another server by the same means. */
     @Command(
             name = "control",
             description = {
-                "Tests a real etcd: it must be found correct, and found out where it is wrong on purpose.",
-                "With stale reads sent as linearizable ones, and without fsync under power cuts (needs root)."
+                "Tests the fault tests themselves against a real etcd (needs root).",
+                "Normal runs must pass. Two runs must fail: one passes stale reads off as linearizable, and one cuts"
+                        + " the power of an etcd that runs without fsync."
             },
             mixinStandardHelpOptions = true)
     int control(
-            @Option(names = "--etcd", paramLabel = "FILE", description = "etcd's binary (default: ETCD_BIN or PATH).")
+            @Option(
+                            names = "--etcd",
+                            paramLabel = "FILE",
+                            description = "The etcd binary (default: $ETCD_BIN, or etcd on the PATH).")
                     @Nullable
                     Path binary,
-            @Option(names = "--results", paramLabel = "DIR", description = "default: target/jepsen") @Nullable
+            @Option(
+                            names = "--results",
+                            paramLabel = "DIR",
+                            description = "The folder for reports, histories and logs (default: target/jepsen).")
+                    @Nullable
                     Path results)
             throws IOException {
         CommandLine control = subcommand("control");
@@ -152,7 +173,7 @@ public final class JepsenCommand implements Runnable {
         Path etcd = Optional.ofNullable(binary)
                 .or(EtcdServer::find)
                 .orElseThrow(() -> new ParameterException(
-                        control, "no etcd found: name it by --etcd or ETCD_BIN, or put it on the PATH"));
+                        control, "no etcd found: give its path with --etcd or ETCD_BIN, or put it on the PATH"));
         Path folder = results != null ? results : Path.of("target", "jepsen");
         int plain = MatrixCommand.runAll(
                 new MatrixRun(new EtcdServer(etcd, List.of()), folder, line -> print(out, line)), Matrix.CONTROLS, out);
@@ -163,8 +184,10 @@ public final class JepsenCommand implements Runnable {
         return Math.max(plain, unsafe);
     }
 
-    /** Shows what this machine can do. */
-    @Command(name = "probe", description = "Shows which faults this machine can do.", mixinStandardHelpOptions = true)
+    @Command(
+            name = "probe",
+            description = "Shows which faults this machine can inject, and which packages are missing.",
+            mixinStandardHelpOptions = true)
     int probe() {
         PrintWriter out = commandLine().getOut();
         try {
@@ -186,19 +209,18 @@ public final class JepsenCommand implements Runnable {
         return found.stream().allMatch(Capability::present) ? DONE : FAILED;
     }
 
-    /** Judges a history that was kept. */
     @Command(
             name = "check",
             description =
-                    "Judges a history file again, with what lies beside it: the log of all changes, and what watches,"
-                            + " leases and locks were told.",
+                    "Checks the saved history of a run again. It also reads the files next to the history: the log"
+                            + " of all changes, and the records of watches, leases and locks.",
             mixinStandardHelpOptions = true)
     int check(
-            @Parameters(paramLabel = "FILE", description = "history.jsonl of a run") Path file,
+            @Parameters(paramLabel = "FILE", description = "The file history.jsonl of a run.") Path file,
             @Option(
                             names = {"-w", "--workload"},
                             paramLabel = "NAME",
-                            description = "What the clients did, if the file does not say.")
+                            description = "The workload of the run, if the file does not name it.")
                     @Nullable
                     String named) {
         CommandLine check = subcommand("check");
@@ -207,7 +229,7 @@ public final class JepsenCommand implements Runnable {
                     ? named
                     : HistoryFile.readWorkload(file)
                             .orElseThrow(() -> new IllegalArgumentException(
-                                    file + " does not say what the clients did: name it by --workload"));
+                                    file + " does not name its workload: give it with --workload"));
             List<CheckResult> results = Judgement.again(file, Workloads.create(workload, 1, false));
             print(check.getOut(), Report.verdicts(results));
             return results.stream().allMatch(result -> result.verdict() == Verdict.VALID) ? DONE : FAILED;

@@ -24,14 +24,14 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code kv jepsen matrix}. */
+/** The command {@code kv jepsen matrix}, which runs a series of tests. */
 @Command(
         name = "matrix",
-        description = "Runs many tests, one after the other, and adds up what came of them.",
+        description = "Runs a series of tests with different workloads and faults, and sums up the results.",
         mixinStandardHelpOptions = true,
         footer = {
             "",
-            "A soak goes on where the last one in the same --results ended, so it can be run in pieces:",
+            "A soak continues after the results already in --results, so you can run it in pieces:",
             "  kv jepsen matrix --soak 45m --results soak",
             "  kv jepsen matrix --soak 45m --results soak",
             "  kv jepsen matrix --sum --results soak"
@@ -50,19 +50,19 @@ final class MatrixCommand implements Callable<Integer> {
     @Mixin
     ServerOptions servers = new ServerOptions();
 
-    /** One of them. */
+    /** The modes of the command, of which exactly one is required. */
     static final class What {
-        @Option(names = "--smoke", description = "Most workloads and groups of faults; less than five minutes.")
+        @Option(names = "--smoke", description = "Runs most workloads and fault groups once, in under five minutes.")
         boolean smoke;
 
         @Option(
                 names = "--soak",
                 paramLabel = "TIME",
-                description = "Every workload under every group of faults, again and again: 45m, 8h.")
+                description = "Runs every workload under every fault group, repeatedly, for this long: 45m or 8h.")
         @Nullable
         String soak;
 
-        @Option(names = "--sum", description = "Runs nothing: adds up the results that are there.")
+        @Option(names = "--sum", description = "Sums up the results in --results, without running a test.")
         boolean sum;
     }
 
@@ -92,26 +92,26 @@ final class MatrixCommand implements Callable<Integer> {
     private static Duration duration(String text) {
         Matcher matcher = TIME.matcher(text);
         if (!matcher.matches()) {
-            throw new IllegalArgumentException("--soak must be a time as 45m or 8h, not " + text);
+            throw new IllegalArgumentException("--soak must be a duration such as 45m or 8h, not " + text);
         }
         return Duration.parse("PT" + text);
     }
 
-    /** Returns 0 if each came out as it must. */
+    /** Runs the tests, and returns 0 if each had the expected result. */
     static int runAll(MatrixRun run, List<Cell> cells, PrintWriter out) throws IOException {
         List<Result> results = new ArrayList<>();
         int wrong = 0;
         for (Cell cell : cells) {
             MatrixRun.Ran ran = run.run(cell);
             results.add(ran.result());
-            wrong += ran.asItMust() ? 0 : 1;
+            wrong += ran.asExpected() ? 0 : 1;
         }
         int operations = results.stream().mapToInt(Result::operations).sum();
         int faults = results.stream().mapToInt(Result::faults).sum();
         JepsenCommand.print(
                 out,
                 String.format(
-                        "%d tests, %d operations, %d faults with effect; %d tests not as they must be",
+                        "%d tests, %d operations, %d faults with effect; %d tests with an unexpected result",
                         results.size(), operations, faults, wrong));
         return wrong == 0 ? 0 : 1;
     }
@@ -121,7 +121,7 @@ final class MatrixCommand implements Callable<Integer> {
         boolean allValid = true;
         while (System.nanoTime() - endNanos < 0) {
             allValid &= run.run(Matrix.after(Result.read(MatrixRun.fileIn(run.results()))))
-                    .asItMust();
+                    .asExpected();
         }
         JepsenCommand.print(out, Totals.of(Result.read(MatrixRun.fileIn(run.results()))));
         return allValid ? 0 : 1;

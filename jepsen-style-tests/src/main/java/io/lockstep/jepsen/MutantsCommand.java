@@ -22,10 +22,10 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code kv jepsen mutants}. */
+/** The command {@code kv jepsen mutants}, which checks that the fault tests find planted bugs. */
 @Command(
         name = "mutants",
-        description = "Plants mistakes in the server or the Java client, one at a time, and shows which tests find them"
+        description = "Plants bugs in the server or the Java client, one at a time, and shows which tests find them"
                 + " (needs root and the sources).",
         mixinStandardHelpOptions = true)
 final class MutantsCommand implements Callable<Integer> {
@@ -35,19 +35,25 @@ final class MutantsCommand implements Callable<Integer> {
     @Nullable
     CommandSpec spec;
 
-    @Parameters(paramLabel = "WORD", description = "Only those whose name contains one of these words.")
+    @Parameters(paramLabel = "WORD", description = "Plants only the bugs whose name contains one of these words.")
     List<String> words = new ArrayList<>();
 
-    @Option(names = "--seeds", paramLabel = "N", description = "How often each is tried (default: ${DEFAULT-VALUE}).")
+    @Option(
+            names = "--seeds",
+            paramLabel = "N",
+            description = "How many runs to make for each bug, each with another seed (default: ${DEFAULT-VALUE}).")
     int seeds = 1;
 
-    @Option(names = "--first-seed", paramLabel = "N", description = "default: ${DEFAULT-VALUE}")
+    @Option(
+            names = "--first-seed",
+            paramLabel = "N",
+            description = "The seed of the first run (default: ${DEFAULT-VALUE}).")
     long firstSeed = 1;
 
     @Option(
             names = "--results",
             paramLabel = "DIR",
-            description = "Where histories and logs go (default: target/mutants).")
+            description = "The folder for reports, histories and logs (default: target/mutants).")
     Path results = Path.of("target", "mutants");
 
     @Override
@@ -87,7 +93,7 @@ final class MutantsCommand implements Callable<Integer> {
         return missed == 0 ? 0 : 1;
     }
 
-    /** A mistake with which no cluster starts is not found by anything that is to be proved here. */
+    /** A bug that keeps the cluster from starting counts as not found, because no checker has seen it. */
     private MutantRun.Findings findings(MutantRun run, Mutant mutant) {
         try {
             return run.run(mutant, firstSeed, seeds);
@@ -101,7 +107,7 @@ final class MutantsCommand implements Callable<Integer> {
         return line.length() > 100 ? line.substring(0, 100) + " ..." : line;
     }
 
-    /** From the folder that it is called in, or from where its classes lie, upwards. */
+    /** Finds the project's root by searching upwards from the working directory, and then from this class's jar. */
     private static Optional<Path> project() {
         return Stream.of(Path.of("").toAbsolutePath(), classes())
                 .flatMap(start -> Stream.iterate(start, path -> path != null, Path::getParent))

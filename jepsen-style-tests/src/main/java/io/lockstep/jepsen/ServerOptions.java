@@ -10,26 +10,32 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The flags of each command that runs servers: which ones, and where the results go. */
+/** The flags that all commands with servers share: which server to run, and where to put the results. */
 final class ServerOptions {
-    @Option(names = "--server", paramLabel = "KIND", description = "lockstep or etcd (default: lockstep).")
+    @Option(
+            names = "--server",
+            paramLabel = "KIND",
+            description = "The server to test: lockstep or etcd (default: lockstep).")
     String server = "lockstep";
 
     @Option(
             names = "--server-path",
             paramLabel = "FILE",
             description =
-                    "The launcher of Lockstep, or the binary of etcd (default: our class path; ETCD_BIN or PATH).")
+                    "Lockstep's launcher or etcd's binary (default: this installation; for etcd, $ETCD_BIN or the PATH).")
     @Nullable
     Path serverPath;
 
-    @Option(names = "--server-flag", paramLabel = "FLAG", description = "One more flag for each server, repeatable.")
+    @Option(
+            names = "--server-flag",
+            paramLabel = "FLAG",
+            description = "An extra flag to pass to every server. Can be repeated.")
     List<String> serverFlags = new ArrayList<>();
 
     @Option(
             names = "--results",
             paramLabel = "DIR",
-            description = "Where histories and logs go (default: target/jepsen).")
+            description = "The folder for reports, histories and logs (default: target/jepsen).")
     Path results = Path.of("target", "jepsen");
 
     ServerKind kind() {
@@ -44,7 +50,7 @@ final class ServerOptions {
         return Optional.ofNullable(serverPath)
                 .or(EtcdServer::find)
                 .orElseThrow(() -> new IllegalArgumentException(
-                        "no etcd found: name it by --server-path or ETCD_BIN, or put it on the PATH"));
+                        "no etcd found: give its path with --server-path or ETCD_BIN, or put it on the PATH"));
     }
 
     private ServerKind lockstep() {
@@ -53,7 +59,7 @@ final class ServerOptions {
         }
         if (!LockstepServer.isPresent()) {
             throw new IllegalArgumentException(
-                    "the server is not on our class path: name its launcher by --server-path");
+                    "the server is not on the class path: give its launcher with --server-path");
         }
         return LockstepServer.onClassPath(serverFlags);
     }

@@ -10,29 +10,29 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The flags of {@code kv jepsen test} alone. */
+/** The flags of {@code kv jepsen test}, and the rules for combining them. */
 final class TestRequest {
     @Option(
             names = {"-w", "--workload"},
             paramLabel = "NAME",
             description = {
-                "What the clients do (default: register).",
+                "What the clients do, and what is checked (default: register).",
                 "register: reads, writes and swaps are linearizable",
-                "set: nothing acknowledged is lost",
+                "set: no acknowledged write is lost",
                 "append: transactions on lists are strictly serializable",
-                "bank: transfers keep the sum, in every state that is read",
-                "counter: nothing that was added is missing",
-                "staleness: no answer is staler than it says",
-                "session: kvclient and jetcd, on any member, read what they wrote and never less than before",
-                "ack: what accepted, quorum and all promise",
-                "watch: each event once, in order, whole, over every fault",
-                "lease: none ends early, all end, and their keys at once",
-                "lock: nobody gets it too early; what it protects is written by one after the other",
-                "recipes: the Java client's locks, semaphores, barriers, counters and queues keep their promises",
-                "managed: the Java client's mutex, latch, worker and update keep theirs, also while it is cut off",
-                "compaction: what was forgotten can't be read, what was not can",
-                "mix: all of the API on the same keys, beside watches, leases and locks",
-                "sites: two clusters, of which one follows the other, are as one store"
+                "bank: every read shows the same total while money moves between accounts",
+                "counter: no increment is lost",
+                "staleness: no read is staler than the server claims",
+                "session: sessions read their own writes and never go back in time, on any member",
+                "ack: writes with ack=accepted, quorum and all keep their guarantees",
+                "watch: watches get each event once, in order and in whole revisions",
+                "lease: leases expire, but never early, and their keys are deleted together",
+                "lock: no client gets a lock too early, and holders write in order",
+                "recipes: the Java client's locks, semaphores, barriers, counters and queues are correct",
+                "managed: the Java client's mutex, latch, worker and update are correct on a bad network",
+                "compaction: compacted revisions can't be read, and all others can",
+                "mix: all kinds of reads and writes on the same keys, with watches, leases and locks",
+                "sites: a cluster and its standby behave like one store"
             })
     String workload = "register";
 
@@ -40,63 +40,73 @@ final class TestRequest {
             names = {"-n", "--nemesis"},
             paramLabel = "FAULTS",
             description = {
-                "none, all, groups, or single ones as kill-leader; with commas (default: partition,kill).",
-                "From outside: partition, link, packets, kill, pause, restart, power, disk, damage",
-                "By operators: members, moves, compact",
+                "The faults to inject, separated by commas: none, all, single faults such as kill-leader, or these"
+                        + " groups (default: partition,kill).",
+                "partition, link, packets: the network splits, flaps, or delays and loses packets",
+                "kill, pause, restart: processes get SIGKILL or SIGSTOP, or restart one by one",
+                "power, disk, damage: disks lose power, fill up, hang or corrupt files",
+                "members, moves, compact: members are replaced, leadership moves, history is compacted",
                 "crash: a process dies at the call that synchronises or renames a file",
-                "stops: members stop themselves between the steps of a read",
-                "snapshot: a follower is away until it needs a snapshot",
-                "wall: clocks on the wall jump",
-                "clock: a clock is off, by less than --max-clock-drift=25 allows",
-                "clock-too-slow: by more; bounds and leases are void then",
-                "ring: each node hears two others only; with 5 nodes",
-                "sites: to the standby, and between two sites; promotion: the first site is lost; with -w sites",
-                "operator: restores, forced clusters, wiped disks, changed settings",
-                "operator-sites: the same to a whole site, aborted switches, promotions in a row; with -w sites",
-                "mixed: two at one time"
+                "stops: members pause between the steps of a read",
+                "snapshot: a follower is partitioned until it needs a snapshot",
+                "wall: wall clocks jump",
+                "clock: a clock runs fast or slow, within --max-clock-drift=25",
+                "clock-too-slow: a clock runs at half speed; staleness bounds are then not checked",
+                "ring: each node reaches only its two neighbours (needs --nodes 5)",
+                "sites: the standby or the link to it fails, or the sites switch roles (needs -w sites)",
+                "promotion: the first site is lost, and the standby is promoted (needs -w sites)",
+                "operator: an operator restores the cluster, wipes disks or changes settings",
+                "operator-sites: an operator restores or wipes a site, or aborts a switch (needs -w sites)",
+                "mixed: two faults at the same time"
             })
     String nemesis = "partition,kill";
 
-    @Option(names = "--time", paramLabel = "SECONDS", description = "How long clients and faults work (default: 60).")
+    @Option(names = "--time", paramLabel = "SECONDS", description = "How long to run clients and faults (default: 60).")
     int seconds = 60;
 
-    @Option(names = "--seed", paramLabel = "N", description = "Decides faults and choices (default: random, shown).")
+    @Option(
+            names = "--seed",
+            paramLabel = "N",
+            description = "The seed for the faults and the clients' choices (default: random, and printed).")
     @Nullable
     Long seed;
 
-    @Option(names = "--nodes", paramLabel = "N", description = "3 or 5 (default: 3).")
+    @Option(names = "--nodes", paramLabel = "N", description = "The number of nodes: 3 or 5 (default: 3).")
     int nodes = 3;
 
-    @Option(names = "--rate", paramLabel = "N", description = "Operations per second, at most (default: 200).")
+    @Option(
+            names = "--rate",
+            paramLabel = "N",
+            description = "The limit of operations per second, for all clients together (default: 200).")
     int rate = 200;
 
     @Option(
             names = "--driver",
             paramLabel = "CLIENT",
-            description = "By what clients reach their nodes: stubs, kvclient or jetcd (default: stubs).")
+            description = "The client library to use: stubs (plain gRPC), kvclient or jetcd (default: stubs).")
     String driver = Driver.STUBS.label();
 
     @Option(
             names = "--stale-as-linearizable",
-            description = "A control: sends stale reads, in a session without its token, and judges them as what they"
-                    + " stand for. Must be found INVALID.")
+            description = "Tests the checkers: sends stale reads, but checks them as linearizable or session reads."
+                    + " The result must be INVALID.")
     boolean staleAsLinearizable;
 
     @Option(
             names = "--relays",
-            description = "Nodes share the loopback and talk through relays, even if hosts can be built here.")
+            description = "Connects the nodes through TCP relays on the loopback, instead of network namespaces.")
     boolean relays;
 
     TestOptions options(ServerOptions servers) {
         if (!Workloads.NAMES.contains(workload)) {
             throw new IllegalArgumentException("--workload: no " + workload + ": choose from " + Workloads.NAMES);
         }
-        if (Workloads.needsDial(workload) && servers.server.equals("etcd")) {
-            throw new IllegalArgumentException("--workload: " + workload + " needs what only lockstep has");
+        if (Workloads.needsExtensions(workload) && servers.server.equals("etcd")) {
+            throw new IllegalArgumentException("--workload: " + workload + " needs features that etcd lacks");
         }
         Driver client = Driver.parse(driver);
-        if (!Workloads.canBeDoneBy(workload, client)) {
-            throw new IllegalArgumentException("--driver: " + workload + " can't be done by " + driver);
+        if (!Workloads.worksWith(workload, client)) {
+            throw new IllegalArgumentException("--driver: " + workload + " does not work with " + driver);
         }
         if (nodes != 3 && nodes != 5) {
             throw new IllegalArgumentException("--nodes must be 3 or 5, not " + nodes);
@@ -104,12 +114,14 @@ final class TestRequest {
         List<FaultKind> faults = FaultKind.parse(nemesis);
         if (servers.server.equals("etcd")) {
             faults.stream().filter(fault -> !fault.isForAnyServer()).findFirst().ifPresent(fault -> {
-                throw new IllegalArgumentException("--nemesis: " + fault.label() + " can only be done to lockstep");
+                throw new IllegalArgumentException(
+                        "--nemesis: " + fault.label() + " works only with --server lockstep");
             });
         }
-        if (Workloads.isAboutTime(workload) && faults.stream().anyMatch(FaultKind::breaksBounds)) {
-            throw new IllegalArgumentException("--nemesis: with a clock that is off by more than is allowed for"
-                    + " nothing could be said of " + workload + ": leases and bounds on staleness hang on it");
+        if (Workloads.dependsOnTime(workload) && faults.stream().anyMatch(FaultKind::breaksBounds)) {
+            throw new IllegalArgumentException(
+                    "--nemesis: a clock beyond --max-clock-drift voids leases and staleness bounds,"
+                            + " which the workload " + workload + " checks: leave clock-too-slow out");
         }
         if (workload.equals("compaction") && faults.contains(FaultKind.COMPACTION)) {
             throw new IllegalArgumentException(
@@ -129,7 +141,7 @@ final class TestRequest {
                     + " lost members, which the group damage expects it to refuse: run them separately");
         }
         if (nodes == 3 && faults.contains(FaultKind.PARTITION_RING)) {
-            throw new IllegalArgumentException("--nemesis: of three nodes on a ring each hears both others: --nodes 5");
+            throw new IllegalArgumentException("--nemesis: a ring of three nodes cuts no link: add --nodes 5");
         }
         if (seconds < 5 || seconds > 3_600) {
             throw new IllegalArgumentException("--time must be 5 to 3600 seconds, not " + seconds);

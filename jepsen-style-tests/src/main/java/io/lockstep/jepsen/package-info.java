@@ -1,6 +1,6 @@
 /**
- * Fault tests with real processes: the command line and what a machine can do for them. Everything below runs in the
- * caller's thread.
+ * The command line of the fault tests, {@code kv jepsen}. Each command runs on the caller's thread. The packages below
+ * run the tests, on clusters that {@code io.lockstep.harness} starts.
  */
 @NullMarked
 package io.lockstep.jepsen;

@@ -19,15 +19,15 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * A node's backup, in the folder of its cluster's run until the next one replaces it. It is saved and restored in this JVM, by the code
- * of {@code kv snapshot}.
+ * A backup of one node, kept in the run's folder until the next backup replaces it. This JVM saves and restores it,
+ * with the code of {@code kv snapshot}.
  */
 public record Backup(int node, Path file, BackupManifest manifest) {
-    /** Some entries change no revision, such as the grant of a lease. */
+    /** The applied index breaks ties, because some entries, such as the grant of a lease, change no revision. */
     private static final Comparator<Backup> NEWEST =
             Comparator.comparingLong(Backup::revision).thenComparingLong(backup -> backup.manifest.getAppliedIndex());
 
-    /** Saves the data directory of each node, all of which are down, and returns the backup with the highest revision. */
+    /** Backs up the data directory of each node, and returns the newest backup. All nodes must be down. */
     public static Backup newestOfStopped(Cluster cluster) throws IOException {
         List<Backup> backups = new ArrayList<>();
         for (int node : cluster.nodes()) {
@@ -65,7 +65,7 @@ public record Backup(int node, Path file, BackupManifest manifest) {
     }
 
     /**
-     * Replaces the data of each node, all of which are down.
+     * Replaces the data of each node by this backup. All nodes must be down.
      *
      * @param source the client URLs of the site to follow; empty if the cluster is to lead
      */

@@ -17,7 +17,7 @@ import java.util.EnumSet;
 import java.util.List;
 
 /**
- * Something that this machine can or cannot do, found out by doing it.
+ * One thing that the fault tests need, and whether a trial on this machine showed that it works.
  *
  * @param detail what is missing, or what was seen
  */
@@ -27,7 +27,7 @@ public record Capability(String name, boolean present, String detail) {
     public static final String CLOCKS = "clocks";
     public static final String LINKS = "bad links";
 
-    /** Builds two hosts and cuts them, makes a disk that loses power, fills up, stands still and breaks, and sets a clock; a few seconds. */
+    /** Tries out partitions, packet faults, disk faults and clock faults, which takes a few seconds. */
     public static List<Capability> probe() {
         List<Capability> found = new ArrayList<>();
         for (Tool tool : Tool.of(EnumSet.complementOf(EnumSet.of(Gear.RELAYS)))) {
@@ -50,14 +50,14 @@ public record Capability(String name, boolean present, String detail) {
             try {
                 run.remove();
             } catch (IOException | RuntimeException e) {
-                found.add(new Capability("clearing away", false, String.valueOf(e.getMessage())));
+                found.add(new Capability("cleanup", false, String.valueOf(e.getMessage())));
             }
         }
         return found;
     }
 
     private interface Probe {
-        /** What is wrong, or an empty text. */
+        /** Returns the problem, or an empty string if the trial worked. */
         String run() throws IOException;
     }
 
@@ -81,7 +81,7 @@ public record Capability(String name, boolean present, String detail) {
         return open.isEmpty() ? "" : "packets pass a cut: " + open;
     }
 
-    /** On the hosts that were built. */
+    /** Tries a packet delay. It uses the hosts that {@link #probeHosts} has created. */
     private static String probeLinks(RunFolder run) throws IOException {
         Tool.require(Tool.of(List.of(Gear.LINKS)));
         Links links = new Links(run);
@@ -89,7 +89,7 @@ public record Capability(String name, boolean present, String detail) {
         return links.trouble(1, Links.Trouble.DELAY);
     }
 
-    /** With a process that looks at the clock on the wall again and again. */
+    /** Tries to shift the wall clock of a process that keeps reading it. */
     private static String probeClocks(RunFolder run) throws IOException {
         Tool.require(Tool.of(List.of(Gear.RELAYS, Gear.CLOCKS)));
         Clocks clocks = new Clocks(run.path());

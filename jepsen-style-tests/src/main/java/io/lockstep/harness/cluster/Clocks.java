@@ -8,13 +8,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 
 /**
- * Clocks of members that differ from the machine's ({@code clock.c}): the monotonic one runs at another rate, the one on the
- * wall shows another time.
+ * Changes the clocks that a member sees, through the library {@code clock.c}. The monotonic clock can run at another
+ * rate, and the wall clock can show another time.
  */
 public final class Clocks {
-    /** How much faster than the machine's, so that zero is a clock without a fault. */
+    /** The offset of the drift in the shared memory. The drift is the rate minus 1, so that zero means no fault. */
     private static final int DRIFT = 0;
-    /** When the member was last asked for the time: by the real clock, and by its own. */
+    /** The offsets of the member's latest clock reading: the real time, and the time that the member saw. */
     private static final int REAL = 8;
 
     private static final int SHOWN = 16;
@@ -33,11 +33,11 @@ public final class Clocks {
         return library;
     }
 
-    /** Lets a monotonic clock show so many seconds in one. Returns what shows that it does not, or an empty text. */
+    /** Makes a member's monotonic clock run at this rate. Returns an empty string, or a problem if it does not. */
     public String run(String member, double rate) {
         ByteBuffer control = library.control(member);
         control.putDouble(DRIFT, rate - 1);
-        Pause.millis(MEASURE_MILLIS / 4); // until it was asked for the time
+        Pause.millis(MEASURE_MILLIS / 4); // until the member has read its clock
         long real = control.getLong(REAL);
         long shown = control.getLong(SHOWN);
         Pause.millis(MEASURE_MILLIS);
@@ -47,7 +47,7 @@ public final class Clocks {
                 : String.format("the clock of %s runs at %.3f instead of %.3f", member, seen, rate);
     }
 
-    /** Sets a wall clock ahead, or back. Returns an empty text once the member has looked at it. */
+    /** Shifts a member's wall clock. Returns an empty string, or a problem if the member does not read that clock. */
     public String setWall(String member, Duration ahead) {
         ByteBuffer control = library.control(member);
         control.putLong(WALL_AHEAD, ahead.toNanos());
@@ -58,6 +58,6 @@ public final class Clocks {
             }
             Pause.millis(10);
         }
-        return member + " never looks at the clock on the wall";
+        return member + " never reads the wall clock";
     }
 }

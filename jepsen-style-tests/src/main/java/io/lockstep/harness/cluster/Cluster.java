@@ -28,21 +28,21 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The members under test. Faults are done to sets of nodes, numbered from 1; each returns what shows that it had no
- * effect, or an empty text.
+ * The members under test, numbered from 1. Each method that injects or undoes a fault verifies its effect. It returns
+ * an empty string on success, and otherwise describes the problem.
  *
- * <p>Closing ends every process and removes every namespace, interface, mount and file. If the JVM is asked to end, a shutdown hook
- * does the same; if it is killed, the next run does.
+ * <p>Closing the cluster ends every process and removes every namespace, interface, mount and file. A shutdown hook
+ * does the same if the JVM exits first. If the JVM is killed, the next run cleans up.
  */
 public final class Cluster implements AutoCloseable {
-    /** Of every node. */
+    /** The client port, which is the same on every node. */
     public static final int CLIENT_PORT = ServerKind.Address.CLIENT_PORT;
 
     /**
-     * What to build.
+     * The description of a cluster.
      *
-     * @param logFolder where the members' output goes; it is kept
-     * @param gear what some faults need
+     * @param logFolder where the members' logs go; they are kept after the run
+     * @param gear the optional equipment that the planned faults need
      */
     public record Spec(ServerKind kind, int nodes, Path logFolder, Set<Gear> gear) {
         public static final int MAX_NODES = 7;
@@ -69,7 +69,7 @@ public final class Cluster implements AutoCloseable {
     private final StepStops stepStops;
     private final List<Member> members = new ArrayList<>();
     private @Nullable Standby standby;
-    /** Written by the nemesis thread, read by others; as the next two. */
+    /** This field and the next two are written by the thread that injects faults, and read by other threads. */
     private final List<Compaction> compactions = new CopyOnWriteArrayList<>();
 
     private final List<String> wrongs = new CopyOnWriteArrayList<>();
@@ -90,7 +90,7 @@ public final class Cluster implements AutoCloseable {
         this.stepStops = new StepStops(run.path(), members);
     }
 
-    /** @throws IOException one line that names the packages to install, if programs are missing */
+    /** @throws IOException if programs are missing; the message names the packages to install */
     public static void requireTools(Set<Gear> gear) throws IOException {
         Tool.require(Tool.of(gear));
     }
@@ -146,12 +146,11 @@ public final class Cluster implements AutoCloseable {
         return addresses.size();
     }
 
-    /** All node numbers. */
     public List<Integer> nodes() {
         return IntStream.rangeClosed(1, size()).boxed().toList();
     }
 
-    /** All node numbers, and on from them those of the standby, if there is one: clients use them all. */
+    /** Returns the numbers of this cluster's nodes, followed by those of the standby's nodes if there is a standby. */
     public List<Integer> nodesOfAllSites() {
         int all = size() + (standby == null ? 0 : standby.cluster().size());
         return IntStream.rangeClosed(1, all).boxed().toList();
@@ -161,7 +160,7 @@ public final class Cluster implements AutoCloseable {
         return standby != null;
     }
 
-    /** The cluster that follows this one. */
+    /** Returns the standby, which exists only with {@link Gear#STANDBY}. */
     public Standby standby() {
         return Equipment.had(standby, Gear.STANDBY);
     }
@@ -170,17 +169,14 @@ public final class Cluster implements AutoCloseable {
         return run;
     }
 
-    /** What runs on the nodes. */
     public ServerKind kind() {
         return spec.kind();
     }
 
-    /** What the members say about themselves. */
     public Health health() {
         return health;
     }
 
-    /** What some faults are done with. */
     public Equipment equipment() {
         return equipment;
     }
@@ -189,22 +185,22 @@ public final class Cluster implements AutoCloseable {
         return Equipment.had(member(node).disk instanceof LoopDisk disk ? disk : null, Gear.DISKS);
     }
 
-    /** As the members know it. */
+    /** Returns a node's member name, such as {@code n1}. */
     public String name(int node) {
         return address(node).name();
     }
 
-    /** Where clients reach a node, also one of the standby. */
+    /** Returns the host at which clients reach a node. The node may belong to the standby. */
     public String host(int node) {
         return node <= size() ? address(node).host() : standby().cluster().host(node - size());
     }
 
-    /** Where clients reach its members: a URL for each. */
+    /** Returns the client URL of each member. */
     public List<String> urls() {
         return addresses.stream().map(ServerKind.Address::clientUrl).toList();
     }
 
-    /** The same with the port: {@code host:port}. */
+    /** Returns a node's client port as {@code host:port}. */
     public String clientTarget(int node) {
         return address(node).client();
     }
@@ -228,28 +224,31 @@ public final class Cluster implements AutoCloseable {
         return urls().stream().map(Endpoint::parse).toList();
     }
 
-    /** What a node says of itself, also one of the standby; empty if it does not answer within a second. */
+    /** Returns a node's status, or empty if it does not answer within a second. The node may belong to the standby. */
     public Optional<NodeStatus> status(int node) {
         return node <= size() ? health.status(node) : standby().cluster().status(node - size());
     }
 
-    /** Waits until all is as it should be at the start. Returns what is missing, or an empty text. */
-    public String awaitStart(Duration patience) {
-        String missing = health.awaitReady(patience);
-        return missing.isEmpty() && standby != null ? standby.follow(patience) : missing;
+    /** Waits until every node knows a leader and the standby follows. Returns an empty string, or the problem. */
+    public String awaitStart(Duration timeout) {
+        String missing = health.awaitReady(timeout);
+        return missing.isEmpty() && standby != null ? standby.follow(timeout) : missing;
     }
 
-    /** Waits until every node acknowledges a write, and the standby has caught up. Returns what is missing, or an empty text. */
-    public String awaitService(Duration patience) {
-        String missing = health.awaitWrites(patience);
+    /**
+     * Waits until every node acknowledges a write and the standby has caught up. Returns an empty string, or the
+     * problem.
+     */
+    public String awaitService(Duration timeout) {
+        String missing = health.awaitWrites(timeout);
         if (!missing.isEmpty() || standby == null) {
             return missing;
         }
-        String behind = standby.cluster().health().awaitReads(patience);
+        String behind = standby.cluster().health().awaitReads(timeout);
         return behind.isEmpty() ? "" : "standby " + behind;
     }
 
-    /** Stops packets in these directions, {from, to} each, instead of those that were stopped before. */
+    /** Drops packets in exactly these directions, each given as {@code {from, to}}. Earlier cuts end. */
     public String cut(Collection<int[]> directions) {
         List<Hosts.Link> links = directions.stream()
                 .map(pair -> new Hosts.Link(pair[0], pair[1]))
@@ -266,7 +265,7 @@ public final class Cluster implements AutoCloseable {
         return hosts.isWhole() ? "" : "something is still cut";
     }
 
-    /** Whether a node reaches no majority, because packets from or to the others are stopped. */
+    /** Returns whether the current cuts keep a node from exchanging packets with a majority. */
     public boolean isCutOff(int node) {
         Set<Hosts.Link> now = cut;
         long reached = nodes().stream()
@@ -276,7 +275,7 @@ public final class Cluster implements AutoCloseable {
         return reached <= size() / 2;
     }
 
-    /** Starts what does not run. */
+    /** Starts those of these nodes that are down. */
     public String start(Collection<Integer> nodes) throws IOException {
         for (int node : nodes) {
             member(node).start();
@@ -284,7 +283,7 @@ public final class Cluster implements AutoCloseable {
         return onEach(nodes, Member::isAlive, "does not run");
     }
 
-    /** Starts a node that is down with other values for some flags. Its next start has the usual ones. */
+    /** Starts a node with other values for some flags. The values apply to this start only. */
     public void start(int node, Map<String, String> settings) throws IOException {
         member(node).start(settings);
     }
@@ -316,7 +315,7 @@ public final class Cluster implements AutoCloseable {
         return String.join(", ", ineffective);
     }
 
-    /** If these nodes' processes end before they are started again, that is no surprise. */
+    /** Allows these nodes' processes to exit before their next start, without being reported by {@link #surprises}. */
     public void excuse(Collection<Integer> nodes) {
         nodes.forEach(node -> member(node).excuse());
     }
@@ -330,7 +329,7 @@ public final class Cluster implements AutoCloseable {
         return member(node).isStopped();
     }
 
-    /** The process of a node; another one after each start, 0 if it does not run. */
+    /** Returns the id of a node's current process, or 0 if the node is down. */
     public long pid(int node) {
         return member(node).pid();
     }
@@ -340,7 +339,7 @@ public final class Cluster implements AutoCloseable {
         return member(node).usage().residentMiB();
     }
 
-    /** The processes of each node. */
+    /** Returns the lifetimes of each node's processes, by node number. */
     public Map<Integer, List<Life>> lives() {
         Map<Integer, List<Life>> lives = new HashMap<>();
         nodes().forEach(node -> lives.put(node, member(node).lives()));
@@ -350,7 +349,7 @@ public final class Cluster implements AutoCloseable {
         return lives;
     }
 
-    /** Replaces a node's server from its next start on, by another version of the same. The node keeps its data. */
+    /** Makes a node run another version of the server from its next start on. The node keeps its data. */
     public void runBy(int node, ServerKind server) {
         Member member = member(node);
         member.setCommand(server.command(launch(member.address(), member.disk, false)));
@@ -365,12 +364,12 @@ public final class Cluster implements AutoCloseable {
         member.start();
     }
 
-    /** Notes that a node is being removed from the cluster, or may be, since this time, whether it runs or not. */
+    /** Records that a node may have been removed from the cluster since this time, even if it still runs. */
     public void leaves(int node, long sinceNanos) {
         member(node).leave(sinceNanos);
     }
 
-    /** Notes that a node's process, which was no member when it started, is one from now on. */
+    /** Records that a node's running process has become a member only now. */
     public void hasJoined(int node) {
         member(node).hasJoined();
     }
@@ -380,33 +379,35 @@ public final class Cluster implements AutoCloseable {
         member(node).disk.clear();
     }
 
-    /** The folder of a node's data. */
     public Path data(int node) {
         return member(node).disk.dataFolder();
     }
 
-    /** Lets members stop themselves between two steps of a read, and continues each after a time that the seed decides. Blocks. */
+    /**
+     * Makes members pause between two steps of a read, for times that the seed decides. Blocks for at least
+     * {@code millis}.
+     */
     public String stopAtSteps(long millis, long seed) {
         return stepStops.during(millis, seed);
     }
 
-    /** How often members have stopped themselves, by step. */
+    /** Returns how often members have paused at each step of a read. */
     public Map<String, Integer> stepStops() {
         return stepStops.counts();
     }
 
-    /** Has one node compact the history up to a revision. */
+    /** Asks a node to compact the history up to a revision. */
     public void compact(int node, long revision) {
         compactions.add(new Compaction(revision, System.nanoTime()));
         operator(node).ask(client -> client.maintenance().compact(revision, false));
     }
 
-    /** Notes that members may forget what was before a revision, since some time. */
+    /** Records that, since the given time, members may lack the history before this revision. */
     public void forgets(long revision, long sinceNanos) {
         compactions.add(new Compaction(revision, sinceNanos));
     }
 
-    /** The newest revision up to which history was compacted, or may have been; 0: none was. */
+    /** Returns the highest revision up to which history may have been compacted, or 0 if there was no compaction. */
     public long compactedTo() {
         return compactions.stream().mapToLong(Compaction::revision).max().orElse(0);
     }
@@ -415,12 +416,12 @@ public final class Cluster implements AutoCloseable {
         return List.copyOf(compactions);
     }
 
-    /** Notes something that servers must never do. */
+    /** Records that a server has broken a guarantee. {@link #surprises} reports it. */
     public void wrong(String what) {
         wrongs.add(what);
     }
 
-    /** What servers must never do and did, and processes that ended though nobody ended them. */
+    /** Returns the recorded violations, and the processes that exited unexpectedly. */
     public List<String> surprises() {
         Stream<String> ofStandby = standby == null
                 ? Stream.empty()
@@ -430,7 +431,7 @@ public final class Cluster implements AutoCloseable {
                 .toList();
     }
 
-    /** What a node has printed. */
+    /** Returns the file with a node's output. */
     public Path log(int node) {
         return member(node).log();
     }
@@ -446,11 +447,11 @@ public final class Cluster implements AutoCloseable {
         try {
             Runtime.getRuntime().removeShutdownHook(hook);
         } catch (IllegalStateException shuttingDown) {
-            // The hook runs or has run: it does the same.
+            // The JVM is shutting down, so the hook does the same cleanup.
         }
     }
 
-    /** Can run twice: the nemesis thread may still be at work when the JVM ends. */
+    /** Removes everything. Both {@link #close} and the shutdown hook may call it, even while a fault is in progress. */
     private synchronized void removeQuietly() {
         if (standby != null) {
             standby.close();
@@ -461,7 +462,7 @@ public final class Cluster implements AutoCloseable {
         try {
             run.remove();
         } catch (IOException | RuntimeException e) {
-            System.err.println("could not clear away " + run.path() + ", the next run will: " + e.getMessage());
+            System.err.println("could not clean up " + run.path() + ", the next run will: " + e.getMessage());
         }
     }
 }

@@ -1,8 +1,8 @@
 package io.lockstep.harness.cluster;
 
 /**
- * An order to forget what was before a revision; whether it was followed is another question.
+ * A request to compact the history before a revision. The request may or may not have taken effect.
  *
- * @param sentNanos the harness' clock before it was sent
+ * @param sentNanos the {@link System#nanoTime} just before the request was sent
  */
 public record Compaction(long revision, long sentNanos) {}

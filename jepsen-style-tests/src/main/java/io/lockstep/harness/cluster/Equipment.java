@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** What this cluster's members are started with, so that some faults are possible: the parts of its {@link Gear}. */
+/** The installed parts of a cluster's {@link Gear}, through which faults are injected. */
 public final class Equipment {
     private final Set<Gear> gear;
     private final RunFolder run;
@@ -30,7 +30,7 @@ public final class Equipment {
         this.run = run;
     }
 
-    /** Before the first member starts, on hosts that are up. */
+    /** Installs the gear. Call it after the hosts are up and before the first member starts. */
     void install(int nodes) throws IOException {
         if (gear.contains(Gear.LINKS)) {
             links = new Links(run);
@@ -42,20 +42,19 @@ public final class Equipment {
         syncs = gear.contains(Gear.SYNCS) ? new Syncs(run.path()) : null;
     }
 
-    /** @throws IOException if nobody can have this gear on this machine, or not without root */
+    /** @throws IOException if this gear needs privileges that this process lacks */
     static void require(Set<Gear> gear) throws IOException {
         if (gear.contains(Gear.DISKS) && !UserNamespace.suffix().isEmpty()) {
-            throw new IOException("faults of disks need root: nobody else can mount them");
+            throw new IOException("disk faults need root, to mount file systems");
         }
         if (gear.containsAll(Set.of(Gear.STANDBY, Gear.RELAYS))) {
-            throw new IOException("two sites need hosts, and nobody may build them here: run it as root");
+            throw new IOException("two sites need network namespaces, not relays: run as root, without --relays");
         }
         if (gear.containsAll(Set.of(Gear.LINKS, Gear.RELAYS))) {
-            throw new IOException("faults of packets need hosts, and nobody may build them here: run it as root");
+            throw new IOException("packet faults need network namespaces, not relays: run as root, without --relays");
         }
     }
 
-    /** A new disk for a member. */
     Disk disk(String member) throws IOException {
         Disk disk = gear.contains(Gear.DISKS)
                 ? new LoopDisk(run.path(), member)

@@ -10,7 +10,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/** File systems for members that a measurement starts by itself. They can hang for any program, also one written in Go. */
+/**
+ * File systems that can be frozen, for benchmarks that start their own servers. Freezing works in the kernel, so it
+ * also affects Go programs, which bypass preloaded libraries.
+ */
 public final class FreezableDisks implements AutoCloseable {
     private final RunFolder run;
     private final List<LoopDisk> disks = new ArrayList<>();
@@ -19,7 +22,7 @@ public final class FreezableDisks implements AutoCloseable {
         this.run = run;
     }
 
-    /** @throws IOException with a line that says what this machine lacks */
+    /** @throws IOException if root or a program is missing; the message says which */
     public static FreezableDisks create(int count) throws IOException {
         if (!UserNamespace.isRoot()) {
             throw new IOException("a disk that hangs needs root: nobody else can mount one");
@@ -39,12 +42,12 @@ public final class FreezableDisks implements AutoCloseable {
         }
     }
 
-    /** A folder on each disk, which does not exist yet. */
+    /** Returns a data folder on each disk. The folders do not exist yet. */
     public List<Path> dataFolders() {
         return disks.stream().map(LoopDisk::dataFolder).toList();
     }
 
-    /** Every write to this disk, counted from 0, waits from now on. A process that waits for it can't even be killed. */
+    /** Blocks all writes to a disk, counted from 0. A process that is blocked on the disk can't even be killed. */
     public void freeze(int disk) {
         disks.get(disk).hang();
     }

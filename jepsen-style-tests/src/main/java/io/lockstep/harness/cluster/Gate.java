@@ -3,13 +3,13 @@ package io.lockstep.harness.cluster;
 import io.lockstep.harness.process.RunFolder;
 import io.lockstep.harness.process.Shell;
 
-/** Keeps some callers away from the client port of a site's members. All other ports stay open, and so does the way out. */
+/** A firewall for the client port of a site's members. Other ports and outgoing connections stay open. */
 public final class Gate {
-    /** Where members can serve the operator while the gate is closed to clients. */
+    /** A second client port, on which members can serve the operator while the gate is closed to clients. */
     public static final int OPERATOR_PORT = 2381;
 
     private static final String TABLE = "table bridge gate";
-    /** A table must exist to be deleted. */
+    /** Creates the table before deleting it, because nft cannot delete a table that does not exist. */
     private static final String NO_TABLE = TABLE + " {}\ndelete " + TABLE + "\n";
 
     private final RunFolder run;
@@ -18,12 +18,12 @@ public final class Gate {
         this.run = site.folder();
     }
 
-    /** As an operator takes a site out of the load balancer. The other site still reaches it. */
+    /** Blocks the clients, as if the site was taken out of the load balancer. The other site still gets through. */
     public void closeToClients() {
         close("iifname \"v-cl\"");
     }
 
-    /** Clients still reach it. */
+    /** Blocks the members of another site. Clients still get through. */
     public void closeTo(Cluster other) {
         close("ip saddr " + other.folder().address(0) + "/24 iifname != \"v-cl\"");
     }

@@ -16,12 +16,12 @@ import java.util.Set;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 
-/** What the members say about themselves, and whether they serve. Any thread. */
+/** Asks the members for their status, and waits until they serve requests. Thread safe. */
 public final class Health implements AutoCloseable {
     private static final long POLL_MILLIS = 50;
 
-    /** For a machine that may be busy with other clusters. */
-    private static final Duration METRICS_PATIENCE = Duration.ofSeconds(30);
+    /** This timeout is long because the machine may be busy with other clusters. */
+    private static final Duration METRICS_TIMEOUT = Duration.ofSeconds(30);
 
     private final List<ServerKind.Address> addresses;
     private final List<NodeProbe> probes;
@@ -40,12 +40,12 @@ public final class Health implements AutoCloseable {
         return IntStream.rangeClosed(1, probes.size());
     }
 
-    /** Empty if the node does not answer within a second. */
+    /** Returns a node's status, or empty if the node does not answer within a second. */
     public Optional<NodeStatus> status(int node) {
         return probes.get(node - 1).status();
     }
 
-    /** The node that says that it leads; of several, the one in the highest term. */
+    /** Returns the node that claims to lead. If several do, returns the one with the highest term. */
     public Optional<Integer> leader() {
         Optional<Integer> leader = Optional.empty();
         long highestTerm = -1;
@@ -63,7 +63,7 @@ public final class Health implements AutoCloseable {
     public OptionalDouble metric(int node, String name) throws IOException, InterruptedException {
         HttpRequest request = HttpRequest.newBuilder(
                         URI.create(addresses.get(node - 1).clientUrl() + "/metrics"))
-                .timeout(METRICS_PATIENCE)
+                .timeout(METRICS_TIMEOUT)
                 .build();
         return HttpClient.newHttpClient()
                 .send(request, HttpResponse.BodyHandlers.ofString())
@@ -74,38 +74,38 @@ public final class Health implements AutoCloseable {
                 .reduce(Double::sum);
     }
 
-    /** Waits until every node answers and knows a leader, or has ended. Returns which nodes do not, or an empty text. */
-    public String awaitReady(Duration patience) {
-        return await(patience, this::isReady, node -> false, "without a leader or without an answer");
+    /** Waits until every node knows a leader. Returns an empty string, or the nodes that don't. */
+    public String awaitReady(Duration timeout) {
+        return await(timeout, this::isReady, node -> false, "without a leader or without an answer");
     }
 
-    /** Waits until every node acknowledges a write. Gives up early if a member is found to differ from the others. */
-    public String awaitWrites(Duration patience) {
-        return await(patience, this::acknowledgesWrite, this::isCorrupt, "without a write");
+    /** Waits until every node acknowledges a write. Gives up early if a member reports the alarm CORRUPT. */
+    public String awaitWrites(Duration timeout) {
+        return await(timeout, this::acknowledgesWrite, this::isCorrupt, "without a write");
     }
 
-    /** Waits until every node answers a linearizable read, which a standby does once it has all that its source has. */
-    public String awaitReads(Duration patience) {
-        return await(patience, node -> probes.get(node - 1).answersRead(), this::isCorrupt, "without a read");
+    /** Waits until every node answers a linearizable read. A standby does so once it has caught up with its source. */
+    public String awaitReads(Duration timeout) {
+        return await(timeout, node -> probes.get(node - 1).answersRead(), this::isCorrupt, "without a read");
     }
 
     /** Waits until some node acknowledges a write. Returns false if none does. */
-    public boolean awaitAnyWrite(Duration patience) {
-        return !awaitWriters(1, patience).isEmpty();
+    public boolean awaitAnyWrite(Duration timeout) {
+        return !awaitWriters(1, timeout).isEmpty();
     }
 
-    /** Waits until each node of some majority has acknowledged a write. Returns why not, or an empty text. */
-    public String awaitWritesOfMajority(Duration patience) {
+    /** Waits until each node of some majority has acknowledged a write. Returns an empty string, or the problem. */
+    public String awaitWritesOfMajority(Duration timeout) {
         int majority = probes.size() / 2 + 1;
-        Set<Integer> writers = awaitWriters(majority, patience);
+        Set<Integer> writers = awaitWriters(majority, timeout);
         return writers.size() >= majority
                 ? ""
-                : "only nodes " + writers + " acknowledged a write within " + patience.toSeconds() + " s";
+                : "only nodes " + writers + " acknowledged a write within " + timeout.toSeconds() + " s";
     }
 
-    /** Returns the nodes that acknowledged a write. Gives up early if none can: without a majority, or with a corrupt member. */
-    private Set<Integer> awaitWriters(int wanted, Duration patience) {
-        long deadline = System.nanoTime() + patience.toNanos();
+    /** Returns the nodes that acknowledged a write. Gives up early if no majority runs, or a member is corrupt. */
+    private Set<Integer> awaitWriters(int wanted, Duration timeout) {
+        long deadline = System.nanoTime() + timeout.toNanos();
         Set<Integer> writers = new HashSet<>();
         while (true) {
             for (int node = 1; node <= probes.size() && writers.size() < wanted; node++) {
@@ -135,8 +135,8 @@ public final class Health implements AutoCloseable {
         return status(node).filter(NodeStatus::corrupt).isPresent();
     }
 
-    private String await(Duration patience, IntPredicate ready, IntPredicate corrupt, String without) {
-        long deadline = System.nanoTime() + patience.toNanos();
+    private String await(Duration timeout, IntPredicate ready, IntPredicate corrupt, String without) {
+        long deadline = System.nanoTime() + timeout.toNanos();
         Set<Integer> missing = new HashSet<>(nodes().boxed().toList());
         while (true) {
             missing.removeIf(ready::test);
@@ -146,13 +146,13 @@ public final class Health implements AutoCloseable {
             List<Integer> ended =
                     missing.stream().filter(node -> !isAlive.test(node)).toList();
             if (!ended.isEmpty()) {
-                return "ended by themselves: nodes " + ended;
+                return "exited unexpectedly: nodes " + ended;
             }
             if (missing.stream().anyMatch(corrupt::test)) {
                 return without + ", as members were found to differ: nodes " + missing;
             }
             if (System.nanoTime() - deadline > 0) {
-                return without + " after " + patience.toSeconds() + " s: nodes " + missing;
+                return without + " after " + timeout.toSeconds() + " s: nodes " + missing;
             }
             Pause.millis(POLL_MILLIS);
         }

@@ -1,10 +1,10 @@
 package io.lockstep.harness.cluster;
 
 /**
- * One process of a node.
+ * The lifetime of one process of a node as a member. Times are {@link System#nanoTime}.
  *
- * @param removedNanos when it was about to be removed from the cluster: from then on it is no member, though it may answer for a moment;
- *     {@link #NEVER} if it was not
+ * @param removedNanos when its removal from the cluster was requested, or {@link #NEVER}. A removed process may still
+ *     answer for a moment
  */
 public record Life(long startedNanos, long removedNanos) {
     public static final long NEVER = Long.MAX_VALUE;

@@ -19,13 +19,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One member under test: its server process, which is killed, paused and started many times in a run.
+ * One member under test, whose server process is killed, paused and restarted many times in a run.
  *
- * <p>The lock orders the nemesis thread, the runner and the JVM's shutdown hook. The state of the process can be read without it.
+ * <p>The lock orders the thread that injects faults, the thread that owns the cluster, and the JVM's shutdown hook. The
+ * state of the process can be read without the lock.
  */
 final class Member {
     private static final Duration SIGNAL_EFFECT = Duration.ofSeconds(5);
-    /** A clean stop: the server writes what is left, and a leader hands over. */
+    /** The timeout for a clean stop, in which the server flushes its data and transfers the leadership. */
     private static final Duration STOP = Duration.ofSeconds(30);
 
     private final ServerKind.Address address;
@@ -41,10 +42,10 @@ final class Member {
     private final List<Life> lives = new ArrayList<>();
 
     /**
-     * What runs on a member.
+     * The command that starts a member.
      *
-     * @param hostPrefix comes before a command to run it on the member's host
-     * @param environment in addition to ours
+     * @param hostPrefix the prefix that runs a command on the member's host
+     * @param environment variables to add to this JVM's environment
      */
     record Program(List<String> hostPrefix, List<String> command, Map<String, String> environment) {
         Program {
@@ -81,7 +82,9 @@ final class Member {
         start(Map.of());
     }
 
-    /** The same with other values for some flags, this time only. */
+    /**
+     * Starts the process, if it does not run, with other values for some flags. The values apply to this start only.
+     */
     synchronized void start(Map<String, String> settings) throws IOException {
         if (isAlive()) {
             return;
@@ -125,11 +128,11 @@ final class Member {
             return false;
         }
         expectedDown = true;
-        server.handle().descendants().forEach(signal); // a launcher may not replace itself by the server
+        server.handle().descendants().forEach(signal); // the server may be a child of its launcher
         return way.test(server);
     }
 
-    /** If the process ends before its next start, that is no surprise. */
+    /** Allows the process to exit before its next start, without being reported by {@link #surprises}. */
     synchronized void excuse() {
         noteSurprise();
         expectedDown = true;
@@ -141,7 +144,7 @@ final class Member {
         }
     }
 
-    /** Ends of the process that nobody asked for. */
+    /** Returns a message for each time that the process exited unexpectedly. */
     synchronized List<String> surprises() {
         noteSurprise();
         expectedDown |= server != null && !server.isAlive();
@@ -152,24 +155,26 @@ final class Member {
         return pid() != 0;
     }
 
-    /** 0 if the process does not run. */
+    /** Returns the process id, or 0 if the process does not run. */
     long pid() {
         ServerProcess started = server;
         return started != null && started.isAlive() ? started.handle().pid() : 0;
     }
 
-    /** Of the process itself, without its children. */
+    /** Returns the usage of the process itself, without its children. */
     ProcessUsage usage() {
         ServerProcess started = server;
         return started == null ? ProcessUsage.NONE : ProcessUsage.of(started.handle());
     }
 
-    /** Its processes, one after the other, by the harness' clock; each from just before it was started. */
+    /**
+     * Returns the lifetimes of the member's processes, oldest first. Each begins just before the process was started.
+     */
     synchronized List<Life> lives() {
         return List.copyOf(lives);
     }
 
-    /** Notes that the member is being removed from the cluster, or may be, since this time. */
+    /** Records that the member may have been removed from the cluster since this time. */
     synchronized void leave(long sinceNanos) {
         if (!lives.isEmpty()) {
             Life last = lives.remove(lives.size() - 1);
@@ -177,7 +182,7 @@ final class Member {
         }
     }
 
-    /** For the checkers a new life begins, although the process is the same. */
+    /** Records that the running process has become a member only now, which counts as a new {@link Life}. */
     synchronized void hasJoined() {
         lives.add(Life.since(System.nanoTime()));
     }
@@ -192,7 +197,7 @@ final class Member {
         return isAlive() && signal("CONT") && awaitStopped(false);
     }
 
-    /** Of the process and its children. */
+    /** Returns the ids of the process and its descendants. */
     synchronized List<Long> pids() {
         return Stream.ofNullable(server)
                 .flatMap(started -> Stream.concat(
@@ -202,7 +207,7 @@ final class Member {
     }
 
     private boolean signal(String name) {
-        // The shell's own kill: the program of that name is not installed everywhere.
+        // Use the shell's built-in kill, because the program of that name is not installed everywhere.
         List<String> signal = new ArrayList<>(List.of("sh", "-c", "kill -" + name + " \"$@\"", "kill"));
         pids().forEach(pid -> signal.add(String.valueOf(pid)));
         return Shell.attempt(signal.toArray(String[]::new)).ok();
@@ -228,7 +233,7 @@ final class Member {
             String stat = Files.readString(Path.of("/proc/" + pid + "/stat"));
             return stat.charAt(stat.lastIndexOf(')') + 2) == 'T';
         } catch (IOException e) {
-            return false; // it has ended
+            return false; // the process has ended
         }
     }
 }

@@ -1,10 +1,10 @@
 package io.lockstep.harness.cluster;
 
 /**
- * What a node says of itself.
+ * The status that a node reports.
  *
- * @param leader the member that it takes for the leader, 0 if none
- * @param corrupt members were found to differ: it takes no write until an operator has looked at that
+ * @param leader the id of the member that this node believes to be the leader, or 0
+ * @param corrupt whether the alarm CORRUPT is raised, which blocks writes until an operator clears it
  */
 public record NodeStatus(long member, long leader, long term, long revision, boolean corrupt) {
 

@@ -23,7 +23,7 @@ public final class Standby implements AutoCloseable {
         this.cable = cable;
     }
 
-    /** @param source whose hosts are up */
+    /** @param source the cluster to follow; its network must be up */
     static Standby start(Cluster source, Cluster.Spec spec) throws IOException {
         Cluster cluster = Cluster.start(
                 new Cluster.Spec(spec.kind(), NODES, spec.logFolder().resolve(LOGS), Set.of()));
@@ -36,7 +36,6 @@ public final class Standby implements AutoCloseable {
         }
     }
 
-    /** Its members. */
     public Cluster cluster() {
         return cluster;
     }
@@ -45,14 +44,16 @@ public final class Standby implements AutoCloseable {
         return cable;
     }
 
-    /** Has it follow the first cluster, and waits until it has caught up. Returns what is missing, or an empty text. */
-    String follow(Duration patience) {
-        String missing = cluster.health().awaitReady(patience);
-        long deadline = System.nanoTime() + patience.toNanos();
+    /**
+     * Makes the standby follow its source, and waits until it has caught up. Returns an empty string, or the problem.
+     */
+    String follow(Duration timeout) {
+        String missing = cluster.health().awaitReady(timeout);
+        long deadline = System.nanoTime() + timeout.toNanos();
         while (missing.isEmpty()) {
             try {
                 cluster.siteOperator().ask(client -> client.sites().follow(source.endpoints(), false));
-                return cluster.health().awaitReads(patience);
+                return cluster.health().awaitReads(timeout);
             } catch (ClientException e) {
                 boolean ended = cluster.nodes().stream().noneMatch(cluster::isAlive);
                 if (ended || System.nanoTime() - deadline > 0) {

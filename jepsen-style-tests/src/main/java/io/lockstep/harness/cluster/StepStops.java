@@ -16,14 +16,18 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Members that stop themselves between two steps of a read (SIGSTOP), and go on when this sends SIGCONT, after a time that
- * chance decides. A file for each member tells it at which steps; without the file it stops nowhere. Nemesis thread.
+ * Makes members stop themselves (SIGSTOP) between two steps of a read, and continues them (SIGCONT) after a random
+ * time. A file for each member lists the steps; without that file the member never stops. Only the thread that injects
+ * faults calls this class.
  */
 final class StepStops {
     /** As the server knows it. */
     static final String PROPERTY = "lockstep.test.stop-at";
 
-    /** In the order in which they take turns; more often those after which a wrong bound could be published. */
+    /**
+     * The steps at which a member stops, in turn. Those after which a wrong staleness bound could be published come
+     * more often.
+     */
     static final List<String> STEPS = List.of(
             "view",
             "answered",
@@ -43,7 +47,7 @@ final class StepStops {
     private static final long LOOK_MILLIS = 10;
     private static final long MORE_NANOS = 500_000_000;
     private static final long MAX_LONGER_NANOS = 20_000_000_000L;
-    /** Longer than a member takes to see that its file is gone. */
+    /** This is longer than a member needs to notice that its file is gone. */
     private static final long CALM_NANOS = 400_000_000;
 
     private final Path folder;
@@ -59,10 +63,10 @@ final class StepStops {
     }
 
     /**
-     * Lets all members stop themselves for some time, and for longer if there is a step at which none ever did: chance may need
-     * it. Returns what went wrong, or an empty text.
+     * Lets all members stop themselves for some time. Continues for longer while there is a step at which no member has
+     * stopped yet. Returns an empty string, or the problem.
      *
-     * @param seed decides how long each stops
+     * @param seed decides how long each stop lasts
      */
     String during(long millis, long seed) {
         SplittableRandom random = new SplittableRandom(seed);
@@ -95,7 +99,7 @@ final class StepStops {
         }
     }
 
-    /** Continues whoever is stopped, each after its time; ends when the time is over and nobody is stopped. */
+    /** Continues each stopped member after a random time. Returns when the time is over and no member is stopped. */
     private void attend(SplittableRandom random, long untilNanos) {
         Map<Member, Long> goOnNanos = new HashMap<>();
         while (System.nanoTime() - untilNanos < 0 || !goOnNanos.isEmpty()) {
@@ -106,8 +110,8 @@ final class StepStops {
                 long now = System.nanoTime();
                 if (!goOnNanos.containsKey(member)) {
                     double share = random.nextDouble();
-                    // Only one stops for long at a time: no bound can be wrong unless the others acknowledge writes
-                    // meanwhile.
+                    // Only one member stops for long at a time, because a staleness bound can only turn out wrong if
+                    // the others acknowledge writes meanwhile.
                     long moreMillis = goOnNanos.isEmpty() ? (long) (share * share * MAX_STOP_MILLIS) : 0;
                     goOnNanos.put(member, now + (MIN_STOP_MILLIS + moreMillis) * 1_000_000);
                 } else if (now - goOnNanos.getOrDefault(member, now) >= 0) {
@@ -124,7 +128,7 @@ final class StepStops {
         Map<String, Integer> counts = new TreeMap<>();
         STEPS.forEach(step -> counts.put(step, 0));
         for (Member member : members) {
-            // Not as UTF-8: a killed process may leave half a character.
+            // Read as Latin-1, because a killed process may leave half of a UTF-8 character.
             try (Stream<String> lines = Files.lines(member.log(), StandardCharsets.ISO_8859_1)) {
                 lines.map(STOPPED::matcher)
                         .filter(Matcher::find)

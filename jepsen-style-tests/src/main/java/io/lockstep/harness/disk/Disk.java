@@ -11,7 +11,7 @@ public sealed interface Disk permits FolderDisk, LoopDisk {
 
     Path dataFolder();
 
-    /** Forgets all data. */
+    /** Deletes all data. */
     default void clear() throws IOException {
         RunFolder.deleteTree(dataFolder());
     }

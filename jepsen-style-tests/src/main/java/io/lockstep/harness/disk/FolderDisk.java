@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** A folder: it survives the kill of a process, and knows no power cuts. */
+/** A plain folder. It keeps all data when a process is killed, and cannot simulate a power cut. */
 public record FolderDisk(Path folder) implements Disk {
 
     @Override

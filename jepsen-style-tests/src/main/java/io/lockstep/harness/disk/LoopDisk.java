@@ -14,14 +14,14 @@ import java.nio.file.StandardOpenOption;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An ext4 file system in a file, which can lose power: its shutdown request stops all writing at once, without flushing
- * the journal, and what was not synchronised is gone after the next mount. A killed process alone loses nothing, because
- * the kernel keeps the pages. It can also fill up, stand still, and break, after which nothing can be written any more.
+ * An ext4 file system in an image file, which can simulate a power cut: ext4's shutdown request stops all writing at
+ * once without flushing the journal, so data that was not synced is gone after the next mount. Killing a process would
+ * lose nothing, because the kernel keeps the pages. The disk can also fill up, freeze, or turn read-only.
  *
- * <p>Two canaries prove each cut: a file that was synchronised before must survive, and one that was not must not.
+ * <p>Two canary files verify each power cut: the one that was synced must survive, and the other one must not.
  */
 public final class LoopDisk implements Disk {
-    /** Sparse: only what is written takes room. */
+    /** The image is a sparse file, so only written blocks take space. */
     private static final long SIZE_BYTES = 512L << 20;
 
     private static final long ROOM_BYTES = 64 << 10;
@@ -32,7 +32,7 @@ public final class LoopDisk implements Disk {
 
     private final Path image;
     private final Path mount;
-    /** The nemesis thread only. */
+    /** A process that is blocked on the frozen disk. Only the thread that injects faults uses this field. */
     private @Nullable Process waiting;
 
     private int cuts;
@@ -61,7 +61,7 @@ public final class LoopDisk implements Disk {
         return mount.resolve("data");
     }
 
-    /** Writes the canaries. Call while the node's process cannot run, or its next sync saves both. */
+    /** Writes the canary files. The node's process must be paused, or its next sync would save both files. */
     public void beforeCut() throws IOException {
         cuts++;
         try (FileChannel saved =
@@ -81,9 +81,9 @@ public final class LoopDisk implements Disk {
     }
 
     /**
-     * Call after the node's process is gone. Mounts again, which replays the journal.
+     * Mounts the disk again, which replays the journal. The node's process must have ended.
      *
-     * @return what shows that the cut had no effect, or an empty text
+     * @return an empty string, or a problem if the canary files show that the power cut did not work
      */
     public String restorePower() throws IOException {
         RunFolder.unmount(mount);
@@ -100,15 +100,15 @@ public final class LoopDisk implements Disk {
         return unsaved ? "a file that was not synchronised survived on " + mount.getFileName() : "";
     }
 
-    /** Leaves no room. Returns what shows that there is some, or an empty text. */
+    /** Fills the disk. Returns an empty string, or a problem if space is left. */
     public String fill() throws IOException {
         FileStore store = Files.getFileStore(mount);
         Shell.attempt("fallocate", "-l", String.valueOf(store.getUsableSpace()), filler(1));
-        // What is left is too little for one piece: until the disk is full.
+        // fallocate leaves a few blocks, so write until the disk is full.
         Shell.attempt("dd", "if=/dev/zero", "of=" + filler(2), "bs=4096");
         return store.getUsableSpace() < ROOM_BYTES
                 ? ""
-                : "there is room on " + mount.getFileName() + ": " + store.getUsableSpace();
+                : "there is still space on " + mount.getFileName() + ": " + store.getUsableSpace();
     }
 
     public void empty() throws IOException {
@@ -120,7 +120,7 @@ public final class LoopDisk implements Disk {
         return mount.resolve("filler-" + number).toString();
     }
 
-    /** Whoever writes waits, as a process of ours does until {@link #thaw}. Returns what shows otherwise, or an empty text. */
+    /** Blocks all writes until {@link #thaw}. Returns an empty string, or a problem if a test write does not block. */
     public String freeze() throws IOException {
         hang();
         waiting = new ProcessBuilder("touch", mount.resolve(WAITED_FOR).toString()).start();
@@ -140,7 +140,7 @@ public final class LoopDisk implements Disk {
         }
     }
 
-    /** The kernel finds an error on it and lets nobody write any more. Returns what shows otherwise, or an empty text. */
+    /** Triggers a file system error, so the kernel makes the disk read-only. Returns an empty string, or a problem. */
     public String breakDown() throws IOException {
         String device = Shell.must("findmnt", "-n", "-o", "SOURCE", mount.toString());
         Path trigger = Path.of("/sys/fs/ext4", Path.of(device).getFileName().toString(), "trigger_fs_error");
@@ -153,7 +153,7 @@ public final class LoopDisk implements Disk {
         }
     }
 
-    /** Call after the node's process is gone. */
+    /** Repairs the file system and mounts it again. The node's process must have ended. */
     public void repair() {
         RunFolder.unmount(mount);
         Shell.attempt("fsck.ext4", "-p", "-f", image.toString());

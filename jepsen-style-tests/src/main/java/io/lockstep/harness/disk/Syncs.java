@@ -7,21 +7,21 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Arrays;
 
-/** What becomes of a member's requests to bring files to disk ({@code sync.c}): they fail, take long, or are its last. */
+/** Makes a member's fsync calls fail, take long, or crash the process, through the library {@code sync.c}. */
 public final class Syncs {
-    /** The delay of a disk that hangs. */
+    /** The delay that makes each fsync hang until {@link #restore}. */
     public static final long UNTIL_RESTORED = -1;
 
     private static final int FAILS = 0;
     private static final int DELAY_MILLIS = 8;
-    /** How many were met by any of it. */
+    /** The offset of the counter of calls that a fault has affected. */
     private static final int MET = 16;
 
     private static final int CRASH_AT = 24;
     private static final int RENAMED_TO = 32;
     private static final int MAX_ENDING = 32;
 
-    /** Where a process can be made to die, to the instruction. */
+    /** The exact points at which a process can be made to crash. */
     public enum Point {
         BEFORE_SYNC,
         AFTER_SYNC,
@@ -47,12 +47,12 @@ public final class Syncs {
         library.control(member).putLong(DELAY_MILLIS, millis);
     }
 
-    /** The process kills itself when it comes there next. */
+    /** Makes the member's process kill itself when it next reaches this point. */
     public void crash(String member, Point point) {
         crash(member, point, "");
     }
 
-    /** @param renamedTo how the new name of the file must end, for the points around a rename */
+    /** @param renamedTo for the points around a rename, the suffix that the file's new name must have */
     public void crash(String member, Point point, String renamedTo) {
         ByteBuffer control = library.control(member);
         byte[] ending = renamedTo.getBytes(StandardCharsets.US_ASCII);
@@ -60,7 +60,7 @@ public final class Syncs {
         control.putLong(CRASH_AT, 1 + point.ordinal());
     }
 
-    /** All is well again. Returns an empty text if some requests had been met by the fault. */
+    /** Ends all faults of this member. Returns an empty string, or a problem if they affected no call. */
     public String restore(String member) {
         ByteBuffer control = library.control(member);
         control.putLong(FAILS, 0);
@@ -68,6 +68,6 @@ public final class Syncs {
         control.putLong(CRASH_AT, 0);
         long met = control.getLong(MET);
         control.putLong(MET, 0);
-        return met > 0 ? "" : member + " synchronised nothing meanwhile";
+        return met > 0 ? "" : member + " made no fsync call during the fault";
     }
 }

@@ -6,11 +6,11 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * The only way between the hosts of two clusters, each of which has a network of its own. Clients never use it: they have a leg in either
+ * The single link between the networks of two clusters. Clients never use it, because they have an interface in each
  * network.
  */
 public final class Cable {
-    /** As the link of a node that no cluster has. */
+    /** The cable is handled like the link of node 0, a number that no real node has. */
     private static final int NUMBER = 0;
 
     private static final String PLUG = "v-n" + NUMBER;
@@ -53,7 +53,10 @@ public final class Cable {
         return cable;
     }
 
-    /** Or hosts would find the way to clients through the other network, as these answer for all of their addresses on each leg. */
+    /**
+     * Keeps client traffic off the cable. Otherwise a node could reach the clients through the other network, because
+     * the clients' host answers for all its addresses on each interface.
+     */
     private static void keepClientsOut(RunFolder run, String plug) {
         String script = "table bridge cable {\n"
                 + "  chain path {\n"
@@ -71,18 +74,18 @@ public final class Cable {
         }
     }
 
-    /** Returns what shows that it is whole, or an empty text. */
+    /** Cuts the cable. Returns an empty string, or a problem if packets still pass. */
     public String cut() {
         set("down");
         return passes() ? "packets still pass between the sites" : "";
     }
 
-    /** Packets take 40 ms more, each way. Returns what shows that they do not, or an empty text. */
+    /** Delays packets by 40 ms in each direction. Returns an empty string, or a problem if no delay is measured. */
     public String slowDown() throws IOException {
         return links.trouble(NUMBER, Links.Trouble.DELAY, 1, far.address(1));
     }
 
-    /** Returns what shows that nothing passes, or an empty text. */
+    /** Undoes any cut or delay. Returns an empty string, or a problem if no packet passes. */
     public String mend() throws IOException {
         set("up");
         links.restore(NUMBER);

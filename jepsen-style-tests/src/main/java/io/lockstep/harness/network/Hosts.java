@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.util.Collection;
 import java.util.List;
 
-/** Where members live, and what can be cut between them. Clients reach them all the time. */
+/** The hosts that members run on, and the links between them, which can be cut. Clients always reach all members. */
 public sealed interface Hosts extends AutoCloseable permits Network, Relays {
     /** A direction: from one node to another, by node number. */
     record Link(int from, int to) {}
@@ -14,16 +14,16 @@ public sealed interface Hosts extends AutoCloseable permits Network, Relays {
 
     ServerKind.Address address(int node);
 
-    /** What comes before a command to run it there. */
+    /** Returns the prefix that runs a command on a node's host. */
     List<String> runThere(int node);
 
-    /** Replaces what is cut, in one step. */
+    /** Cuts exactly these links and restores all others, in one step. */
     void cut(Collection<Link> links);
 
-    /** Tries them, and returns those on which something still passes: the cuts without effect. */
+    /** Tests these links, and returns those that still pass traffic. */
     List<Link> notCut(Collection<Link> links);
 
-    /** True if nothing is cut. */
+    /** Returns whether no link is cut. */
     boolean isWhole();
 
     @Override

@@ -19,27 +19,28 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * What happens to packets on the way between a node and the switch, both ways. The kernel here can't delay or damage them, so
- * they go through a program that can: wirefilter of VDE, one for each node, with a virtual interface on either side.
+ * Delays, loses, duplicates, reorders or corrupts the packets between a node and the switch, in both directions. Not
+ * every kernel can do that, so each node's packets pass through a process of VDE's wirefilter, which has a virtual
+ * interface on either side.
  */
 public final class Links {
     private static final int PINGS = 80;
-    /** Damage is so rare that it takes more to see some. */
+    /** Corruption is rare, so it takes more pings to see some. */
     private static final int PINGS_FOR_DAMAGE = 300;
 
     private static final long READY_MILLIS = 5_000;
     private static final Pattern SEQUENCE = Pattern.compile("icmp_seq=(\\d+) ");
     private static final Pattern MEAN = Pattern.compile("= [\\d.]+/([\\d.]+)/");
 
-    /** What can be the matter with a link. */
+    /** The ways in which a link can misbehave, with the wirefilter commands that cause them. */
     public enum Trouble {
         DELAY("delay 40+15"),
         LOSS("loss 12"),
         DUPLICATION("dup 20"),
         REORDERING("fifo 0", "delay 6+6"),
         /**
-         * Some bits in a million bytes are turned over. Two in one packet can leave its TCP checksum right, and clients have no other: more
-         * noise, and they are told what no member has said.
+         * Flips a few bits in each million bytes. More noise would corrupt the clients' data: two flips in one packet
+         * can leave the TCP checksum valid, and clients have no other checksum.
          */
         CORRUPTION("noise 30");
 
@@ -58,7 +59,7 @@ public final class Links {
         this.run = run;
     }
 
-    /** Puts the program between a node's port and the switch. */
+    /** Inserts a wirefilter between a node and the switch. */
     public void insert(int node) throws IOException {
         String space = run.namespace("sw");
         String port = "v-n" + node;
@@ -79,7 +80,7 @@ public final class Links {
         await(socket(node));
     }
 
-    /** The port of the switch behind which the link of a node lies. */
+    /** Returns the name of the switch port that leads to a node's wirefilter. */
     static String outer(int node) {
         return "out-n" + node;
     }
@@ -88,7 +89,9 @@ public final class Links {
         return run.path().resolve("link-n" + node);
     }
 
-    /** Its standard input stays open: wirefilter ends with that, and so with us. */
+    /**
+     * Starts a program and keeps its standard input open. wirefilter exits when that closes, so it ends with this JVM.
+     */
     private void run(String... command) throws IOException {
         File log = run.path().resolve("links.log").toFile();
         var unused = Shell.process(Stream.concat(Stream.of("nsenter", run.inside("sw")), Stream.of(command))
@@ -107,15 +110,15 @@ public final class Links {
         }
     }
 
-    /** Returns what shows that nothing happens to packets, or an empty text. */
+    /** Makes a node's link misbehave. Returns an empty string, or a problem if pings show no effect. */
     public String trouble(int node, Trouble trouble) throws IOException {
         return trouble(node, trouble, node, run.address(node == 1 ? 2 : 1));
     }
 
     /**
-     * The same for a link that lies elsewhere.
+     * Makes any link misbehave, such as the cable between two sites.
      *
-     * @param from the node that sees it on the way to {@code address}
+     * @param from the node that pings {@code address} across the link, to verify the effect
      */
     String trouble(int link, Trouble trouble, int from, String address) throws IOException {
         tell(link, trouble.commands);

@@ -10,13 +10,13 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * One host for each node: a network namespace with one address, joined by a bridge that lives in a namespace of its own.
- * The bridge drops packets by (source, destination): a rule without connection tracking, so that a cut also stops
- * connections that are open. The root namespace gets one leg with one address, for the clients, which are never cut.
+ * Gives each node its own host: a network namespace with one address. A bridge in a further namespace connects the
+ * hosts, and drops packets by source and destination. The rule uses no connection tracking, so a cut also stops open
+ * connections. Clients use one interface in the root namespace, which is never cut.
  */
 public final class Network implements Hosts {
     private static final int CLIENT_HOST = 254;
-    /** "198.18.3.1 . 198.18.3.2 counter packets 5 bytes 140" */
+    /** Matches nft's output, such as "198.18.3.1 . 198.18.3.2 counter packets 5 bytes 140". */
     private static final Pattern COUNTED = Pattern.compile("([\\d.]+) \\. ([\\d.]+) counter packets (\\d+)");
 
     private final RunFolder run;
@@ -72,7 +72,7 @@ public final class Network implements Hosts {
         return new ServerKind.Address("n" + node, run.address(node), run.address(node));
     }
 
-    /** nsenter replaces itself: the process that we hold is the server's. */
+    /** nsenter execs the command, so the started process is the server itself. */
     @Override
     public List<String> runThere(int node) {
         return List.of("nsenter", run.inside("n" + node));
@@ -87,7 +87,7 @@ public final class Network implements Hosts {
                 + (links.isEmpty() ? "" : "add element bridge jepsen cut { " + elements + " }\n"));
     }
 
-    /** Sends a packet along each link: it must be dropped. */
+    /** Sends a packet along each link, and returns the links on which the switch did not drop it. */
     @Override
     public List<Link> notCut(Collection<Link> links) {
         for (Link link : links) {
@@ -106,7 +106,7 @@ public final class Network implements Hosts {
         return Integer.parseInt(address.substring(address.lastIndexOf('.') + 1));
     }
 
-    /** One datagram to the discard port: the counter shows whether the switch dropped it. */
+    /** Sends one datagram to the discard port. The rule's counter then shows whether the switch dropped it. */
     private void probe(Link link) {
         Shell.attempt(
                 "nsenter",
@@ -123,7 +123,7 @@ public final class Network implements Hosts {
         return !matcher.find();
     }
 
-    /** Goes with the run's folder, as it does if this process is killed. */
+    /** Does nothing: removing the run's folder also removes the namespaces. */
     @Override
     public void close() {}
 }

@@ -10,12 +10,9 @@ import java.net.Socket;
 import java.util.Optional;
 
 /**
- * A TCP relay: it connects each connection that it accepts to one target, and passes bytes in both directions, when their gate
- * lets them. Bytes that are held back stay with their sender, as TCP has it. A target that is down ends the connection, and is tried
- * again for the next one.
- *
- * <p>Each direction of a connection has a thread. The tests of {@code kvnode}, which cannot see this module, have a small relay
- * of their own.
+ * A TCP relay. It connects each accepted connection to one target, and forwards bytes in each direction as that
+ * direction's gate allows. While a gate blocks, TCP's flow control holds the sender back. If the target is down, the
+ * relay closes the connection, and tries again for the next one. Each direction of a connection has a thread.
  */
 public final class Relay implements AutoCloseable {
     private static final int BUFFER_BYTES = 1 << 16;
@@ -24,21 +21,21 @@ public final class Relay implements AutoCloseable {
     private final InetSocketAddress target;
     private final Doorkeeper doorkeeper;
 
-    /** One direction of a connection, or of several. */
+    /** Controls one direction of one or more connections. */
     public interface Gate {
-        /** Blocks until so many bytes may pass. */
+        /** Blocks until this many bytes may pass. */
         void pass(int bytes) throws InterruptedException;
     }
 
-    /** Both directions of a connection. */
+    /** The gates for both directions of a connection. */
     public record Gates(Gate toTarget, Gate fromTarget) {}
 
-    /** Assigns a new connection its gates; without any the connection is closed. */
+    /** Chooses the gates for a new connection. If it returns none, the relay closes the connection. */
     public interface Doorkeeper {
         Optional<Gates> gates(Socket accepted) throws IOException;
     }
 
-    /** @param at port 0 takes a free one */
+    /** @param at the address to listen on; port 0 picks a free port */
     public Relay(InetSocketAddress at, InetSocketAddress target, Doorkeeper doorkeeper) throws IOException {
         this.door = new ServerSocket(at.getPort(), 0, at.getAddress());
         this.target = target;
@@ -46,7 +43,7 @@ public final class Relay implements AutoCloseable {
         inBackground(this::accept);
     }
 
-    /** Where it accepts connections. */
+    /** Returns the port that the relay listens on. */
     public int port() {
         return door.getLocalPort();
     }
@@ -85,7 +82,7 @@ public final class Relay implements AutoCloseable {
         }
     }
 
-    /** Until one side closes the connection; then the other side has to learn of it. */
+    /** Forwards bytes until one side closes the connection, and then closes the other side. */
     private static void passOn(Socket from, Socket to, Gate gate) {
         byte[] buffer = new byte[BUFFER_BYTES];
         try {
@@ -110,11 +107,11 @@ public final class Relay implements AutoCloseable {
         try {
             socket.close();
         } catch (Exception e) {
-            // Nobody needs it any more.
+            // The socket is not needed any more.
         }
     }
 
-    /** Accepts no more connections; those that are open last as long as their ends. */
+    /** Stops accepting connections. Open connections continue until one side closes them. */
     @Override
     public void close() {
         close(door);

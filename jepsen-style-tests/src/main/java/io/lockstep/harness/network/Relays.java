@@ -21,23 +21,23 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Hosts where nobody may build any: members share this machine's loopback, each with an address of its own, and reach each other
- * through relays, which hold back what is sent in a direction that is cut. To the members that looks like a link that loses all packets,
- * except that open connections stay open, and that held bytes arrive in the end.
+ * A substitute for network namespaces. Each member has its own address on the loopback, and reaches its peers through
+ * relays, which hold back the bytes of a direction that is cut. To members this looks like a link that loses all
+ * packets, except that connections stay open and the held bytes arrive later.
  */
 public final class Relays implements Hosts {
-    /** Members talk to each other more often. */
+    /** How long to watch a cut link for traffic. Members send heartbeats more often than this. */
     private static final long LISTEN_MILLIS = 300;
 
     private final RunFolder run;
     private final int nodes;
     private final IntFunction<List<Long>> processes;
     private final List<Relay> relays = new ArrayList<>();
-    // Guarded by this: the nemesis thread cuts, the relays' threads ask.
+    // Guarded by this: the thread that injects faults writes them, and the relays' threads read them.
     private Set<Link> cut = Set.of();
     private final Map<Link, Long> passed = new HashMap<>();
 
-    /** @param processes the pids of a node, which show who opened a connection */
+    /** @param processes returns a node's process ids, by which the relay finds out which node opened a connection */
     public Relays(RunFolder run, int nodes, IntFunction<List<Long>> processes) {
         this.run = run;
         this.nodes = nodes;
@@ -70,7 +70,7 @@ public final class Relays implements Hosts {
         passed.merge(link, 1L, Long::sum);
     }
 
-    /** The node whose process holds the other end. */
+    /** Returns the node whose process holds the other end of this connection. */
     private Optional<Integer> openedBy(Socket accepted) throws IOException {
         String port = String.format(Locale.ROOT, ":%04X", accepted.getPort());
         byte[] address = accepted.getLocalAddress().getAddress();

@@ -13,9 +13,9 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * The unreliable network between one client and its members. Now and then a connection breaks just before an answer, so the
- * client can't know whether its write happened. The client can also be cut off: then all bytes wait, and its requests arrive
- * late. Thread safe.
+ * An unreliable network between one client and the members, made of one {@link Relay} for each member. Now and then a
+ * connection breaks just before a response, so the client can't know whether its write happened. The client can also be
+ * partitioned: then all bytes wait, and its requests arrive late. Thread safe.
  */
 public final class Uplink implements AutoCloseable {
     private static final int ONE_IN_SO_MANY_ANSWERS_IS_LOST = 200;
@@ -25,8 +25,8 @@ public final class Uplink implements AutoCloseable {
     private final AtomicInteger cuts = new AtomicInteger();
     private final AtomicInteger breaks = new AtomicInteger();
 
-    private volatile long cutUntilNanos = System.nanoTime(); // a user to the relays' threads
-    private volatile boolean healed; // the owner to the relays' threads
+    private volatile long cutUntilNanos = System.nanoTime(); // set by a client's thread, read by the relays' threads
+    private volatile boolean healed; // set by the owner, read by the relays' threads
 
     public Uplink(List<InetSocketAddress> members) {
         try {
@@ -40,7 +40,7 @@ public final class Uplink implements AutoCloseable {
         }
     }
 
-    /** What the client connects to, each as "host:port". */
+    /** Returns the endpoints that the client connects to, each as {@code host:port}. */
     public List<String> endpoints() {
         return relays.stream().map(relay -> "127.0.0.1:" + relay.port()).toList();
     }
@@ -54,7 +54,7 @@ public final class Uplink implements AutoCloseable {
         return !healed && System.nanoTime() - cutUntilNanos < 0;
     }
 
-    /** Makes it reliable, for good. */
+    /** Makes the network reliable from now on. */
     public void heal() {
         healed = true;
     }
@@ -84,7 +84,7 @@ public final class Uplink implements AutoCloseable {
                 client.close();
                 breaks.incrementAndGet();
             } catch (IOException e) {
-                // It is broken already.
+                // The connection is broken already.
             }
         }
     }

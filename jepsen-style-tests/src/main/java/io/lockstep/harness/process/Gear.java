@@ -1,19 +1,19 @@
 package io.lockstep.harness.process;
 
-/** What members are started with for some faults. */
+/** Optional equipment that a cluster must be started with before certain faults can be injected. */
 public enum Gear {
-    /** Each has a file system of its own, which can lose power, fill up, stand still or break. */
+    /** Each member has its own file system, which can lose power, fill up, freeze or break. */
     DISKS,
-    /** They stop themselves between two steps of a read, once asked to. */
+    /** Members can be made to pause between two steps of a read. */
     STEP_STOPS,
-    /** Their clocks can differ from the machine's. */
+    /** The members' clocks can differ from the machine's. */
     CLOCKS,
-    /** Their requests to synchronise files can fail, take long, or be their last. */
+    /** The members' fsync calls can fail, take long, or crash the process. */
     SYNCS,
-    /** Packets between them can be late, lost, doubled, out of order or damaged. */
+    /** Packets between members can be delayed, lost, duplicated, reordered or corrupted. */
     LINKS,
-    /** They have no hosts of their own, because nobody may build them here, and reach each other through relays. */
+    /** Members share the loopback and talk through TCP relays. This works without network namespaces. */
     RELAYS,
-    /** A second cluster follows them. */
+    /** A second cluster follows the first one as its standby. */
     STANDBY
 }

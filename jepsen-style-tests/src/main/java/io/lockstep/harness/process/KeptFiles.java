@@ -7,13 +7,13 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What a run leaves behind. Under sudo it goes to the user who called that, when this process ends or is interrupted: the next
- * run may be without sudo.
+ * Files that a run leaves behind. Under sudo, they are given to the calling user when this process ends or is
+ * interrupted, because the next run may be without sudo.
  */
 public final class KeptFiles {
     private KeptFiles() {}
 
-    /** Makes a folder, with its parents, for a run to keep files in. */
+    /** Creates a folder for the results of a run, with its parents. */
     public static Path folder(Path folder) throws IOException {
         Path made = folder.toAbsolutePath();
         for (Path parent = made.getParent(); parent != null && !Files.exists(parent); parent = parent.getParent()) {
@@ -25,7 +25,7 @@ public final class KeptFiles {
         return Files.createDirectories(folder);
     }
 
-    /** A file, or a folder with all that is in it, that this run makes in a folder that may be the user's own. */
+    /** Gives a file or a whole folder to the user who called sudo, when this process ends. */
     public static void handOver(Path made) {
         owner(System.getenv())
                 .ifPresent(owner -> Runtime.getRuntime()

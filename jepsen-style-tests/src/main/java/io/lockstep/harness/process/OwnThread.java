@@ -3,8 +3,8 @@ package io.lockstep.harness.process;
 import java.util.concurrent.Executor;
 
 /**
- * Runs each task on a thread of its own: for tasks that block. Java's common pool has one thread on two cores, and from Java 25 on
- * futures use it even so; two tasks would then run one after the other.
+ * Runs each task on a new thread, for tasks that block. Java's common pool has only one thread on two cores, and from
+ * Java 25 on futures use that pool even then, so two tasks would run one after the other.
  */
 public final class OwnThread implements Executor {
     @Override

@@ -1,6 +1,6 @@
 package io.lockstep.harness.process;
 
-/** Lets time pass for things outside this process that give no signal. */
+/** Sleeps, for code that polls something outside this process. */
 public final class Pause {
     private Pause() {}
 

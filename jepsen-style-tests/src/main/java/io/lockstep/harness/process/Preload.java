@@ -17,8 +17,8 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 
 /**
- * A library of ours, in C, that members are started with: it stands between them and the system's. With each member it shares
- * a file, mapped into memory, through which it is told what to do and tells what it did.
+ * A C library that is loaded into members with {@code LD_PRELOAD}, to intercept their calls to libc. The test controls
+ * the library, and reads its counters, through a memory-mapped file for each member.
  */
 public final class Preload {
     private static final int BYTES = 64;
@@ -28,7 +28,9 @@ public final class Preload {
     private final Path library;
     private final Map<String, ByteBuffer> shared = new HashMap<>();
 
-    /** Compiles {@code name.c}, which finds the file's path in the environment as LOCKSTEP_TEST_ and its name. */
+    /**
+     * Compiles {@code name.c}. The library finds its control file through the variable {@code LOCKSTEP_TEST_<NAME>}.
+     */
     public Preload(String name, Path folder) throws IOException {
         this.name = name;
         this.folder = folder;
@@ -40,7 +42,7 @@ public final class Preload {
         Shell.must("gcc", "-O2", "-shared", "-fPIC", "-o", library.toString(), source.toString(), "-ldl");
     }
 
-    /** What a member's process must have in its environment to be under all of these. */
+    /** Returns the environment variables that load these libraries into a member's process. */
     public static Map<String, String> environment(List<Preload> libraries, String member) throws IOException {
         Map<String, String> environment = new HashMap<>();
         for (Preload each : libraries) {
@@ -65,7 +67,7 @@ public final class Preload {
         return file.toString();
     }
 
-    /** The memory that is shared with a member, all zero at first. */
+    /** Returns the memory that is shared with a member's process. It is all zero at first. */
     public ByteBuffer control(String member) {
         return Objects.requireNonNull(shared.get(member));
     }

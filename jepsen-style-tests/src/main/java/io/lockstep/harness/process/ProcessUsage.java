@@ -9,15 +9,15 @@ import java.time.Duration;
 import java.util.stream.Stream;
 
 /**
- * What processes have used: CPU time since they started, memory now.
+ * The resources that processes use.
  *
- * @param cpuSeconds of one core, user and system
- * @param residentMiB resident memory
+ * @param cpuSeconds user and system time since the start, summed over all cores
+ * @param residentMiB the current resident memory
  */
 public record ProcessUsage(double cpuSeconds, long residentMiB) {
     public static final ProcessUsage NONE = new ProcessUsage(0, 0);
 
-    /** Of a process on this machine; zero where the kernel does not say (no /proc) and for a process that has ended. */
+    /** Returns the usage of a local process. The values are zero if the process has ended, or if there is no /proc. */
     public static ProcessUsage of(ProcessHandle process) {
         double cpuSeconds = process.info()
                 .totalCpuDuration()

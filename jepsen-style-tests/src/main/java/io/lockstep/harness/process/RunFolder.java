@@ -18,16 +18,17 @@ import java.util.SplittableRandom;
 import java.util.stream.Stream;
 
 /**
- * What a run owns on this machine, under one number: a folder, an address range, namespaces and an interface. The folder is
- * the claim: two runs never have the same. It names its owner, so that the next run can clear away what a killed one left.
+ * The resources that a run owns on this machine, all derived from one number: a folder, an address range, network
+ * namespaces and an interface. Creating the folder claims the number, so two runs never share one. The folder records
+ * its owner, so that the next run can clean up after a killed one.
  */
 public final class RunFolder {
     private static final Path ROOT = temporary().resolve("lockstep-jepsen" + UserNamespace.suffix());
-    /** 198.18.0.0/15 is set aside for tests between hosts: one /24 for each run. */
+    /** The range 198.18.0.0/15 is reserved for network tests. Each run gets one /24 of it. */
     private static final int MAX_RUNS = 512;
 
     private static final Duration UNOWNED_AFTER = Duration.ofMinutes(1);
-    /** Which word of /proc/PID/stat it is, from the state on. */
+    /** The index of the start time among the fields of /proc/PID/stat, counted from the state field. */
     private static final int START_TIME = 19;
 
     private final int number;
@@ -38,7 +39,9 @@ public final class RunFolder {
         this.path = path;
     }
 
-    /** Without links, since the kernel lists mounts that way, and {@link #remove} has to find them. */
+    /**
+     * Resolves symbolic links, because the kernel lists mounts by their real paths and {@link #remove} must find them.
+     */
     private static Path temporary() {
         Path folder = Path.of(System.getProperty("java.io.tmpdir"));
         try {
@@ -48,7 +51,7 @@ public final class RunFolder {
         }
     }
 
-    /** Clears away what dead runs left, then claims a free number. */
+    /** Cleans up after dead runs, then claims a free number. */
     public static RunFolder claim() throws IOException {
         Files.createDirectories(ROOT);
         sweep();
@@ -69,9 +72,9 @@ public final class RunFolder {
     }
 
     /**
-     * Removes what dead runs left. Only one run of this machine sweeps at a time: two would fail on each other's deletions, and
-     * the slower one could remove a folder that a third run has just claimed. A file lock excludes only other processes, so the
-     * method is also synchronized.
+     * Removes what dead runs left. Only one run of this machine sweeps at a time: two would fail on each other's
+     * deletions, and the slower one could remove a folder that a third run has just claimed. A file lock excludes only
+     * other processes, so the method is also synchronized.
      */
     private static synchronized void sweep() throws IOException {
         try (FileChannel lock = FileChannel.open(ROOT.resolve("sweep.lock"), CREATE, WRITE)) {
@@ -114,8 +117,8 @@ public final class RunFolder {
     }
 
     /**
-     * In ticks since the machine started, or "never" if there is no such process. Not {@link ProcessHandle.Info#startInstant()}: that
-     * is another one when the clock on the wall has been set.
+     * Returns a process's start time in ticks since boot, or "never" if there is no such process. Unlike
+     * {@link ProcessHandle.Info#startInstant()}, this value does not change when the wall clock is set.
      */
     private static String startOf(long pid) {
         try {
@@ -130,14 +133,14 @@ public final class RunFolder {
         return path;
     }
 
-    /** Name of the switch's namespace, or with a node's number of its host's. */
+    /** Returns the name of a network namespace. The host is {@code sw} for the switch, or a node such as {@code n1}. */
     public String namespace(String host) {
         return "lj-" + number + "-" + host;
     }
 
     /**
-     * What nsenter needs to run a command on that host. Not "ip netns exec": that gives a process its own copies of all mounts, and
-     * no disk, of no run, could be unmounted while it lives.
+     * Returns the option with which nsenter runs a command on this host. "ip netns exec" won't do: it gives the process
+     * private copies of all mounts, so no disk of any run could be unmounted while the process lives.
      */
     public String inside(String host) {
         return "--net=/run/netns/" + namespace(host);
@@ -152,12 +155,12 @@ public final class RunFolder {
         return "198." + (18 + number / 256) + "." + number % 256 + "." + host;
     }
 
-    /** The same where all hosts are this one. */
+    /** Returns a host's address on the loopback, for runs without network namespaces. */
     public String loopback(int host) {
         return "127." + (18 + number / 256) + "." + number % 256 + "." + host;
     }
 
-    /** Ends processes, unmounts, removes namespaces and files: everything that belongs to this number. */
+    /** Kills the run's processes, unmounts its disks, and removes its namespaces and files. */
     public void remove() throws IOException {
         ProcessHandle.allProcesses().filter(this::isOurs).forEach(ProcessHandle::destroyForcibly);
         for (String namespace : namespaces()) {
@@ -178,7 +181,7 @@ public final class RunFolder {
         deleteTree(path);
     }
 
-    /** Its data, or its socket, is in this folder. */
+    /** A process belongs to this run if one of its arguments is a path in the run's folder. */
     private boolean isOurs(ProcessHandle process) {
         return Arrays.stream(process.info().arguments().orElse(new String[0]))
                 .anyMatch(argument -> argument.startsWith(path + "/"));
@@ -201,10 +204,10 @@ public final class RunFolder {
                 .toList();
     }
 
-    /** A process that was just killed can hold its mount for a moment. */
+    /** Unmounts a file system. Retries for a while, because a process that was just killed can still hold the mount. */
     public static void unmount(Path mount) {
         long deadline = System.nanoTime() + Duration.ofSeconds(10).toNanos();
-        Shell.attempt("fsfreeze", "-u", mount.toString()); // most are not frozen; one that is can't be unmounted
+        Shell.attempt("fsfreeze", "-u", mount.toString()); // a frozen file system can't be unmounted
         Shell.Result result = Shell.attempt("umount", mount.toString());
         while (!result.ok() && System.nanoTime() - deadline < 0) {
             Pause.millis(50);
@@ -215,7 +218,7 @@ public final class RunFolder {
         }
     }
 
-    /** With all that is in it; nothing happens if it is not there. */
+    /** Deletes a folder recursively, if it exists. */
     public static void deleteTree(Path root) throws IOException {
         if (!Files.exists(root)) {
             return;

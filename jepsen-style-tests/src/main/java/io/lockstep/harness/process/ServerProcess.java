@@ -10,11 +10,11 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One run of a server in its own process. Its output is appended to a log, which later runs continue. Any thread.
+ * One server process, from its start to its end. Its output is appended to a log file, which later starts continue. Any
+ * thread may call it.
  *
- * <p>Two others start servers themselves. The nodes of {@code kv up} outlive the command that starts them, so it knows them by
- * a file with their pid; and it is installed without these tests. The tests of {@code kvnode} cannot see this module, which
- * depends on theirs.
+ * <p>{@code kv up} and the tests of {@code kvnode} cannot depend on this module, so they start servers with their own
+ * code.
  */
 public final class ServerProcess {
     private static final int LOG_TAIL_LINES = 20;
@@ -34,7 +34,7 @@ public final class ServerProcess {
     /**
      * Starts a server.
      *
-     * @param builder with the command, its folder and its environment; where input and output go is decided here
+     * @param builder the command, its folder and its environment; this method redirects the input and the output
      */
     public static ServerProcess start(ProcessBuilder builder, Path log) throws IOException {
         return new ServerProcess(
@@ -44,19 +44,19 @@ public final class ServerProcess {
                 log);
     }
 
-    /** The next run of the same command. This one must have ended. */
+    /** Starts the same command again. This process must have ended. */
     public ServerProcess restart() throws IOException {
         return new ServerProcess(builder, log);
     }
 
-    /** Whether a server is ready, asked through its API. */
+    /** A check, through the server's API, of whether the server is ready. */
     public interface Readiness {
         boolean isReady() throws IOException;
     }
 
-    /** Waits until the server is ready. Returns false if it ends before that, or takes longer than {@code patience}. */
-    public boolean awaitReady(Readiness readiness, Duration patience) throws IOException, InterruptedException {
-        long deadline = System.nanoTime() + patience.toNanos();
+    /** Waits until the server is ready. Returns false if it ends before that, or takes longer than {@code timeout}. */
+    public boolean awaitReady(Readiness readiness, Duration timeout) throws IOException, InterruptedException {
+        long deadline = System.nanoTime() + timeout.toNanos();
         while (!readiness.isReady()) {
             if (!isAlive() || System.nanoTime() - deadline > 0) {
                 return false;
@@ -70,7 +70,7 @@ public final class ServerProcess {
         return process.isAlive();
     }
 
-    /** Of a process that has ended. */
+    /** Returns the exit code. The process must have ended. */
     public int exitCode() {
         return process.exitValue();
     }
@@ -79,21 +79,21 @@ public final class ServerProcess {
         return process.toHandle();
     }
 
-    /** Sends SIGKILL at once, and waits for the end. Returns false if it does not come. */
+    /** Sends SIGKILL and waits for the process to end. Returns false on timeout. */
     public boolean kill() {
         process.destroyForcibly();
         return awaitEnd(KILL);
     }
 
-    /** Sends SIGTERM, as service managers do, and waits for the end. Returns false if it does not come. */
-    public boolean stop(Duration patience) {
+    /** Sends SIGTERM and waits for the process to end. Returns false on timeout. */
+    public boolean stop(Duration timeout) {
         process.destroy();
-        return awaitEnd(patience);
+        return awaitEnd(timeout);
     }
 
-    private boolean awaitEnd(Duration patience) {
+    private boolean awaitEnd(Duration timeout) {
         try {
-            return process.waitFor(patience.toMillis(), TimeUnit.MILLISECONDS);
+            return process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return false;
@@ -102,7 +102,7 @@ public final class ServerProcess {
 
     /** The last lines of the log. */
     public String logTail() throws IOException {
-        // Not as UTF-8: a killed process may leave half a character.
+        // Read as Latin-1, because a killed process may leave half of a UTF-8 character.
         List<String> lines = Files.readAllLines(log, StandardCharsets.ISO_8859_1);
         return String.join("\n", lines.subList(Math.max(0, lines.size() - LOG_TAIL_LINES), lines.size()));
     }

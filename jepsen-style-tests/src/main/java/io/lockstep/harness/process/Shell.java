@@ -25,7 +25,7 @@ public final class Shell {
         }
     }
 
-    /** Fails with the command and its output if the exit code is not 0. */
+    /** Runs a command and returns its output. If the exit code is not 0, throws with the command and its output. */
     public static String must(String... command) {
         return mustWithInput("", command);
     }
@@ -43,7 +43,7 @@ public final class Shell {
         return tryWithInput("", command);
     }
 
-    /** Finds system programs too, and lets the program find them. */
+    /** Prepares a command, with the system folders such as /usr/sbin added to its PATH. */
     public static ProcessBuilder process(List<String> command) {
         List<String> located = new ArrayList<>(command);
         located.set(0, Tool.locate(command.get(0)));
@@ -63,7 +63,7 @@ public final class Shell {
                     CompletableFuture.supplyAsync(() -> readAll(process.getInputStream()), new OwnThread());
             if (!process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
                 process.destroyForcibly();
-                return new Result(-1, "no end after " + TIMEOUT_SECONDS + " s");
+                return new Result(-1, "timed out after " + TIMEOUT_SECONDS + " s");
             }
             return new Result(process.exitValue(), output.get(TIMEOUT_SECONDS, TimeUnit.SECONDS));
         } catch (IOException e) {

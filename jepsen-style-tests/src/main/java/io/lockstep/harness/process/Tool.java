@@ -17,9 +17,9 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** A program that a test runs: a line of {@code programs.txt}, which explains the columns. */
+/** An external program that tests need. Each is a line of {@code programs.txt}, which explains the columns. */
 public record Tool(String program, Set<String> neededBy, List<String> packages) {
-    /** Debian has many of them where only root's PATH leads. */
+    /** The PATH plus the sbin folders, which Debian puts only on root's PATH. */
     static final String PATH =
             Optional.ofNullable(System.getenv("PATH")).orElse("/usr/bin:/bin") + ":/usr/local/sbin:/usr/sbin:/sbin";
 
@@ -43,12 +43,12 @@ public record Tool(String program, Set<String> neededBy, List<String> packages) 
         return find(program, PATH).isEmpty();
     }
 
-    /** What a person does about it. */
+    /** Returns the command that installs the program. */
     public String advice() {
         return "apt install " + String.join(" ", packages);
     }
 
-    /** The program's file, or its name if there is none: the JVM itself looks for programs on its own PATH only. */
+    /** Returns the program's path, or its name if it is not found. The JVM itself would search only its own PATH. */
     static String locate(String program) {
         return find(program, PATH).map(Path::toString).orElse(program);
     }
@@ -63,7 +63,7 @@ public record Tool(String program, Set<String> neededBy, List<String> packages) 
                         .findFirst();
     }
 
-    /** What a cluster with this gear needs. */
+    /** Returns the programs that a cluster with this gear needs. */
     public static List<Tool> of(Collection<Gear> gear) {
         Set<String> needs = Stream.concat(
                         gear.contains(Gear.RELAYS) ? Stream.empty() : Stream.of("hosts"),
@@ -74,7 +74,7 @@ public record Tool(String program, Set<String> neededBy, List<String> packages) 
                 .toList();
     }
 
-    /** @throws IOException one line that names the packages, if programs are missing */
+    /** @throws IOException if programs are missing; the message names the packages to install */
     public static void require(Collection<Tool> tools) throws IOException {
         require(tools, Tool::isMissing);
     }

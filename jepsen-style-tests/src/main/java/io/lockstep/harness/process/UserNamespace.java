@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.OptionalInt;
 
 /**
- * Who is not root runs the same program once more where he is: in a user namespace, with a network and mounts of his own. There
- * hosts can be built, packets dropped and processes stopped as usual. Only disks that can lose power are root's alone. Where user
- * namespaces are forbidden too, relays take the place of hosts.
+ * Lets users other than root run fault tests, by running the same program again inside a user namespace with its own
+ * network and mounts. There it can create network namespaces, drop packets and stop processes. Only disk faults need
+ * the real root. Where user namespaces are forbidden, the tests use relays instead.
  */
 public final class UserNamespace {
     private static final String INSIDE = "LOCKSTEP_USER_NAMESPACE";
@@ -21,13 +21,14 @@ public final class UserNamespace {
     private UserNamespace() {}
 
     /**
-     * Call before anything that needs root.
+     * Runs this program again in a user namespace, if that is needed and possible. Call it before anything that needs
+     * root.
      *
-     * @return how the program ended inside; empty: go on here
+     * @return the exit code of the inner program, or empty if the caller should continue in this process
      */
     public static OptionalInt runAgain() throws IOException {
         if (System.getenv(INSIDE) != null) {
-            // For the names of network namespaces; the one of this program has no loopback yet.
+            // ip needs a writable /run for the names of network namespaces, and the new loopback is still down.
             Shell.must("mount", "-t", "tmpfs", "tmpfs", "/run");
             Shell.must("ip", "link", "set", "lo", "up");
             return OptionalInt.empty();
@@ -64,12 +65,12 @@ public final class UserNamespace {
         }
     }
 
-    /** Whether hosts can be built by this process. */
+    /** Returns whether this process is root, perhaps only in a user namespace, and so can create network namespaces. */
     public static boolean isRoot() {
         return user() == 0;
     }
 
-    /** Sets apart what belongs to a user who is not root; empty for root. */
+    /** Returns a suffix that keeps the files of different users apart. It is empty for the real root. */
     public static String suffix() {
         String inside = System.getenv(INSIDE);
         int user = inside == null ? user() : Integer.parseInt(inside);

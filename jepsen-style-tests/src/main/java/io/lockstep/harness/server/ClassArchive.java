@@ -7,30 +7,31 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The classes of a node as the JVM has them in memory: with them it starts for little more than half of the CPU. An archive is
- * good for one class path, of jars; with one for another the JVM would not even take its own. The launcher has made one for ours,
- * and tells where it is; without the launcher there is none, which costs time only.
+ * Class data sharing (CDS) archives, with which a node starts in little more than half the CPU time. An archive fits
+ * exactly one class path of jars; with the wrong archive the JVM does not even use its default one. The launcher
+ * creates an archive for its own class path and passes it in a system property. Without the launcher, nodes only start
+ * more slowly.
  */
 public final class ClassArchive {
     private static final String FLAGS_PROPERTY = "kv.node.shared";
-    /** Names the file with the names of the classes. */
+    /** The system property with the path of the class list. */
     private static final String CLASSES_PROPERTY = "kv.node.classes";
 
     private static final long MAKE_SECONDS = 60;
 
     private ClassArchive() {}
 
-    /** What java needs to be told for this class path. */
+    /** Returns the JVM flags that use the launcher's archive, or none if the archive does not fit this class path. */
     public static List<String> flagsFor(String classPath) {
         String flags = System.getProperty(FLAGS_PROPERTY, "");
         return flags.isEmpty() || !classPath.equals(System.getProperty("java.class.path")) ? List.of() : List.of(flags);
     }
 
     /**
-     * Makes one for another class path; takes seconds.
+     * Creates an archive for another class path, which takes a few seconds.
      *
-     * @param file is written
-     * @return what java needs to be told for it
+     * @param file where to write the archive
+     * @return the JVM flags that use the archive, or none if it could not be created
      */
     public static List<String> make(String classPath, Path file) throws IOException {
         Path classes = Path.of(System.getProperty(CLASSES_PROPERTY, ""));

@@ -7,10 +7,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** A real etcd, as a control: the tests must find it correct, and find what is broken in it on purpose. */
+/** A real etcd, as a control: the tests must pass with it, and fail when it is misconfigured on purpose. */
 public record EtcdServer(Path binary, List<String> extraFlags) implements ServerKind {
 
-    /** It always keeps 5,000 entries behind its last snapshot. */
+    /** etcd always keeps 5,000 log entries from before its last snapshot. */
     private static final Snapshots SNAPSHOTS =
             new Snapshots(List.of("--snapshot-count=200"), 5_400, "etcd_network_snapshot_receive_success");
 
@@ -18,7 +18,7 @@ public record EtcdServer(Path binary, List<String> extraFlags) implements Server
         extraFlags = List.copyOf(extraFlags);
     }
 
-    /** By the environment variable ETCD_BIN, else on the PATH. */
+    /** Finds the binary through the environment variable ETCD_BIN, or else on the PATH. */
     public static Optional<Path> find() {
         Stream<Path> named = Optional.ofNullable(System.getenv("ETCD_BIN")).map(Path::of).stream();
         Stream<Path> onPath = Arrays.stream(
@@ -33,9 +33,9 @@ public record EtcdServer(Path binary, List<String> extraFlags) implements Server
         return new EtcdServer(binary, ServerKind.merged(extraFlags, flags));
     }
 
-    /** It creates the watch before it notes that previous values are wanted. */
+    /** etcd starts a watch before it records that the client wants previous values. */
     @Override
-    public boolean tellsBeforeAtOnce() {
+    public boolean sendsPrevKvFromStart() {
         return false;
     }
 

@@ -5,15 +5,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Our server: by its launcher, or as a main class on a class path. */
+/** A Lockstep server, started by its launcher or as a main class on a class path. */
 public record LockstepServer(List<String> program, List<String> extraFlags, String mistake) implements ServerKind {
     public static final String MAIN_CLASS = "io.lockstep.node.Main";
-    /** System property: the class path to run the server from, if not our own. */
+    /** The system property with the server's class path. By default the server uses the class path of this JVM. */
     public static final String CLASS_PATH_PROPERTY = "lockstep.server.classpath";
 
     /**
-     * JRaft keeps the log since the last snapshot but one. While a member is away, enough must be written that it needs a snapshot; while it
-     * gets one, so little that it does not need the next. Several writes may share a log entry.
+     * JRaft keeps the log back to the second newest snapshot. These values are small enough that a partitioned member
+     * soon needs a snapshot, and large enough that it does not need another one after installing the first. Several
+     * writes may share a log entry.
      */
     private static final Snapshots SNAPSHOTS = new Snapshots(
             List.of("--snapshot-count=200", "--log-margin=100"),
@@ -29,15 +30,15 @@ public record LockstepServer(List<String> program, List<String> extraFlags, Stri
         return onClassPath(classPath(), ClassArchive.flagsFor(classPath()), extraFlags);
     }
 
-    /** Where the server's classes are. */
     public static String classPath() {
         return System.getProperty(CLASS_PATH_PROPERTY, System.getProperty("java.class.path"));
     }
 
     /**
-     * Three of these share a small machine with the clients: a small heap, and a collector without threads of its own.
+     * Returns a server with a small heap and the serial collector, because three servers share a small machine with the
+     * clients.
      *
-     * @param archiveFlags of {@link ClassArchive}, for this very class path
+     * @param archiveFlags the flags from {@link ClassArchive} for exactly this class path
      */
     public static LockstepServer onClassPath(String classPath, List<String> archiveFlags, List<String> extraFlags) {
         List<String> program = new ArrayList<>();
@@ -49,7 +50,7 @@ public record LockstepServer(List<String> program, List<String> extraFlags, Stri
                 "-XX:TieredStopAtLevel=1",
                 "-XX:+UseTransparentHugePages",
                 "-XX:+UnlockDiagnosticVMOptions",
-                "-XX:-BytecodeVerificationRemote", // costs time at each of the many starts
+                "-XX:-BytecodeVerificationRemote", // verification slows down each of the many starts
                 "-Dio.netty.jfr.enabled=false",
                 "-Dcom.google.protobuf.use_unsafe_pre22_gencode=true"));
         program.addAll(archiveFlags);
@@ -57,7 +58,7 @@ public record LockstepServer(List<String> program, List<String> extraFlags, Stri
         return new LockstepServer(program, extraFlags, "");
     }
 
-    /** The launcher at the top of the project. */
+    /** Returns a server that is started with {@code kv node}, by this launcher. */
     public static LockstepServer byLauncher(Path launcher, List<String> extraFlags) {
         return new LockstepServer(List.of(launcher.toAbsolutePath().toString(), "node"), extraFlags, "");
     }
@@ -81,7 +82,7 @@ public record LockstepServer(List<String> program, List<String> extraFlags, Stri
         return SNAPSHOTS;
     }
 
-    /** True if the server's main class is on our class path, or a class path was named. */
+    /** Returns whether the server's main class is on this JVM's class path, or another class path was configured. */
     public static boolean isPresent() {
         return System.getProperty(CLASS_PATH_PROPERTY) != null
                 || LockstepServer.class.getClassLoader().getResource(MAIN_CLASS.replace('.', '/') + ".class") != null;

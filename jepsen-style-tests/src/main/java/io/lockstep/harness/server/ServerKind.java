@@ -7,19 +7,19 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * A server that can be tested, and how its process is started. Both kinds speak etcd's API, which says whether a member is ready; what a
- * member prints is its log.
+ * A server to test, Lockstep or etcd, and the command line that starts it. Both speak etcd's API, through which the
+ * harness checks whether a member is ready.
  */
 public interface ServerKind {
 
     String name();
 
-    /** Whether it serves reads with bounded staleness, and says how stale an answer may be. */
+    /** Returns whether the server offers reads with bounded staleness, and reports the staleness of its answers. */
     default boolean provesStaleness() {
         return false;
     }
 
-    /** The program and what comes before the flags. */
+    /** Returns the command up to the server's own flags. */
     List<String> program();
 
     /** The launcher or binary that the user named, if any. */
@@ -27,28 +27,28 @@ public interface ServerKind {
         return Optional.empty();
     }
 
-    /** The name of the mistake that was planted in it, or empty. */
+    /** Returns the name of the bug that was planted in this server, or an empty string. */
     default String mistake() {
         return "";
     }
 
-    /** More flags, after the common ones. */
+    /** Returns flags to append to the common ones. */
     default List<String> extraFlags() {
         return List.of();
     }
 
     /** Whether a watch with {@code prev_kv} gets the previous value from its first event on. */
-    default boolean tellsBeforeAtOnce() {
+    default boolean sendsPrevKvFromStart() {
         return true;
     }
 
-    /** How a member that was away gets a snapshot instead of what it missed. */
+    /** Returns the settings with which a lagging member soon needs a snapshot. */
     Snapshots snapshots();
 
     /**
-     * @param flags with which members take snapshots often, and keep little of their logs
-     * @param revisions after so many writes while a member is away, the others have truncated the entries that it needs
-     * @param installed the metric that counts the snapshots which a member received
+     * @param flags make members take snapshots often and keep little of their logs
+     * @param revisions how many writes a member must miss before the others have truncated the entries that it needs
+     * @param installed the metric that counts the snapshots that a member has received
      */
     record Snapshots(List<String> flags, long revisions, String installed) {
         public Snapshots {
@@ -56,10 +56,10 @@ public interface ServerKind {
         }
     }
 
-    /** The same with more flags. Flags that it already has keep their value. */
+    /** Returns this server with more flags. Flags that it already has keep their values. */
     ServerKind with(List<String> flags);
 
-    /** The given flags, and those of the others whose names are not among them. */
+    /** Merges two lists of flags. If both have a flag of the same name, the one in {@code given} wins. */
     static List<String> merged(List<String> given, List<String> others) {
         List<String> all = new ArrayList<>(given);
         for (String flag : others) {
@@ -72,20 +72,20 @@ public interface ServerKind {
     }
 
     /**
-     * Where a member listens, and where it is reached.
+     * The addresses of a member.
      *
-     * @param peersReachItAt host and port: its own, or those of a relay
+     * @param peersReachItAt the {@code host:port} that peers connect to: the member's own, or that of a relay
      */
     record Address(String name, String host, int clientPort, int peerPort, String peersReachItAt) {
         public static final int CLIENT_PORT = 2379;
         public static final int PEER_PORT = 2380;
 
-        /** With etcd's usual ports. */
+        /** Creates an address with etcd's default ports. */
         public Address(String name, String host, String peerHost) {
             this(name, host, CLIENT_PORT, PEER_PORT, peerHost + ":" + PEER_PORT);
         }
 
-        /** Host and port. */
+        /** Returns the client port as {@code host:port}. */
         public String client() {
             return host + ":" + clientPort;
         }
@@ -100,15 +100,15 @@ public interface ServerKind {
     }
 
     /**
-     * One member to be started.
+     * The settings for starting one member.
      *
-     * @param all with itself
+     * @param all the addresses of all members, including this one
      * @param token distinguishes this cluster from others
-     * @param joins whether it joins a running cluster; otherwise it bootstraps one with the others
+     * @param joins whether the member joins a running cluster; otherwise it bootstraps one with the others
      */
     record Launch(Address member, List<Address> all, String token, Path dataFolder, boolean joins) {
 
-        /** As {@code --initial-cluster} expects it. */
+        /** Returns the value of {@code --initial-cluster}. */
         public String initialCluster() {
             return all.stream().map(each -> each.name() + "=" + each.peerUrl()).collect(Collectors.joining(","));
         }
@@ -128,7 +128,6 @@ public interface ServerKind {
         }
     }
 
-    /** The whole command line. */
     default List<String> command(Launch launch) {
         List<String> command = new ArrayList<>(program());
         command.addAll(launch.flags());

@@ -14,11 +14,12 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Checks what acknowledgements promise. Each write has a key of its own, and all keys are read in the end.
+ * Checks the guarantees of the three kinds of acknowledgement. Each write has its own key, and all keys are read at the
+ * end of the run.
  *
- * <p>A write that all have acknowledged, none missing, is in every stale read that is sent later, on any member, until that
- * member is started again or removed. One that a quorum acknowledged is never lost. One that was only accepted may be lost: those are
- * counted.
+ * <p>A write that all members acknowledged must be in every later stale read on any member, until that member is
+ * restarted or removed. A write that a quorum acknowledged must never be lost. A write that was only accepted may be
+ * lost, and such losses are counted.
  */
 public final class AckChecker {
     private static final String NAME = "acks";
@@ -27,9 +28,9 @@ public final class AckChecker {
     private final Findings findings = new Findings();
     private int judgedReads;
 
-    /** What came of the accepted writes, and whose acknowledgements were missing. */
+    /** The outcomes of the {@code accepted} and {@code all} writes, and the members that were reported as missing. */
     public record Counts(int accepted, int lost, int open, int everywhere, int withMissing, Set<Long> named) {
-        /** Of the accepted ones, as far as the final reads tell. */
+        /** Returns the percentage of accepted writes that the final reads did not find. */
         public double lostPercent() {
             return accepted == 0 ? 0 : 100.0 * lost / accepted;
         }
@@ -104,7 +105,7 @@ public final class AckChecker {
             return new Ending(List.copyOf(last.values()), keys);
         }
 
-        /** Whether somebody looked for the key of a write after it was answered. */
+        /** Returns whether a scan covered a write's key after the write was answered. */
         boolean tellsOf(Operation write) {
             return scans.stream()
                     .anyMatch(scan ->
@@ -136,7 +137,9 @@ public final class AckChecker {
         reads.forEach(read -> checkRead(read, writes));
     }
 
-    /** The one with the highest revision says most, of those that this process of the member has reported itself. */
+    /**
+     * Checks a stale read against the newest write that the member's current process had acknowledged before the read.
+     */
     private void checkRead(Operation read, List<Operation> writesByReturn) {
         long started = evidence.memberSince(read.node(), read.returnedNanos());
         Operation newest = null;
@@ -162,7 +165,7 @@ public final class AckChecker {
         }
     }
 
-    /** The same without a look at revisions. */
+    /** Checks that a stale read finds the key of an earlier write, without trusting revisions. */
     private void checkValue(Operation read, Operation write, long started) {
         if (write.invokedNanos() > started
                 && read.action() instanceof Action.Read
@@ -183,7 +186,7 @@ public final class AckChecker {
             if (ending.lacks(operation)) {
                 findings.violation("lost: %s", operation.describe(evidence.originNanos()));
             } else if (!ending.tellsOf(operation)) {
-                findings.doubt("nobody looked for %s", operation.describe(evidence.originNanos()));
+                findings.doubt("no final read covers %s", operation.describe(evidence.originNanos()));
             }
         }
     }

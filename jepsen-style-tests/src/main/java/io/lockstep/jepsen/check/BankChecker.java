@@ -3,7 +3,7 @@ package io.lockstep.jepsen.check;
 import java.util.List;
 import java.util.Map;
 
-/** Money only moves: in every state that is read, the sum of all accounts is the same, and none is below zero. */
+/** Checks that money only moves: every state that was read has the same total, and no negative balance. */
 public final class BankChecker {
     private static final String NAME = "bank";
 

@@ -19,15 +19,16 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Checks that the revisions in the answers are a linearization: a proof that the server wrote itself.
+ * Checks that the revisions in the answers form a linearization. The server thus supplies its own proof.
  *
- * <p>Every answer names a revision. Let L be the log of all changes by revision. If L obeys the store's rules, every write
- * that was acknowledged at r is exactly what L has at r, every linearizable read answered with r shows the state of L at
- * r, and an operation never has a revision behind one that was answered before it began, then ordering all operations by
- * revision, writes before reads, is a legal order: nothing needs to be searched, and millions of operations can be
- * judged. Writes with an unknown outcome are looked up in L by their unique value, and happened if it is there.
+ * <p>Every answer has a revision. Let L be the log of all changes by revision. Suppose that L obeys the store's rules,
+ * that each write acknowledged at revision r is exactly what L has at r, that each linearizable read at r shows the
+ * state of L at r, and that no operation has a lower revision than one that was answered before it began. Then sorting
+ * the operations by revision, writes before reads, gives a legal order. No search is needed, so millions of operations
+ * can be checked. A write with an unknown outcome happened if its unique value is in L.
  *
- * <p>Stale reads must show the state at the revision that they name, which must exist; how old it is, {@link StalenessChecker} judges.
+ * <p>A stale read must show the state at the revision that it reports. {@link StalenessChecker} checks how old that
+ * state is.
  */
 public final class Certificate {
     private static final String NAME = "certificate";
@@ -37,7 +38,7 @@ public final class Certificate {
     private final long originNanos;
     private final Predicate<String> byOthers;
     private final Findings findings = new Findings();
-    /** Who caused the change of a revision. */
+    /** The operation that caused each revision. */
     private final Map<Long, Operation> causes = new HashMap<>();
     /** By operation index: the highest revision that was answered before the operation began. */
     private final Map<Integer, Long> floors = new HashMap<>();
@@ -53,7 +54,7 @@ public final class Certificate {
         return check(history, log, originNanos, key -> false);
     }
 
-    /** @param byOthers keys that others than those of the history change: what happens to them needs no explanation */
+    /** @param byOthers the keys that participants change; their changes need no matching operation in the history */
     public static CheckResult check(
             List<Operation> history, EventLog log, long originNanos, Predicate<String> byOthers) {
         return new Certificate(history, log, originNanos, byOthers).run();
@@ -80,7 +81,7 @@ public final class Certificate {
         }
     }
 
-    /** One sweep over time: invocations in order, with the returns before them. */
+    /** Finds for each operation the highest revision that was answered before it began, in one sweep over time. */
     private void computeFloors() {
         List<Operation> byInvocation = new ArrayList<>(history);
         byInvocation.sort(Comparator.comparingLong(Operation::invokedNanos));
@@ -116,7 +117,7 @@ public final class Certificate {
             return;
         }
         if (operation.action() instanceof Action.Compact) {
-            return; // it shows no state
+            return; // a compaction returns no state to check
         }
         if (operation.changedStore()) {
             checkWrite(operation, revision);
@@ -139,7 +140,7 @@ public final class Certificate {
         checkEffect(operation, revision);
     }
 
-    /** The log has exactly this write at this revision, and the branch that was taken is the right one. */
+    /** Checks that the log has exactly this write at this revision, and that the write's conditions held. */
     private void checkEffect(Operation operation, long revision) {
         Action action = operation.action();
         List<EventLog.Change> changes = log.at(revision);
@@ -159,7 +160,8 @@ public final class Certificate {
             Optional<String> before = log.stateAt(key, revision - 1).map(Version::value);
             if (!before.equals(value)) {
                 findings.violation(
-                        "it took effect, but %s held %s: %s", key, before.orElse("nothing"), text(operation));
+                        "a transaction took effect, but %s held %s: %s",
+                        key, before.orElse("nothing"), text(operation));
             }
         });
     }
@@ -177,7 +179,7 @@ public final class Certificate {
                         .allMatch(entry -> log.stateAt(entry.getKey(), revision)
                                 .map(Version::value)
                                 .equals(entry.getValue()))) {
-            findings.violation("it was refused, but all was as expected: %s", text(operation));
+            findings.violation("a transaction failed although its conditions held: %s", text(operation));
         }
     }
 
@@ -185,7 +187,7 @@ public final class Certificate {
         return action.consistency() != Consistency.LINEARIZABLE;
     }
 
-    /** The answer shows the state at the revision. A delete that found nothing answers with no versions. */
+    /** Checks that an answer shows the state at this revision. A delete that found nothing must return no versions. */
     private void checkState(Operation operation, long revision) {
         Answer answer = operation.known();
         List<Version> expected = expectedAnswer(operation.action(), revision);
@@ -218,7 +220,7 @@ public final class Certificate {
         for (Operation operation : history) {
             boolean told = operation.outcome() == Outcome.OK && !operation.effectIsOpen();
             if (!told) {
-                // One of several is enough: that the others were put with it is checked then.
+                // One put is enough to find the revision; the check of that revision covers the other puts.
                 operation.action().puts().entrySet().stream()
                         .flatMap(put -> puts.getOrDefault(put.getKey() + '\0' + put.getValue(), List.of()).stream())
                         .findFirst()
@@ -236,7 +238,10 @@ public final class Certificate {
         }
     }
 
-    /** What is left in the log must be deletes with an unknown outcome: they carry no value, so they are counted. */
+    /**
+     * Checks that each remaining change in the log is a delete with an unknown outcome. Deletes have no unique value,
+     * so they are matched by count.
+     */
     private void explainTheRest() {
         Map<String, List<Operation>> openDeletes = new HashMap<>();
         for (Operation operation : history) {
@@ -251,12 +256,12 @@ public final class Certificate {
             if (causes.containsKey(change.revision()) || byOthers.test(change.key())) {
                 continue;
             }
-            // Ascending revisions take ascending floors: if any assignment exists, this finds one.
+            // Matching ascending revisions with ascending floors finds an assignment if any exists.
             List<Operation> candidates = openDeletes.getOrDefault(change.key(), List.of());
             if (change.after() == null && !candidates.isEmpty() && floorOf(candidates.get(0)) < change.revision()) {
                 causes.put(change.revision(), candidates.remove(0));
             } else {
-                findings.violation("nobody asked for this: %s", change);
+                findings.violation("no operation explains this change: %s", change);
             }
         }
     }

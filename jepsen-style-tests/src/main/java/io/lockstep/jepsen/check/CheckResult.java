@@ -6,13 +6,13 @@ import java.util.regex.Pattern;
 /**
  * What a checker found.
  *
- * @param summary one line: how much was judged
- * @param problems reasons for a verdict other than VALID, worst first, bounded
- * @param picture what the first problem is about, if it names no operations and time says more than words
+ * @param summary one line that says how much was checked
+ * @param problems the reasons for a verdict other than VALID, worst first; their number is bounded
+ * @param picture time spans that illustrate the first problem, if that names no operations; may be empty
  */
 public record CheckResult(
         String checker, Verdict verdict, String summary, List<String> problems, List<Stretch> picture) {
-    /** What long values are filled with: problems leave it out. */
+    /** The character that pads long values. The texts of problems omit the padding. */
     public static final String FILLER = "~";
 
     private static final Pattern FILLING = Pattern.compile(FILLER + "{4,}");

@@ -8,12 +8,12 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * What may be read of old revisions: all that nobody asked to forget, and nothing that was forgotten with an answer. What is
- * read is judged by {@link Certificate}.
+ * Checks which old revisions can be read. A read must succeed unless a compaction of its revision was requested, and
+ * must fail once that compaction is acknowledged. {@link Certificate} checks the values that were read.
  */
 public final class CompactionChecker {
     private static final String NAME = "compaction";
-    /** As etcd says it. */
+    /** A part of etcd's error text for a compacted revision. */
     private static final String COMPACTED = "compacted";
 
     private static final String FUTURE = "future revision";
@@ -41,31 +41,32 @@ public final class CompactionChecker {
                                 && forgets(each, revision))
                         .findFirst()
                         .ifPresent(each -> findings.violation(
-                                "forgotten and still read: %s after %s",
+                                "read after its compaction: %s after %s",
                                 read.describe(originNanos), each.describe(originNanos)));
                 continue;
             }
             String error = Objects.requireNonNull(read.error());
             if (error.contains(FUTURE)) {
-                findings.violation("a revision that was there already: %s", read.describe(originNanos));
+                findings.violation("refused as a future revision, although it existed: %s", read.describe(originNanos));
             } else if (error.contains(COMPACTED)) {
                 refused++;
                 if (compactions.stream()
                         .noneMatch(each -> each.invokedNanos() < read.returnedNanos() && forgets(each, revision))) {
-                    findings.violation("nobody asked to forget this: %s", read.describe(originNanos));
+                    findings.violation(
+                            "refused as compacted, without such a compaction: %s", read.describe(originNanos));
                 }
             }
         }
         if (refused == 0 && !compactions.isEmpty()) {
-            findings.doubt("no read came too late");
+            findings.doubt("no read was refused as compacted");
         }
         return findings.result(
                 NAME,
                 compactions.size() + " compactions, " + reads.size() + " reads of old revisions, " + refused
-                        + " of them too late");
+                        + " of them refused as compacted");
     }
 
-    /** The state at the revision itself is kept. */
+    /** Returns whether a compaction discards this revision. The compact revision itself is kept. */
     private static boolean forgets(Operation compaction, long revision) {
         return ((Action.Compact) compaction.action()).revision() > revision;
     }

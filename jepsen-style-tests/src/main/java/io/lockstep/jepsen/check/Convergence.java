@@ -3,16 +3,16 @@ package io.lockstep.jepsen.check;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** After healing, all members hold the same history: the same revision, log and hash. */
+/** Checks that all members end with the same revision, log of changes and hash, once the faults are undone. */
 public final class Convergence {
     private static final String NAME = "convergence";
 
     private Convergence() {}
 
     /**
-     * What a member holds.
+     * The final state of one member.
      *
-     * @param hash of the key-value state at the log's last revision
+     * @param hash the hash of its keys and values at the log's last revision
      */
     public record MemberState(EventLog log, long hash) {}
 

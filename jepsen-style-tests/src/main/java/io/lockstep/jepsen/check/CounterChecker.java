@@ -5,15 +5,15 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * A number that only grows: a read shows at least what had been added, with an answer, before it began, and at most what
- * anybody had tried to add before it ended.
+ * Checks a counter that only grows. A read must show at least the additions that were acknowledged before it began, and
+ * at most the additions that were sent before it ended.
  */
 public final class CounterChecker {
     private static final String NAME = "counter";
 
     private CounterChecker() {}
 
-    /** What was done to the number. */
+    /** An operation on the counter. */
     public sealed interface Use {}
 
     /** @param amount not negative */
@@ -24,7 +24,7 @@ public final class CounterChecker {
 
     private record Moment(long nanos, long amount) {}
 
-    /** @param calls those that took effect, or may have (these are open) */
+    /** @param calls the calls that took effect, and as open calls those that may have */
     public static CheckResult check(List<Call<Use>> calls) {
         Findings findings = new Findings();
         List<Moment> answered = new ArrayList<>();
@@ -56,7 +56,7 @@ public final class CounterChecker {
         return findings.result(NAME, tried.size() + " additions, " + reads + " reads");
     }
 
-    /** What had come together by when. */
+    /** The running total of amounts over time. */
     private static final class Sums {
         private final long[] nanos;
         private final long[] sums;
@@ -73,7 +73,7 @@ public final class CounterChecker {
             }
         }
 
-        /** Of what came strictly before. */
+        /** Returns the sum of the amounts strictly before this moment. */
         long before(long moment) {
             int low = 0;
             int high = nanos.length;

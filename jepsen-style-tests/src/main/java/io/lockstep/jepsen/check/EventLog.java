@@ -12,10 +12,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Everything that happened in a store, by revision: what a watch from the beginning would tell, or what reads at every
- * revision show. Immutable after construction.
- */
+/** All changes of a store, by revision, as a watch from the first revision would deliver them. Immutable. */
 public final class EventLog {
 
     /**
@@ -85,7 +82,10 @@ public final class EventLog {
                 : Optional.ofNullable(last.getValue().after());
     }
 
-    /** Rules that hold for any log, whoever caused it: no gaps, and numbers of a key that follow from one another. */
+    /**
+     * Checks the rules of any log: revisions have no gaps, and each key's revisions and version follow from its
+     * previous state.
+     */
     void checkRules(Findings findings) {
         for (long revision = 2; revision <= lastRevision; revision++) {
             if (at(revision).isEmpty()) {
@@ -135,7 +135,7 @@ public final class EventLog {
         }
     }
 
-    /** The first revision at which two logs differ, or empty. */
+    /** Describes the first difference between two logs, or returns empty if they are equal. */
     public static Optional<String> difference(EventLog one, EventLog other) {
         if (one.lastRevision != other.lastRevision) {
             return Optional.of("they end at revisions " + one.lastRevision + " and " + other.lastRevision);

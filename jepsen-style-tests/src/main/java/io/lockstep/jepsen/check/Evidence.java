@@ -7,11 +7,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What a run leaves to judge.
+ * The input for a workload's checkers.
  *
- * @param history in order of invocation
- * @param originNanos what times are told from
- * @param lives the processes of each node, by node; empty if nobody noted them
+ * @param history the operations, in order of invocation
+ * @param originNanos the time from which reports count seconds
+ * @param lives the lifetimes of each node's processes; empty if they were not recorded
  */
 public record Evidence(List<Operation> history, long originNanos, Map<Integer, List<Life>> lives) {
     public Evidence {
@@ -20,8 +20,8 @@ public record Evidence(List<Operation> history, long originNanos, Map<Integer, L
     }
 
     /**
-     * Since when the process that ran on a node at some time has been a member: the beginning of time if nobody noted it, its end if the process was
-     * none any more.
+     * Returns since when the process that ran on a node at this time has been a member. Returns {@code Long.MIN_VALUE}
+     * if that was not recorded, and {@code Long.MAX_VALUE} if the member had been removed.
      */
     long memberSince(int node, long nanos) {
         return lives.getOrDefault(node, List.of()).stream()

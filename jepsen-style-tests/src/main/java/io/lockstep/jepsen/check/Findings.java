@@ -3,7 +3,10 @@ package io.lockstep.jepsen.check;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Gathers what a checker finds; keeps the first {@link #MAX_KEPT} texts and counts the rest. One thread. */
+/**
+ * Collects a checker's violations, which make the verdict INVALID, and its doubts, which make it UNKNOWN. It keeps the
+ * first {@link #MAX_KEPT} of each and counts the rest. One thread owns it.
+ */
 public final class Findings {
     static final int MAX_KEPT = 25;
 
@@ -19,7 +22,7 @@ public final class Findings {
         }
     }
 
-    /** @param stretches the picture of the result, if this is the first violation */
+    /** @param stretches a picture of this violation, which the report shows if this is the first one */
     public void violation(List<Stretch> stretches, String format, Object... arguments) {
         if (violationCount == 0) {
             picture = stretches;

@@ -9,21 +9,20 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Searches an order of calls that respects real time and the model, after Wing, Gong and Lowe.
+ * Searches for an order of calls that respects real time and the model, with the algorithm of Wing, Gong and Lowe.
  *
- * <p>Calls and returns lie in one list by time. The search walks from its head: a call can be taken as the next of the
- * order if the model allows it, and is then lifted out of the list; when the walk meets the return of a call that was not
- * taken, that call came too late and the last decision is undone. A configuration (set of calls taken, state) that was
- * reached once is never entered again, which makes the search near linear for few concurrent calls. Calls with an
- * unknown outcome return at the end of time: once only their returns are left, every definite call has its place, and
- * what they did cannot matter any more.
+ * <p>Calls and returns are kept in one list, by time. The search walks from its head. If the model allows a call, that
+ * call becomes the next in the order and is lifted out of the list. If the walk meets the return of a call that has not
+ * been placed, the search undoes its last decision. It never enters the same configuration (placed calls and state)
+ * twice, which makes it nearly linear for few concurrent calls. Calls with an unknown outcome return at the end of
+ * time; once only their returns are left, the search has succeeded.
  *
- * <p>The memory of configurations and the time are bounded; what exceeds the bound is UNKNOWN, never VALID.
+ * <p>Memory and time are bounded. A search that exceeds either bound is UNKNOWN, never VALID.
  *
  * <p>Sources: Wing and Gong, "Testing and verifying concurrent objects"; Lowe, "Testing for linearizability".
  */
 public final class Linearizability<S, C> {
-    /** Configurations that are remembered; about 100 bytes each for the histories of one key. */
+    /** The limit of remembered configurations. Each takes about 100 bytes for the history of one key. */
     public static final int DEFAULT_MAX_CONFIGURATIONS = 2_000_000;
 
     private final Model<S, C> model;
@@ -40,15 +39,15 @@ public final class Linearizability<S, C> {
         this.maxConfigurations = maxConfigurations;
     }
 
-    /** @param explanation where the search ended, for a person; empty if VALID */
+    /** @param explanation where the search got stuck, for the report; empty if the verdict is VALID */
     public record Judgement(Verdict verdict, String explanation) {}
 
-    /** Judges the calls of one object, in any order. */
+    /** Checks the calls on one object. They may be given in any order. */
     public Judgement judge(List<Call<C>> calls) {
         return new Search(calls).run();
     }
 
-    /** A place in the list: a call, or the return of one. */
+    /** An entry in the list: a call or its return. */
     private static final class Entry {
         final int id;
         final boolean isReturn;
@@ -95,7 +94,7 @@ public final class Linearizability<S, C> {
                 entries.add(call);
                 entries.add(answer);
             }
-            // At equal times calls come first: what might be concurrent is taken as concurrent.
+            // At equal times, calls come before returns, so that doubtful cases count as concurrent.
             entries.sort((a, b) -> a.atNanos != b.atNanos
                     ? Long.compare(a.atNanos, b.atNanos)
                     : Boolean.compare(a.isReturn, b.isReturn));
@@ -235,7 +234,7 @@ public final class Linearizability<S, C> {
         }
     }
 
-    /** Where the search has been: exact, by content. */
+    /** The configurations that the search has visited. They are compared in full, not just by hash. */
     private static final class Configurations<S> {
         private final HashSet<Configuration<S>> set = new HashSet<>();
 

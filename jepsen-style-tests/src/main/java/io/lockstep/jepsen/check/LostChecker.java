@@ -15,8 +15,9 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Checks what is lost by promotions: the acknowledged writes that the new primary lacks are exactly those that the old one lists
- * afterwards, with what was there before. And the old one takes no more writes once it has noticed.
+ * Checks the writes that promotions lose. The acknowledged writes that the new primary lacks must be exactly those that
+ * the old primary lists afterwards, with the right previous values. The old primary must accept no writes once it has
+ * noticed the promotion.
  */
 public final class LostChecker {
     private static final String NAME = "lost";
@@ -37,8 +38,8 @@ public final class LostChecker {
     }
 
     /**
-     * @param history of both sites, with revisions as the clients saw them
-     * @param log of what survived
+     * @param history the operations on both sites, with the revisions that the clients saw
+     * @param log the changes that survived
      */
     public static CheckResult check(List<Operation> history, Promotions promotions, EventLog log, long originNanos) {
         LostChecker checker = new LostChecker(history, promotions, log, originNanos);
@@ -74,7 +75,7 @@ public final class LostChecker {
         checkBefore(promotion);
     }
 
-    /** An answer with a revision that only the old primary may have used. */
+    /** Checks an answer whose revision only the old primary may have used. */
     private void judge(Operation operation, Promotion promotion, Map<Long, List<Lost>> byRevision) {
         if (!promotion.isOfOldPrimary(operation)) {
             findings.violation(
@@ -83,7 +84,7 @@ public final class LostChecker {
         } else if (operation.changedStore()) {
             if (operation.invokedNanos() > promotion.endedNanos()) {
                 findings.violation(
-                        "the old primary took a write though it knew that another site had taken over: %s",
+                        "the old primary accepted a write although it knew that another site had taken over: %s",
                         text(operation));
             }
             List<Lost> changes = byRevision.getOrDefault(operation.known().revision(), List.of());
@@ -107,17 +108,17 @@ public final class LostChecker {
         return changes.size() == puts.size() && puts.equals(action.puts());
     }
 
-    /** Nobody was told of it: it must be a write with an unknown outcome. */
+    /** Checks that a lost change which no client saw acknowledged comes from a write with an unknown outcome. */
     private void explain(List<Lost> changes) {
         boolean known = history.stream()
                 .filter(Operation::effectIsOpen)
                 .anyMatch(operation -> isEffectOf(operation.action(), changes));
         if (!known) {
-            findings.violation("listed as lost, and nobody asked for it: %s", changes);
+            findings.violation("listed as lost, but no client wrote it: %s", changes);
         }
     }
 
-    /** Written values are unique. */
+    /** Checks that the new primary lacks a change that is listed as lost. Its unique value identifies the change. */
     private void checkIsLost(Lost change) {
         Version after = change.after();
         if (after != null
@@ -137,7 +138,7 @@ public final class LostChecker {
             Optional<Version> expected = since.getOrDefault(change.key(), log.stateAt(change.key(), shared));
             Optional<Version> before = Optional.ofNullable(change.before()).map(promotions::renumbered);
             if (!before.equals(expected)) {
-                findings.violation("before %s was %s", change, expected);
+                findings.violation("wrong previous value in %s, expected %s", change, expected);
             }
             since.put(change.key(), Optional.ofNullable(change.after()).map(promotions::renumbered));
         }

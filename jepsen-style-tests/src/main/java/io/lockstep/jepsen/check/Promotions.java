@@ -15,8 +15,8 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Makes the history of two sites that of one store, for checkers that know nothing of sites: without what only an old primary had, and
- * with revisions that follow one another, though each promotion left some out.
+ * Turns the history of two sites into that of a single store, for checkers that know nothing of sites. It drops what
+ * only an old primary had, and closes the gap in revisions that each promotion leaves.
  */
 public final class Promotions {
     private final List<Promotion> all;
@@ -31,7 +31,7 @@ public final class Promotions {
         return all;
     }
 
-    /** As if no promotion before this revision had left any out. */
+    /** Returns the number that a revision would have if no promotion had skipped any. */
     long renumbered(long revision) {
         long left = revision;
         for (Promotion promotion : all) {
@@ -42,7 +42,7 @@ public final class Promotions {
         return left;
     }
 
-    /** The same of a revision that a client asks for: it may have it from a primary that was lost. */
+    /** Renumbers a revision that a client asked for. A revision of a lost primary becomes the last shared revision. */
     private long renumberedWish(long revision) {
         return renumbered(all.stream()
                 .filter(promotion -> promotion.leftOut(revision))
@@ -60,7 +60,9 @@ public final class Promotions {
                 version.version());
     }
 
-    /** Without the answers that an old primary gave while it was alone, or after it had been alone. */
+    /**
+     * Returns the renumbered history, without the answers that an old primary gave after it had lost the other site.
+     */
     public List<Operation> surviving(List<Operation> history) {
         return all.isEmpty()
                 ? history
@@ -109,9 +111,10 @@ public final class Promotions {
     }
 
     /**
-     * The log of all changes.
+     * Merges the events of several watches into one renumbered log.
      *
-     * @param told what each of some watches was told, which may have missed something: of each revision the first counts that was told of it
+     * @param told the events of each watch, which may have gaps; each revision is taken from the first watch that has
+     *     it
      */
     public EventLog log(List<List<EventLog.Change>> told, long lastRevision) {
         Map<Long, List<EventLog.Change>> byRevision = new TreeMap<>();

@@ -2,7 +2,7 @@ package io.lockstep.jepsen.check;
 
 import java.util.stream.DoubleStream;
 
-/** Exact quantiles of values that are in memory anyway. (Loads count millions of calls: they use HdrHistogram.) */
+/** Exact quantiles of values that fit in memory. Benchmarks have millions of values, and use HdrHistogram instead. */
 public final class Quantiles {
     private final double[] sorted;
 
@@ -14,7 +14,7 @@ public final class Quantiles {
         return sorted.length;
     }
 
-    /** The smallest value that at least this share of all values does not exceed; 0 if there are none. */
+    /** Returns the quantile for a share from 0 to 1, by the nearest rank; 0 if there are no values. */
     public double at(double share) {
         return sorted.length == 0 ? 0 : sorted[Math.max(0, (int) Math.ceil(share * sorted.length) - 1)];
     }

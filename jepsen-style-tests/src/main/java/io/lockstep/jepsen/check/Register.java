@@ -6,22 +6,22 @@ import org.jspecify.annotations.Nullable;
 /** A register that can be empty, with reads, writes, deletes and compare-and-set. */
 public final class Register implements Model<Register.State, Register.Use> {
 
-    /** @param value null: empty */
+    /** @param value null if the register is empty */
     public record State(@Nullable String value) {}
 
-    /** What was done to the register, with what was seen. */
+    /** An operation on the register, with its observed result. */
     public sealed interface Use {}
 
-    /** @param value null: it was seen empty */
+    /** @param value null if the read found the register empty */
     public record Seen(@Nullable String value) implements Use {}
 
     /** A write that changes the register whatever it holds. */
     public record Put(String value) implements Use {}
 
-    /** @param existed null: not known */
+    /** @param existed whether the register had a value; null if the outcome is unknown */
     public record Cleared(@Nullable Boolean existed) implements Use {}
 
-    /** @param swapped null: not known */
+    /** @param swapped whether the comparison held; null if the outcome is unknown */
     public record Swap(
             @Nullable String expected,
             String value,

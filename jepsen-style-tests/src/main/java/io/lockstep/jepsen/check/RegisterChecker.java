@@ -16,11 +16,11 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Judges every key of a history as a register of its own. For operations on single keys that is all there is to judge: a
- * history is linearizable exactly if each key's part is. It does not look at revisions, so that a server whose revisions
- * lie in a consistent way cannot hide behind them.
+ * Checks each key of a history as a separate register. That is enough for operations on single keys, because a history
+ * is linearizable exactly if each key's part is. This checker ignores revisions, so a server cannot hide behind
+ * revisions that are wrong but consistent.
  *
- * <p>Stale reads, reads of old revisions and scans are left to the certificate.
+ * <p>{@link Certificate} checks stale reads, reads at old revisions, and scans.
  */
 public final class RegisterChecker {
     private static final String NAME = "linearizability";
@@ -57,7 +57,7 @@ public final class RegisterChecker {
         return findings.result(NAME, judged + " operations on " + byKey.size() + " keys");
     }
 
-    /** What the operation says about each register. */
+    /** Translates an operation into one register operation for each key that it touches. */
     private static Map<String, Register.Use> usesOf(Operation operation) {
         boolean known = operation.outcome() == Outcome.OK;
         if (operation.outcome() == Outcome.FAIL
@@ -78,7 +78,7 @@ public final class RegisterChecker {
         return uses;
     }
 
-    /** A transaction that took effect did so on each of its keys; that it was at one moment is for others to judge. */
+    /** Splits a transaction into one step for each key. {@link Certificate} checks that these steps are atomic. */
     private static Map<String, Register.Use> steps(Action.Transact transact, boolean known) {
         Map<String, Register.Use> uses = new HashMap<>();
         transact.puts().forEach((key, value) -> uses.put(key, new Register.Put(value)));

@@ -16,11 +16,11 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks what a session promises, process by process: its reads see its own writes, and never less than a read before.
+ * Checks the guarantees of sessions: each session's reads see its own writes, and never go back in time.
  *
- * <p>Twice: by the revisions in the headers, and without them by what was read. For that a key is written by one process
- * alone, with values that end in a number which it counts up, so that a value tells which of its writes are missing. A
- * write whose outcome is unknown may come true at any time, over later ones too: its value says nothing.
+ * <p>It checks this twice: by the revisions in the headers, and by the values alone. Each key has a single writer,
+ * whose values end in an increasing number, so a value shows which writes it includes. A write with an unknown outcome
+ * may take effect at any time, even after later writes, so its value is ignored.
  */
 public final class SessionChecker {
     private static final String NAME = "session";
@@ -39,9 +39,9 @@ public final class SessionChecker {
     private static final class Seen {
         private long revision;
         private @Nullable Operation by;
-        /** By key: the highest number of a value that was read, or written with success. */
+        /** For each key, the highest number that this session has read or written successfully. */
         private final Map<String, Long> numbers = new HashMap<>();
-        /** By key: since when the newest own write was not read. */
+        /** For each key, this session's latest write, until the session reads that key. */
         private final Map<String, Operation> written = new HashMap<>();
 
         private void note(Operation operation) {
@@ -69,7 +69,7 @@ public final class SessionChecker {
         return checker.findings.result(
                 NAME,
                 String.format(
-                        "%d sessions, %d reads, %d of them first after an own write, %d on another member than before",
+                        "%d sessions, %d reads, %d of them the first after the session's own write, %d on another member than before",
                         sessions.size(), checker.reads, checker.afterOwnWrite, checker.elsewhere));
     }
 

@@ -15,12 +15,12 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Judges a set whose elements are keys under a prefix: once an element is known to be in, every linearizable scan that
- * begins later must show it. Known means that its write was acknowledged or that a linearizable scan showed it.
+ * Checks a set whose elements are the keys with a prefix. Once an element's write is acknowledged, or a linearizable
+ * scan has shown the element, every later linearizable scan must show it.
  *
- * <p>Missing from every scan since some moment on: lost; missing in between: stale. Shown but never written, or written
- * only later, or refused: phantom. Shown twice in one answer: duplicate. An element that was acknowledged and that no
- * later scan could have shown leaves the verdict open.
+ * <p>An element is lost if the last scan lacks it, and stale if only earlier scans do. It is a phantom if a scan shows
+ * it although it was never written, written later, or rejected. It is a duplicate if one scan shows it twice. An
+ * acknowledged element that no later scan covers makes the verdict UNKNOWN.
  */
 public final class SetChecker {
     private static final String NAME = "set";
@@ -130,7 +130,7 @@ public final class SetChecker {
                     element.missing,
                     element.firstMissing.describe(originNanos));
         } else if (element.write.outcome() == Outcome.OK && element.lastPresent == null) {
-            findings.doubt("acknowledged, and never looked for: %s", element.write.describe(originNanos));
+            findings.doubt("acknowledged, but no later scan covers it: %s", element.write.describe(originNanos));
         }
     }
 }

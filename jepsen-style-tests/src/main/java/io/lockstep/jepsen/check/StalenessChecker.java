@@ -12,8 +12,8 @@ import java.util.TreeMap;
 import java.util.stream.DoubleStream;
 
 /**
- * Checks what the server says of the staleness of its answers: an answer that claims to be at most B stale must have every
- * write that was acknowledged B or more before the request was sent ({@link TrueStaleness}).
+ * Checks the staleness that servers report. An answer that claims to be at most B stale must include every write that
+ * was acknowledged at least B before the request was sent. See {@link TrueStaleness}.
  */
 public final class StalenessChecker {
     private static final String NAME = "staleness";
@@ -28,7 +28,7 @@ public final class StalenessChecker {
     private int understated;
     private int unproven;
 
-    /** How stale an answer of a read that may be stale was. */
+    /** The staleness of one answer: the bound that the server reported, and the value that the clients measured. */
     public record Age(long invokedNanos, long provenMillis, double trueMillis) {}
 
     private StalenessChecker(List<Operation> history, long originNanos, boolean clockBeyond) {
@@ -40,8 +40,8 @@ public final class StalenessChecker {
     }
 
     /**
-     * @param clockBeyond a clock was wrong by more than {@code --max-clock-drift} allows: the servers' bounds are no promise then, so this
-     *     only counts how often one was too small
+     * @param clockBeyond whether a clock drifted beyond {@code --max-clock-drift}. The servers' bounds are then void,
+     *     so bounds that were too small are only counted
      */
     public static CheckResult check(List<Operation> history, long originNanos, boolean clockBeyond) {
         StalenessChecker checker = judged(history, originNanos, clockBeyond);
@@ -53,7 +53,7 @@ public final class StalenessChecker {
                         : checker.summary());
     }
 
-    /** Of all answers that prove something. */
+    /** Returns the staleness of each answer to a stale read that came with a bound. */
     public static List<Age> ages(List<Operation> history) {
         return judged(history, 0, false).ages;
     }
@@ -77,7 +77,7 @@ public final class StalenessChecker {
         if (answer.stalenessMillis() == Answer.UNPROVEN) {
             unproven += mayBeStale ? 1 : 0;
             if (consistency.isBounded()) {
-                findings.violation("a bound was asked for and nothing proven: %s", read.describe(originNanos));
+                findings.violation("a bounded read came without a bound: %s", read.describe(originNanos));
             }
             return;
         }
@@ -106,7 +106,7 @@ public final class StalenessChecker {
 
     private String summary() {
         if (judged.isEmpty()) {
-            return "nothing proven of " + unproven + " reads that may be stale";
+            return "no bound was reported for " + unproven + " reads that may be stale";
         }
         return String.format(
                 "%s; proven: %s; true: %s; %d reads without a bound",

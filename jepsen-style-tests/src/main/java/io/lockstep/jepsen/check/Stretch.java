@@ -1,9 +1,9 @@
 package io.lockstep.jepsen.check;
 
 /**
- * Something that lasted, drawn beside the words of a problem.
+ * A time span that the report draws to illustrate a problem. Times are {@link System#nanoTime}.
  *
- * @param lane who or what it was; those of one name stand in one line
- * @param fromNanos of the harness' clock, like the end
+ * @param lane the name of the row in the chart; spans with the same name share a row
+ * @param words the label of the span
  */
 public record Stretch(String lane, String words, long fromNanos, long toNanos) {}

@@ -8,17 +8,17 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * How stale answers really were: the age of the oldest acknowledged write that an answer lacks, at the moment when its request was
- * sent. An answer contains all revisions up to its own.
+ * Measures how stale an answer really was: the age, when the request was sent, of the oldest acknowledged write that
+ * the answer lacks. An answer includes all revisions up to its own.
  *
- * <p>All times are from one clock, that of the clients. It notes an acknowledgement after it has arrived, and a request before it is
- * sent. So the real staleness may be larger by the time on the network, but never smaller.
+ * <p>All times come from the clients' clock, which is read after an acknowledgement arrives and before a request is
+ * sent. So the real staleness may be larger by the network delay, but never smaller.
  */
 public final class TrueStaleness {
-    /** By revision: the first acknowledgement of this revision or a later one. */
+    /** For each revision, the earliest time at which it or a later revision was acknowledged. */
     private final NavigableMap<Long, Long> acknowledgedNanos = new TreeMap<>();
 
-    /** A write whose revision is known, which that of an {@code accepted} one is not. */
+    /** An acknowledged write with a known revision. Writes with {@code ack=accepted} have none. */
     public record Write(long revision, long acknowledgedNanos) {}
 
     public TrueStaleness(Stream<Write> writes) {
@@ -32,13 +32,15 @@ public final class TrueStaleness {
         }
     }
 
-    /** Of an answer with this revision. 0: it contains all writes that were acknowledged before its request was sent. */
+    /**
+     * Returns the staleness of an answer with this revision; 0 if it has every write acknowledged before the request.
+     */
     public long nanos(long revision, long sentNanos) {
         Map.Entry<Long, Long> missing = acknowledgedNanos.higherEntry(revision);
         return missing == null ? 0 : Math.max(0, sentNanos - missing.getValue());
     }
 
-    /** The oldest acknowledged revision that an answer with this revision lacks; 0: it lacks none. */
+    /** Returns the oldest acknowledged revision that an answer with this revision lacks, or 0 if it lacks none. */
     long missingFrom(long revision) {
         Long missing = acknowledgedNanos.higherKey(revision);
         return missing == null ? 0 : missing;

@@ -1,6 +1,6 @@
 package io.lockstep.jepsen.check;
 
-/** From best to worst: one invalid part makes the whole invalid, one unknown part hides a valid whole. */
+/** The verdict of a checker, from best to worst. The verdict of a run is the worst verdict of its checkers. */
 public enum Verdict {
     VALID,
     UNKNOWN,

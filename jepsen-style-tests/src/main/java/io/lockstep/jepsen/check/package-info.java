@@ -1,7 +1,7 @@
 /**
- * Judges histories: pure functions from operations (and the event log of a cluster) to a verdict with reasons. No
- * clocks but for budgets, no I/O, no threads; anyone may call them. A checker that cannot decide says UNKNOWN, and
- * never VALID.
+ * The checkers: pure functions from a history, and perhaps the cluster's log of changes, to a verdict with reasons.
+ * They use no I/O and no threads, and a clock only to limit a search. Any thread may call them. A checker that cannot
+ * decide says UNKNOWN, never VALID.
  */
 @NullMarked
 package io.lockstep.jepsen.check;

@@ -17,8 +17,8 @@ import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 
 /**
- * Writes and reads back many keys of one node: key number i is "k" and i in ten digits, and its value follows from i.
- * Each put is sent once.
+ * Writes many keys through one node, and reads them back. Key number i is "k" followed by i in ten digits, and its
+ * value is derived from i. Each put is sent once.
  */
 public final class BulkClient implements AutoCloseable {
     private static final int PAGE_KEYS = 2_000;
@@ -52,7 +52,10 @@ public final class BulkClient implements AutoCloseable {
         return ByteString.copyFrom(value);
     }
 
-    /** Sends one put; one of the two is called when it ends. What is not acknowledged may have happened all the same. */
+    /**
+     * Sends one put, and calls one of the two callbacks when it ends. An unacknowledged put may still have taken
+     * effect.
+     */
     public void put(int number, IntConsumer acknowledged, IntConsumer unknown) {
         PutRequest request = PutRequest.newBuilder()
                 .setKey(key(number))
@@ -76,7 +79,10 @@ public final class BulkClient implements AutoCloseable {
                 });
     }
 
-    /** A read that no acknowledged write can be missing from: later stale reads of this node see them all too. */
+    /**
+     * Returns whether the node answers a linearizable read. If so, its later stale reads also see all acknowledged
+     * writes.
+     */
     public boolean isCaughtUp() {
         try {
             var unused = KVGrpc.newBlockingStub(channel)
@@ -91,9 +97,12 @@ public final class BulkClient implements AutoCloseable {
         }
     }
 
-    /** Reads the keys that this node has, by itself, and hands on the number of each that is as it was written. */
+    /**
+     * Reads the node's own copy of the keys. Passes the number of each correct key to {@code whole}, and each key with
+     * a wrong value to {@code wrong}.
+     */
     public void readBack(int keys, IntConsumer whole, Consumer<String> wrong) {
-        // Not one range with a limit: its count would be taken anew for every page.
+        // One range with a limit would be slower, because the server would count all its keys for every page.
         for (int from = 0; from < keys; from += PAGE_KEYS) {
             RangeResponse page = KVGrpc.newBlockingStub(channel)
                     .withDeadlineAfter(PAGE_DEADLINE_SECONDS, TimeUnit.SECONDS)

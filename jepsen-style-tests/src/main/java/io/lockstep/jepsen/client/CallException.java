@@ -3,7 +3,7 @@ package io.lockstep.jepsen.client;
 import io.grpc.Status;
 import io.lockstep.jepsen.history.Outcome;
 
-/** A call that did not end well, and what that says about its effect. */
+/** A call that failed, and whether it may still have taken effect. */
 public final class CallException extends Exception {
     private static final long serialVersionUID = 1L;
 
@@ -16,7 +16,7 @@ public final class CallException extends Exception {
         this.status = status;
     }
 
-    /** FAIL or UNKNOWN. */
+    /** Returns {@code FAIL} or {@code UNKNOWN}. */
     public Outcome outcome() {
         return outcome;
     }

@@ -3,16 +3,16 @@ package io.lockstep.jepsen.client;
 import java.util.Arrays;
 import java.util.Locale;
 
-/** By what clients reach their node. Workloads of sessions choose by themselves. */
+/** The library through which clients reach their node. The session workload chooses its own libraries. */
 public enum Driver {
-    /** gRPC's stubs, made of the API alone: nothing between the test and the server. */
+    /** Plain gRPC stubs, with no client logic between the test and the server. */
     STUBS {
         @Override
         public Caller connect(String host, int port) {
             return new NodeClient(host, port);
         }
     },
-    /** Our Java client. */
+    /** Lockstep's Java client. */
     KVCLIENT {
         @Override
         public Caller connect(String host, int port) {
@@ -27,20 +27,20 @@ public enum Driver {
         }
 
         @Override
-        public boolean knowsDial() {
+        public boolean supportsExtensions() {
             return false;
         }
     };
 
-    /** The caller closes it. */
+    /** Returns a new connection, which the caller closes. */
     public abstract Caller connect(String host, int port);
 
-    /** Whether it has what only Lockstep's API has. */
-    public boolean knowsDial() {
+    /** Returns whether this library supports Lockstep's extensions to etcd's API, such as bounded staleness. */
+    public boolean supportsExtensions() {
         return true;
     }
 
-    /** @throws IllegalArgumentException with those that there are */
+    /** @throws IllegalArgumentException if the name is unknown; the message lists the valid names */
     public static Driver parse(String label) {
         return Arrays.stream(values())
                 .filter(driver -> driver.label().equals(label))
@@ -49,7 +49,7 @@ public enum Driver {
                         + Arrays.stream(values()).map(Driver::label).toList()));
     }
 
-    /** As on the command line. */
+    /** Returns the name on the command line. */
     public String label() {
         return name().toLowerCase(Locale.ROOT);
     }

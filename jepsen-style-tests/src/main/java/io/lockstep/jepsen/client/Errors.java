@@ -8,13 +8,13 @@ import java.net.NoRouteToHostException;
 import java.util.List;
 
 /**
- * What an error says about the effect. A mistake here makes every verdict worthless: an effect that is called failed and
- * took place is a false alarm, and one called unknown that was refused only weakens the checkers. So what is in doubt is
- * unknown.
+ * Decides whether a failed call may have taken effect. Every verdict depends on this. Calling a write failed although
+ * it happened raises a false alarm, while calling a rejected write unknown only weakens the checkers. So every doubtful
+ * case is unknown.
  */
 final class Errors {
 
-    /** What a site that does not lead says to all writes, before it looks at them. */
+    /** The errors with which a site that does not lead rejects every write, before it proposes anything. */
     private static final List<String> NOT_LEADING =
             List.of("lockstep: this site follows another one", "lockstep: another site has taken over");
 
@@ -33,7 +33,7 @@ final class Errors {
                     RESOURCE_EXHAUSTED,
                     PERMISSION_DENIED,
                     UNAUTHENTICATED,
-                    UNIMPLEMENTED -> Outcome.FAIL; // refused, by the rules of the API
+                    UNIMPLEMENTED -> Outcome.FAIL; // the API defines these as rejections
             case UNAVAILABLE -> neverConnected(status) || isByAnotherSite(status) ? Outcome.FAIL : Outcome.UNKNOWN;
             case OK, CANCELLED, UNKNOWN, DEADLINE_EXCEEDED, ABORTED, INTERNAL, DATA_LOSS -> Outcome.UNKNOWN;
         };
@@ -44,7 +44,7 @@ final class Errors {
         return NOT_LEADING.stream().anyMatch(said::startsWith);
     }
 
-    /** The call failed because no connection could be made: it was never sent. */
+    /** Returns whether the call failed for lack of a connection, and so was never sent. */
     static boolean neverConnected(Status status) {
         for (Throwable cause = status.getCause(); cause != null; cause = cause.getCause()) {
             if (cause instanceof ConnectException || cause instanceof NoRouteToHostException) {

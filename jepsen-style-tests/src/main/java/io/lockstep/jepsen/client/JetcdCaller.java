@@ -35,8 +35,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * jetcd as it is, on one node. What a user's session has seen, if there is one, goes along in metadata, which an interceptor of grpc adds to
- * each call: jetcd knows nothing of it.
+ * An unmodified jetcd, connected to one node. jetcd knows nothing of sessions, so a gRPC interceptor adds the session's
+ * token to each call as metadata.
  */
 public final class JetcdCaller implements Caller {
     private static final Metadata.Key<String> MIN_REVISION =
@@ -47,19 +47,19 @@ public final class JetcdCaller implements Caller {
     private final SessionToken token;
     private final boolean keepsToken;
 
-    /** Written before a call by the thread that makes it, read by the one of jetcd that sends it. */
+    /** Written by the calling thread before each call, and read by the jetcd thread that sends the call. */
     private volatile String header = "";
 
-    /** Without a session. */
+    /** Creates a caller without a session. */
     JetcdCaller(String host, int port) {
         this(host, port, new SessionToken(), false);
     }
 
-    /** @param keepsToken false: a control, which reads stale and remembers nothing */
+    /** @param keepsToken false to test the checkers: the caller then sends stale reads without the token */
     public JetcdCaller(String host, int port, SessionToken token, boolean keepsToken) {
         this.client = Client.builder()
                 .endpoints("http://" + host + ":" + port)
-                .retryMaxAttempts(0) // it would repeat writes, too
+                .retryMaxAttempts(0) // jetcd would retry writes too
                 .waitForReady(false)
                 .interceptor(new AddHeader())
                 .build();
@@ -122,7 +122,7 @@ public final class JetcdCaller implements Caller {
         throw new IllegalArgumentException("jetcd knows no " + action.name());
     }
 
-    /** Puts what it puts if all is as expected, else reads the keys. */
+    /** Runs a transaction that does the action's puts if its conditions hold, and otherwise reads the keys. */
     private Answer transact(Action action, Collection<String> keys, long deadlineMillis) throws CallException {
         Cmp[] conditions = action.conditions().entrySet().stream()
                 .map(expected -> new Cmp(

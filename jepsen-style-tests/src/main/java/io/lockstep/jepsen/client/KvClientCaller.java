@@ -24,24 +24,23 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
-/** The Java client on one node: with a user's session, whose token goes along to his sessions on the others, or without. */
+/** Lockstep's Java client, connected to one node. In a session, the callers of all nodes share one token. */
 public final class KvClientCaller implements Caller {
     private final KvClient client;
-    /** Carries out what a session does by itself. */
     private final Performer performer;
 
     private interface Performer {
         Answer perform(Action action);
     }
 
-    /** Without a session. */
+    /** Creates a caller without a session. */
     KvClientCaller(String host, int port) {
         this.client = connect(host, port);
         Wire.Api api = new Requests(client);
         this.performer = action -> Wire.perform(api, action);
     }
 
-    /** @param keepsToken false: a control, which reads stale and remembers nothing */
+    /** @param keepsToken false to test the checkers: the caller then sends stale reads without the token */
     public KvClientCaller(String host, int port, SessionToken token, boolean keepsToken) {
         this.client = connect(host, port);
         InSession session = new InSession(client, client.session(), token, keepsToken);

@@ -12,12 +12,13 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Reads the whole log of a node without a watch, from its own state at old revisions. Nothing may have been compacted.
+ * Reconstructs a node's log of changes without a watch, by reading its state at old revisions. The history must not be
+ * compacted.
  *
- * <p>From the newest version of each key it walks back: the state just before a version's revision holds the version
- * before. Revisions that this leaves open can only be deletes, or changes of keys that were deleted later: taking the
- * highest open one first, it is a delete, found by comparing the keys before and after it; from the version before the
- * delete the walk goes on.
+ * <p>The reader walks back from the newest version of each key: the state just before a version's revision holds the
+ * previous version. Any revision that this leaves unexplained is a delete, or a change of a key that was deleted later.
+ * So the highest unexplained revision is always a delete. The reader finds it by comparing the keys before and after,
+ * and continues the walk from the deleted version.
  */
 public final class LogReader {
     private final NodeClient node;
@@ -35,7 +36,7 @@ public final class LogReader {
     private EventLog read() {
         Answer newest = node.everythingAt(0);
         long last = newest.revision();
-        // Each key's walk is a chain of reads; different keys' walks go side by side.
+        // Each key's walk is a chain of reads, so the walks of different keys run in parallel.
         Parallel.each(newest.versions(), version -> walkBack(version).forEach(this::add));
         for (long revision = last; revision > 1; revision--) {
             if (!found.containsKey(revision)) {
@@ -57,7 +58,7 @@ public final class LogReader {
         while (version.isPresent()) {
             Version now = version.get();
             changes.add(new Change(now.modRevision(), now.key(), now));
-            // A node that shows the same version again would keep us here for ever.
+            // The filter prevents an endless loop if a faulty node returns the same version again.
             version = now.modRevision() > 2 && now.version() > 1
                     ? node.stateAt(now.key(), now.modRevision() - 1)
                             .filter(older -> older.modRevision() < now.modRevision())

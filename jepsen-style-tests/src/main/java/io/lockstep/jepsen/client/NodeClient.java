@@ -31,7 +31,7 @@ public final class NodeClient implements Caller {
     public static final long DEFAULT_DEADLINE_MILLIS = 1_500;
     private static final long HASH_DEADLINE_MILLIS = 10_000;
     private static final int MAX_ANSWER_BYTES = 64 << 20;
-    /** As many revisions are searched for a deletion. */
+    /** How many revisions {@link #lastDeletion} searches. */
     private static final int DELETION_WITHIN = 30;
 
     private final ManagedChannel channel;
@@ -60,7 +60,7 @@ public final class NodeClient implements Caller {
             return Wire.perform(api(stub), action);
         } catch (StatusRuntimeException e) {
             if (Errors.neverConnected(e.getStatus())) {
-                // Or the next calls would fail without an attempt while grpc backs off, up to two minutes.
+                // Otherwise the next calls would fail untried while gRPC backs off, for up to two minutes.
                 channel.resetConnectBackoff();
             }
             throw new CallException(Errors.outcomeOf(action, e.getStatus()), e.getStatus());
@@ -101,9 +101,9 @@ public final class NodeClient implements Caller {
     }
 
     /**
-     * Every key as this node's own state has it at a revision; thread-safe.
+     * Reads all keys from this node's own state at a revision. Thread safe.
      *
-     * @param revision 0: the newest
+     * @param revision 0 for the newest
      */
     Answer everythingAt(long revision) {
         return Wire.range(
@@ -115,7 +115,10 @@ public final class NodeClient implements Caller {
                         .setRevision(revision));
     }
 
-    /** The newest of the last few revisions, up to this one, at which a key was deleted; this one itself if there is none. */
+    /**
+     * Returns the latest revision that deleted a key, at or shortly before the given one. If there is none, returns the
+     * given revision.
+     */
     public long lastDeletion(long revision) {
         try {
             Set<String> after = keysAt(revision);
@@ -128,7 +131,7 @@ public final class NodeClient implements Caller {
                 after = before;
             }
         } catch (StatusRuntimeException e) {
-            // Further back there is no history.
+            // The older revisions are compacted.
         }
         return revision;
     }
@@ -137,13 +140,13 @@ public final class NodeClient implements Caller {
         return everythingAt(revision).versions().stream().map(Version::key).collect(Collectors.toSet());
     }
 
-    /** One key as this node's own state has it at a revision; thread-safe. */
+    /** Reads one key from this node's own state at a revision. Thread safe. */
     Optional<Version> stateAt(String key, long revision) {
         return Wire.range(patient(), Wire.key(key).setSerializable(true).setRevision(revision)).versions().stream()
                 .findFirst();
     }
 
-    /** Up to which revision this node's history is compacted; it is not if that is below 1. */
+    /** Returns this node's compact revision, which is below 1 if nothing is compacted. */
     public long compactRevision() {
         return maintenance
                 .withDeadlineAfter(HASH_DEADLINE_MILLIS, TimeUnit.MILLISECONDS)

@@ -8,16 +8,16 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
 
-/** Work that mostly waits for answers, side by side. */
+/** Runs tasks that mostly wait for responses on several threads. */
 public final class Parallel {
     private static final int THREADS = 8;
 
     private Parallel() {}
 
     /**
-     * Blocks until all is done.
+     * Processes each item, and blocks until all are done.
      *
-     * @throws RuntimeException that of the first item whose work failed
+     * @throws RuntimeException the exception of the first item that failed
      */
     public static <A> void each(Collection<A> items, Consumer<A> work) {
         ExecutorService pool = Executors.newFixedThreadPool(THREADS);

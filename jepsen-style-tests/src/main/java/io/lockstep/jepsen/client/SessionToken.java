@@ -2,12 +2,12 @@ package io.lockstep.jepsen.client;
 
 import io.lockstep.client.Session;
 
-/** What a user's session has seen, on whichever member. One thread. */
+/** The highest revision that a session has seen, on any member. One thread owns it. */
 public final class SessionToken {
     private long clusterId;
     private long revision;
 
-    /** Nothing yet. */
+    /** Creates the token of a session that has seen nothing yet. */
     public SessionToken() {}
 
     void note(long answeredClusterId, long answeredRevision) {
@@ -19,7 +19,9 @@ public final class SessionToken {
         return new Session.Token(clusterId, revision);
     }
 
-    /** As metadata: the cluster's id in hexadecimal before the revision. Empty if nothing was seen. */
+    /**
+     * Returns the token as gRPC metadata, {@code <hex cluster id>:<revision>}, or an empty string if nothing was seen.
+     */
     String toHeader() {
         return revision == 0 ? "" : Long.toHexString(clusterId) + ":" + revision;
     }

@@ -23,9 +23,9 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 
-/** Actions in the terms of the API. */
+/** Translates actions into requests of the KV API, and the responses into answers. */
 final class Wire {
-    /** Whoever sends the requests; each method blocks. */
+    /** The calls of the KV API. Each method blocks. */
     interface Api {
         RangeResponse range(RangeRequest request);
 
@@ -40,7 +40,7 @@ final class Wire {
 
     private Wire() {}
 
-    /** Has it carried out, whatever it is; what the call throws is thrown on. */
+    /** Performs any action through the API. Exceptions of the call are passed on. */
     static Answer perform(Api api, Action action) {
         if (action instanceof Action.Read read) {
             return range(api, withConsistency(key(read.key()), read.consistency()));
@@ -102,7 +102,7 @@ final class Wire {
                 new Answer.Acknowledged(committed, header.getAckMissingList()));
     }
 
-    /** A write that is not to be acknowledged in a special way says nothing, so that etcd understands it too. */
+    /** A quorum write leaves the field unset, so that etcd understands the request too. */
     private static io.lockstep.api.Ack wire(Ack ack) {
         return switch (ack) {
             case ACCEPTED -> io.lockstep.api.Ack.ACK_ACCEPTED;
@@ -115,7 +115,6 @@ final class Wire {
         return answer(api.range(request.build()));
     }
 
-    /** What a read found. */
     static Answer answer(RangeResponse answer) {
         ResponseHeader header = answer.getHeader();
         return new Answer(
@@ -125,7 +124,7 @@ final class Wire {
                 header.hasStalenessMillis() ? header.getStalenessMillis() : Answer.UNPROVEN);
     }
 
-    /** Puts what it puts if all is as expected, else reads the keys. */
+    /** Runs a transaction that does the action's puts if its conditions hold, and otherwise reads the keys. */
     private static Answer transact(Api api, Action action, Collection<String> keys) {
         TxnRequest.Builder request = TxnRequest.newBuilder();
         action.conditions().forEach((key, value) -> request.addCompare(holds(key, value)));
@@ -163,7 +162,7 @@ final class Wire {
         return ByteString.copyFromUtf8(text);
     }
 
-    /** The first key after all that begin with the prefix, whose last character must be an ASCII one. */
+    /** Returns the end of the range of keys with this prefix. The prefix's last character must be ASCII. */
     private static ByteString prefixEnd(String prefix) {
         int last = prefix.length() - 1;
         return bytes(prefix.substring(0, last) + (char) (prefix.charAt(last) + 1));

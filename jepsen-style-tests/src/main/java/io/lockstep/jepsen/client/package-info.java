@@ -1,6 +1,7 @@
 /**
- * Clients on the generated stubs: one channel pinned to one node, no retries, a deadline for each call, and a sober view of
- * what an error means. A client belongs to one thread, but for {@link io.lockstep.jepsen.client.LogReader}'s.
+ * The clients of the fault tests: plain gRPC stubs, the Java client and jetcd. Each is pinned to one node, has a
+ * deadline for each call, and classifies every error as failed or unknown. A client belongs to one thread, except in
+ * {@link io.lockstep.jepsen.client.LogReader}.
  */
 @NullMarked
 package io.lockstep.jepsen.client;

@@ -1,10 +1,10 @@
 package io.lockstep.jepsen.history;
 
-/** When a write is to be acknowledged. */
+/** The point at which a write is acknowledged. */
 public enum Ack {
-    /** Once the leader has it: it may be lost. */
+    /** The leader has accepted the write, which may still be lost. */
     ACCEPTED,
     QUORUM,
-    /** Once every member has applied it, or the answer names who has not. */
+    /** Every member has applied the write, or the response names the members that have not. */
     ALL
 }

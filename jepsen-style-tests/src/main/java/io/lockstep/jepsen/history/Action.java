@@ -14,25 +14,27 @@ public sealed interface Action {
     /** The key, or the prefix of a scan. */
     String key();
 
-    /** The value under each key that it puts if it takes effect. */
+    /** Returns the keys and values that this action puts if it takes effect. */
     default Map<String, String> puts() {
         return Map.of();
     }
 
-    /** What each of these keys must hold for it to take effect; empty: the key must be absent. */
+    /** Returns the value that each key must have for this action to take effect. An empty value means an absent key. */
     default Map<String, Optional<String>> conditions() {
         return Map.of();
     }
 
-    /** A word for tables and files. */
+    /** Returns the action's name in reports and history files. */
     String name();
 
-    /** True if it can change the store when it takes effect. */
+    /** Returns whether this action can change the store. */
     default boolean mutates() {
         return false;
     }
 
-    /** How old a state a read may show; a read of an old revision is answered by a member that knows the newest. */
+    /**
+     * Returns how stale the answer may be. A read at an old revision is linearizable: its member must be up to date.
+     */
     default Consistency consistency() {
         return Consistency.LINEARIZABLE;
     }
@@ -59,7 +61,7 @@ public sealed interface Action {
         }
     }
 
-    /** Lets the store forget all states before a revision. */
+    /** A compaction of all history before a revision. */
     record Compact(long revision) implements Action {
         @Override
         public String key() {
@@ -72,7 +74,7 @@ public sealed interface Action {
         }
     }
 
-    /** A read of one key in a state that has a revision, or a later one. */
+    /** A read of one key in a state that has at least the given revision. */
     record ReadSince(String key, long minRevision) implements Action {
         @Override
         public Consistency consistency() {
@@ -95,7 +97,7 @@ public sealed interface Action {
 
     /** A put. */
     record Write(String key, String value, Ack ack) implements Action {
-        /** One that a quorum acknowledges. */
+        /** Creates a write that a quorum acknowledges. */
         public Write(String key, String value) {
             this(key, value, Ack.QUORUM);
         }
@@ -154,7 +156,7 @@ public sealed interface Action {
             puts = Collections.unmodifiableSortedMap(new TreeMap<>(puts));
         }
 
-        /** Those that it names, in order. */
+        /** Returns the keys of the conditions and the puts, sorted. */
         public SortedSet<String> keys() {
             SortedSet<String> keys = new TreeSet<>(conditions.keySet());
             keys.addAll(puts.keySet());

@@ -3,23 +3,23 @@ package io.lockstep.jepsen.history;
 import java.util.List;
 
 /**
- * What a server said.
+ * A server's response.
  *
- * @param revision the header's revision: after a write its own, for a read that of the state it was served from
- * @param succeeded for a compare-and-set: the comparison held; for a delete: the key was there; else true
- * @param versions what a read or the failure branch of a compare-and-set found, in the order of the answer
- * @param stalenessMillis how stale the server says that a read's state is at most; {@link #UNPROVEN} if it does not say
- * @param acknowledged how far a write has come
+ * @param revision the header's revision: for a write its own, for a read that of the state that was read
+ * @param succeeded whether a transaction's conditions held, or a delete found its key; true for other actions
+ * @param versions the keys that a read, or the failure branch of a transaction, returned, in order
+ * @param stalenessMillis the bound on staleness that the server reports for a read, or {@link #UNPROVEN}
+ * @param acknowledged how far a write was replicated
  */
 public record Answer(
         long revision, boolean succeeded, List<Version> versions, long stalenessMillis, Acknowledged acknowledged) {
     public static final long UNPROVEN = -1;
 
     /**
-     * How far a write has come.
+     * How far a write was replicated when it was acknowledged.
      *
-     * @param committed false: it was only accepted, the revision is not its own, and it may be lost
-     * @param missing the members that have not reported it, by their ids
+     * @param committed false if the write was only accepted: it may be lost, and the revision is not its own
+     * @param missing the ids of the members that have not confirmed the write
      */
     public record Acknowledged(boolean committed, List<Long> missing) {
         public static final Acknowledged COMMITTED = new Acknowledged(true, List.of());
@@ -34,12 +34,12 @@ public record Answer(
         versions = List.copyOf(versions);
     }
 
-    /** Of a read. */
+    /** Creates the answer to a read. */
     public Answer(long revision, boolean succeeded, List<Version> versions, long stalenessMillis) {
         this(revision, succeeded, versions, stalenessMillis, Acknowledged.COMMITTED);
     }
 
-    /** One that says nothing of staleness. */
+    /** Creates an answer without a bound on staleness. */
     public Answer(long revision, boolean succeeded, List<Version> versions) {
         this(revision, succeeded, versions, UNPROVEN);
     }

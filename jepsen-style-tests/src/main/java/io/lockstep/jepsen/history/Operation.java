@@ -7,16 +7,16 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One call of one client, from the moment before it was sent to the moment after its answer.
+ * One call of one client, from just before it was sent until just after its answer arrived.
  *
  * @param index unique in a history, in order of invocation
- * @param process a logical client that has one operation open at a time; after an unknown outcome its thread goes on as
- *     another process
- * @param node the member that was asked, from 1
- * @param invokedNanos from one monotonic clock of the harness, read before the request was handed over
- * @param returnedNanos the same clock, read after the answer or the error arrived
+ * @param process a logical client with at most one open operation. After an unknown outcome, the thread continues under
+ *     a new process number
+ * @param node the node that was asked, from 1
+ * @param invokedNanos the {@link System#nanoTime} before the request was sent
+ * @param returnedNanos the same clock after the answer or the error arrived
  * @param answer present exactly if the outcome is OK
- * @param error text for a person, absent if the outcome is OK
+ * @param error a message for the report; absent if the outcome is OK
  */
 public record Operation(
         int index,
@@ -47,7 +47,7 @@ public record Operation(
         return answer;
     }
 
-    /** True if it changed the store for certain. */
+    /** Returns whether this operation has certainly changed the store. */
     public boolean changedStore() {
         return action.mutates()
                 && answer != null
@@ -55,19 +55,21 @@ public record Operation(
                 && answer.acknowledged().committed();
     }
 
-    /** True for a write that may have taken effect, or may yet: its outcome is unknown, or it was only accepted. */
+    /**
+     * Returns whether this is a write that may or may not take effect: its outcome is unknown, or it was only accepted.
+     */
     public boolean effectIsOpen() {
         return action.mutates()
                 && (outcome == Outcome.UNKNOWN
                         || (answer != null && !answer.acknowledged().committed()));
     }
 
-    /** When its effect must be over: never, if it is open. */
+    /** Returns the latest time at which this operation can take effect. There is no limit if its outcome is unknown. */
     public long latestEffectNanos() {
         return outcome == Outcome.UNKNOWN || effectIsOpen() ? Long.MAX_VALUE : returnedNanos;
     }
 
-    /** The operations that a text names, as {@link #describe} does, by their indices. */
+    /** Returns the indexes of the operations that a text mentions in the format of {@link #describe}. */
     public static Set<Integer> namedIn(String text) {
         return NAMED.matcher(text)
                 .results()
@@ -75,7 +77,7 @@ public record Operation(
                 .collect(Collectors.toCollection(LinkedHashSet::new));
     }
 
-    /** One line for a person, times in seconds since {@code originNanos}. */
+    /** Describes this operation in one line, with times in seconds since {@code originNanos}. */
     public String describe(long originNanos) {
         String said = switch (outcome) {
             case OK -> describeAnswer();

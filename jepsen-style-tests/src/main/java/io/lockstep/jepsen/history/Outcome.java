@@ -1,11 +1,11 @@
 package io.lockstep.jepsen.history;
 
-/** How an operation ended. The difference between the last two decides whether a checker is sound. */
+/** How an operation ended. Checkers are only sound if {@link #FAIL} and {@link #UNKNOWN} are never confused. */
 public enum Outcome {
-    /** It happened, and the answer is known. */
+    /** The operation happened, and its answer is known. */
     OK,
-    /** It definitely did not happen. */
+    /** The operation definitely did not happen. */
     FAIL,
-    /** It may have happened, or may still happen: a deadline, a lost connection. */
+    /** The operation may have happened, or may still happen, as after a timeout or a lost connection. */
     UNKNOWN
 }

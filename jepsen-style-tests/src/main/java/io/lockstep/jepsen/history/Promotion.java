@@ -4,16 +4,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The standby was promoted while the site that it followed was lost. Times are of the harness' clock.
+ * The promotion of a standby whose source was lost. Times are {@link System#nanoTime}.
  *
- * @param nodes those of the first site are numbered up to this
- * @param ofFirstSite whether the first site was promoted, so that the old primary is the second one
- * @param sharedRevision the newest that the standby had of the other site
- * @param skipped how many revisions are left out, as the old primary may have used them
- * @param sentNanos before it was asked for
- * @param endedNanos when the old primary had noticed, and took no more writes; {@link #NEVER} if it did not
- * @param followsNanos when the old primary had become a standby; {@link #NEVER} if it did not
- * @param lost what the old primary says that the new one lacks, in order
+ * @param nodes the number of nodes of the first site; higher node numbers belong to the second site
+ * @param ofFirstSite whether the first site was the one promoted
+ * @param sharedRevision the newest revision that the standby had received
+ * @param skipped how many revisions the new primary skipped, because the old one may have used them
+ * @param sentNanos just before the promotion was requested
+ * @param endedNanos when the old primary had noticed the promotion and stopped accepting writes, or {@link #NEVER}
+ * @param followsNanos when the old primary had become a standby, or {@link #NEVER}
+ * @param lost the changes that the old primary lists as missing from the new one, in order
  */
 public record Promotion(
         int nodes,
@@ -27,10 +27,10 @@ public record Promotion(
     public static final long NEVER = Long.MAX_VALUE;
 
     /**
-     * One change.
+     * One change that the promotion lost.
      *
-     * @param after null: the key was deleted
-     * @param before null: there was none
+     * @param after null if the key was deleted
+     * @param before null if the key did not exist
      */
     public record Lost(
             long revision,
@@ -46,7 +46,7 @@ public record Promotion(
         return ofFirstSite ? operation.node() > nodes : operation.node() <= nodes;
     }
 
-    /** Whether the old primary may have answered without the other site, though that led already. */
+    /** Returns whether the old primary may have answered this operation while the other site was already leading. */
     public boolean wasAlone(Operation operation) {
         return isOfOldPrimary(operation)
                 && operation.returnedNanos() > sentNanos

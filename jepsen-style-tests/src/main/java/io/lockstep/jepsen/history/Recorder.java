@@ -5,18 +5,17 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Collects the operations of a run. Client threads add to it, the runner takes the history when they have ended.
- *
- * <p>It keeps at most {@link #MAX_OPERATIONS}: beyond that a run must be cut in pieces, and the recorder says so.
+ * Collects the operations of a run from the client threads. It fails after {@link #MAX_OPERATIONS}, so a longer test
+ * must be split into several runs.
  */
 public final class Recorder {
     public static final int MAX_OPERATIONS = 5_000_000;
 
-    private final Object lock = new Object(); // client threads against each other and the runner
+    private final Object lock = new Object(); // between the client threads and the test's main thread
     private final List<Operation> operations = new ArrayList<>();
     private int nextIndex;
 
-    /** Call before the request is sent. */
+    /** Reserves the index of an operation. Call it before the request is sent. */
     public int nextIndex() {
         synchronized (lock) {
             if (nextIndex == MAX_OPERATIONS) {
@@ -33,7 +32,7 @@ public final class Recorder {
         }
     }
 
-    /** What was recorded so far, in order of invocation. */
+    /** Returns the operations recorded so far, in order of invocation. */
     public List<Operation> history() {
         synchronized (lock) {
             List<Operation> sorted = new ArrayList<>(operations);

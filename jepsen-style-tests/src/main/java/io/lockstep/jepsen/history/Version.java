@@ -3,7 +3,7 @@ package io.lockstep.jepsen.history;
 import io.lockstep.api.mvcc.KeyValue;
 
 /**
- * A key as a server answered it.
+ * One version of a key, as a server returned it.
  *
  * @param version the number of puts since the key was created, 1 for the creating one
  */

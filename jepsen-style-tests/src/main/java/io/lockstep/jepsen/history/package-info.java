@@ -1,7 +1,7 @@
 /**
- * What clients did and what they were told: operations, their answers, and the file that keeps them. Values are
- * immutable; only {@link io.lockstep.jepsen.history.Recorder} is shared between threads. Everything may be used by
- * workloads and checkers; this package knows neither.
+ * The history of a run: the operations that clients sent, and the answers that they got. The values are immutable, and
+ * only {@link io.lockstep.jepsen.history.Recorder} is shared between threads. Workloads and checkers use this package,
+ * which knows neither.
  */
 @NullMarked
 package io.lockstep.jepsen.history;

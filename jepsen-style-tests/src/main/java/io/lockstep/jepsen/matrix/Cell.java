@@ -13,8 +13,9 @@ import java.util.List;
 /**
  * One test of a matrix.
  *
- * @param faults as on the command line
- * @param foundBy a pattern of checkers that must object, one at least, and nobody else may: a control, which shows that they can; empty: nobody may
+ * @param faults the faults, in the syntax of the command line
+ * @param foundBy empty if the test must pass. Otherwise the test must fail, and this pattern must match the name of
+ *     every checker that fails it
  */
 public record Cell(
         String workload,
@@ -31,12 +32,12 @@ public record Cell(
         return new Cell(workload, faults, seconds, seed, 3, Driver.STUBS, false, "");
     }
 
-    /** The same, sending stale reads as linearizable ones. */
+    /** Returns a variant that passes stale reads off as linearizable ones, and so must fail. */
     Cell lying() {
         return new Cell(workload, faults, seconds, seed, nodes, driver, true, "linearizability|certificate|session");
     }
 
-    /** The same, by servers of which these checkers must find out that something is wrong. */
+    /** Returns a variant for a faulty server, which one of these checkers must detect. */
     Cell foundBy(String checkers) {
         return new Cell(workload, faults, seconds, seed, nodes, driver, staleAsLinearizable, checkers);
     }
@@ -63,7 +64,7 @@ public record Cell(
                 results);
     }
 
-    /** Whether a test came out as it must. */
+    /** Returns whether these are the results that this test expects. */
     public boolean isMetBy(List<CheckResult> results) {
         if (foundBy.isEmpty()) {
             return results.stream().allMatch(result -> result.verdict() == Verdict.VALID);

@@ -4,14 +4,14 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 
-/** Which sources are tested, as far as that can be known. */
+/** Finds the git commit that is being tested. */
 final class Commit {
-    /** The launcher at the top of the sources; set by itself. */
+    /** The system property in which the {@code kv} script passes its own path. */
     private static final String LAUNCHER = "kv.launcher";
 
     private Commit() {}
 
-    /** As git describes it, with a mark if files were changed since; empty if there is no git or no repository. */
+    /** Returns the output of {@code git describe}, with a + after local changes. It is empty outside a repository. */
     static String ofSources() {
         Path launcher = Path.of(System.getProperty(LAUNCHER, "kv")).toAbsolutePath();
         try {

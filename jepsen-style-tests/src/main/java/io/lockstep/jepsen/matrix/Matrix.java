@@ -12,9 +12,9 @@ import java.util.Set;
 import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 
-/** Which tests there are. Seeds are fixed, so that a failure can be looked for again. */
+/** The lists of tests. Their seeds are fixed, so that a failed test can be repeated. */
 public final class Matrix {
-    /** Lockstep in less than five minutes: most workloads and groups of faults. */
+    /** The smoke test: most workloads and fault groups, in less than five minutes. */
     public static final List<Cell> SMOKE = List.of(
             Cell.of("register", "partition-ring", 9, 115).withNodes(5),
             Cell.of("append", "kill-leader", 9, 102).by(Driver.JETCD),
@@ -31,31 +31,31 @@ public final class Matrix {
             Cell.of("lease", "disk-hung", 9, 116),
             Cell.of("sites", "cable-cut,site-switch", 19, 114));
 
-    /** What shows that the harness judges another server fairly, and finds what is wrong on purpose. */
+    /** The tests for etcd. They show that a correct server passes, and that wrong reads are detected. */
     public static final List<Cell> CONTROLS = List.of(
             Cell.of("append", "kill-leader,pause-leader", 12, 7),
             Cell.of("watch", "kill-leader,pause-one", 14, 12),
             Cell.of("register", "partition-leader", 10, 11).lying());
 
-    /** For a server that does not synchronise: what it acknowledged is gone after a power cut. */
+    /** The test for a server that runs without fsync. It must lose acknowledged writes in a power cut. */
     public static final Cell WITHOUT_FSYNC =
             Cell.of("set", "power-all", 12, 9).foundBy("set|certificate|convergence|liveness|server logs");
 
     private static final int SOAK_SECONDS = 20;
-    /** So many for each round of a soak. */
+    /** The number of seeds that are reserved for each round of a soak. */
     private static final int SEEDS = 10_000;
-    /** One cell in so many has five nodes; another one in the next round. */
+    /** Every fourth test has five nodes. The choice shifts with each round. */
     private static final int FIVE_EVERY = 4;
-    /** In turn, where the workload can be done by them. */
+    /** The drivers that tests use in turn, if their workload supports them. */
     private static final List<Driver> DRIVERS =
             List.of(Driver.STUBS, Driver.KVCLIENT, Driver.STUBS, Driver.JETCD, Driver.STUBS);
 
     private Matrix() {}
 
     /**
-     * Every workload under every group of faults, in an order that mixes both.
+     * Returns a test for every pair of workload and fault group, in an order that varies both.
      *
-     * @param round the first is 0; each has other seeds
+     * @param round counted from 0; each round has different seeds
      */
     public static List<Cell> everything(int round) {
         List<Cell> cells = new ArrayList<>();
@@ -64,7 +64,7 @@ public final class Matrix {
             for (int row = 0; row < Workloads.NAMES.size(); row++) {
                 String workload = Workloads.NAMES.get(row);
                 Group group = groups.get((row + shift) % groups.size());
-                if (isOfUse(workload, group)) {
+                if (makesSense(workload, group)) {
                     long seed = (long) SEEDS * (round + 1) + 100L * row + group.ordinal();
                     Cell cell = Cell.of(workload, group.label(), seconds(group), seed);
                     boolean withFive = group == Group.RING || (cells.size() + round) % FIVE_EVERY == 0;
@@ -76,7 +76,7 @@ public final class Matrix {
         return cells;
     }
 
-    /** The operator's actions take long, and each is to come once. */
+    /** Gives the operator's actions more time, because they are slow and each must come once. */
     private static int seconds(Group group) {
         return switch (group) {
             case OPERATOR -> 5 * SOAK_SECONDS;
@@ -85,18 +85,23 @@ public final class Matrix {
         };
     }
 
-    /** Who compacts needs nobody else to, and where clocks are too wrong, nothing can be said of how long something takes. */
-    private static boolean isOfUse(String workload, Group group) {
+    /**
+     * Returns whether a pair makes sense. For example, a workload that checks times can't run with clocks that are too
+     * slow.
+     */
+    private static boolean makesSense(String workload, Group group) {
         return switch (group) {
             case SITES, PROMOTION, OPERATOR_SITES -> Workloads.hasSites(workload);
             case OPERATOR -> !workload.equals("session"); // a restored cluster refuses older sessions
             case COMPACT -> !workload.equals("compaction");
-            case CLOCK_TOO_SLOW -> !Workloads.isAboutTime(workload);
+            case CLOCK_TOO_SLOW -> !Workloads.dependsOnTime(workload);
             default -> true;
         };
     }
 
-    /** The next of a soak that has these results: of the pair of workload and faults that was never run, or whose last round was the earliest. */
+    /**
+     * Returns the next test of a soak with these results: the first pair of workload and faults with the fewest rounds.
+     */
     public static Cell after(List<Result> results) {
         Map<String, Integer> rounds = new HashMap<>();
         results.forEach(result -> rounds.merge(pair(result), (int) (result.seed() / SEEDS), Math::max));
@@ -106,7 +111,7 @@ public final class Matrix {
         return everything(next.applyAsInt(cell)).get(cells.indexOf(cell));
     }
 
-    /** Which pairs of workload and group of faults none of these results is of, as "workload/group". */
+    /** Returns the pairs that have no result yet, each as "workload/group". */
     public static List<String> missingIn(List<Result> results) {
         Set<String> there = results.stream()
                 .filter(result -> result.operations() > 0)

@@ -13,12 +13,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What came of a test, as a line of a file.
+ * The result of one test, saved as one line of JSON.
  *
- * @param faults how many were shown to have taken effect
- * @param why the first reason if it is not valid, or empty
- * @param date of the run; the first runs do not say
- * @param commit what was tested, likewise
+ * @param faults how many faults had a verified effect
+ * @param why the first problem, or empty if the test is valid
+ * @param date the day of the run; null in older files
+ * @param commit the git commit that was tested; null in older files
  */
 public record Result(
         String workload,
@@ -51,7 +51,7 @@ public record Result(
                 Commit.ofSources());
     }
 
-    /** One that could not be carried out. */
+    /** Returns the result of a test that could not run. */
     static Result broken(Cell cell, String why) {
         return new Result(
                 cell.workload(),
@@ -70,7 +70,7 @@ public record Result(
         Files.writeString(file, GSON.toJson(this) + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
     }
 
-    /** Of a file that need not be there. */
+    /** Reads a results file. A missing file has no results. */
     public static List<Result> read(Path file) throws IOException {
         return Files.exists(file)
                 ? Files.readAllLines(file).stream()

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
 
-/** What many results add up to, as tables in Markdown. */
+/** Sums up results as Markdown tables, by workload and by faults. */
 public final class Totals {
     private static final String ROW = "| %s | %s | %s | %s | %s | %s | %s | %s |%n";
 

@@ -1,6 +1,6 @@
 /**
- * Many tests, one after the other: which there are, what came of them, and what they add up to. Results are kept as lines of a
- * file, so that a matrix can be run in pieces.
+ * Series of tests: which tests they contain, and their results and totals. Each result is appended to a file, so a long
+ * series can be run in pieces. The caller's thread runs everything.
  */
 @NullMarked
 package io.lockstep.jepsen.matrix;

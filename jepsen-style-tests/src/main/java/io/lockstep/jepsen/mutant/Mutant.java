@@ -11,17 +11,17 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * A mistake of the server or of the Java client, and the test that must find it: a patch with a heading.
+ * A bug to plant in the server or the Java client: a patch whose header describes the test that must find it.
  *
- * @param what what is done wrong
- * @param checkers which checkers must object, as a pattern: one of them is enough
+ * @param what a description of the bug
+ * @param checkers a pattern for the names of checkers, one of which must report the bug
  */
 public record Mutant(
         String name, String what, String workload, String faults, int seconds, Pattern checkers, Path patch) {
     private static final String ENDING = ".patch";
     private static final String OF_CLIENT = "+++ b/kvclient/";
 
-    /** @throws IOException if something is missing in its heading */
+    /** @throws IOException if the patch's header lacks a line */
     public static Mutant read(Path patch) throws IOException {
         Map<String, String> heading = new HashMap<>();
         for (String line : Files.readAllLines(patch)) {
@@ -49,14 +49,14 @@ public record Mutant(
                 patch);
     }
 
-    /** Whether the mistake is in the Java client, which runs in the process of the test. */
+    /** Returns whether the bug is in the Java client, which runs in the test's own process. */
     boolean isOfClient() throws IOException {
         try (Stream<String> lines = Files.lines(patch)) {
             return lines.anyMatch(line -> line.startsWith(OF_CLIENT));
         }
     }
 
-    /** All of a folder, in order of their names. */
+    /** Reads all patches in a folder, sorted by name. */
     public static List<Mutant> all(Path folder) throws IOException {
         List<Path> patches;
         try (var files = Files.list(folder)) {

@@ -23,9 +23,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Tests servers with a mistake, and clients with one.
+ * Runs the test for a planted bug.
  *
- * @param results the folder for what the runs leave
+ * @param results the folder for the files of the runs
  */
 public record MutantRun(Path results) {
     private static final int RATE = 200;
@@ -33,23 +33,23 @@ public record MutantRun(Path results) {
     private static final int START_ATTEMPTS = 3;
 
     /**
-     * What came of a mistake over some seeds.
+     * The results of several runs with the same bug.
      *
-     * @param seconds of those runs that found it: how long the clients had run until the first answer that reveals the mistake
-     * @param by the first checker that objected, and its words
+     * @param seconds for each run that found the bug, the time until the first answer that revealed it
+     * @param by the first checker that reported the bug, and its message
      */
     public record Findings(int found, int runs, List<Double> seconds, String by) {
         public Findings {
             seconds = List.copyOf(seconds);
         }
 
-        /** Of those that found it; 0 if none did. */
+        /** Returns the median time until the bug was revealed, or 0 if no run found it. */
         public double medianSeconds() {
             return new Quantiles(seconds.stream().mapToDouble(Double::doubleValue)).at(0.5);
         }
     }
 
-    /** @throws IOException if the mistake can't be planted, or a run breaks */
+    /** @throws IOException if the bug can't be planted, or a test can't run */
     public Findings run(Mutant mutant, long firstSeed, int seeds) throws IOException {
         Path folder = KeptFiles.folder(results.resolve(mutant.name()));
         if (mutant.isOfClient()) {
@@ -85,7 +85,7 @@ public record MutantRun(Path results) {
         return new Findings(seconds.size(), seeds, seconds, by);
     }
 
-    /** @param often whether it is worth some seconds that each start is faster */
+    /** @param often whether there are enough runs to justify a class archive, which takes seconds to create */
     private static LockstepServer server(Mutant mutant, Path folder, boolean often) throws IOException {
         String plain = LockstepServer.classPath();
         String mutated = PatchedClasses.jar(mutant.patch(), folder, plain) + File.pathSeparator + plain;
@@ -93,7 +93,10 @@ public record MutantRun(Path results) {
         return LockstepServer.onClassPath(mutated, archive, List.of()).withMistake(mutant.name());
     }
 
-    /** A mistake in votes may end a member before the cluster stands, if that needs a second election: that proves nothing, and is tried again. */
+    /**
+     * Runs a test, and retries if the cluster fails to start. A bug in voting can crash a member during the first
+     * elections, which proves nothing about the checkers.
+     */
     private static Outcomes run(TestOptions options) throws IOException {
         for (int attempt = 1; ; attempt++) {
             try {
@@ -106,7 +109,7 @@ public record MutantRun(Path results) {
         }
     }
 
-    /** An objection that names no operations needed the whole run. */
+    /** Returns when the bug was first revealed. A problem that names no operations counts as the whole run. */
     private static double secondsToDetection(CheckResult objection, Outcomes outcomes) {
         return objection.problems().stream()
                 .map(Operation::namedIn)

@@ -12,8 +12,9 @@ import java.util.stream.Stream;
 import javax.tools.JavaCompiler;
 
 /**
- * What a patch changes, compiled into a jar that goes before the server on its class path: seconds instead of a build. So no patch may change a
- * constant, which the compiler has copied into other classes.
+ * Compiles only the files that a patch changes, into a jar that goes first on the server's class path. This takes
+ * seconds instead of a full build. A patch must not change a constant, because the compiler has copied its value into
+ * other classes.
  */
 public final class PatchedClasses {
     private static final String CHANGED = "+++ b/";
@@ -23,11 +24,11 @@ public final class PatchedClasses {
     private PatchedClasses() {}
 
     /**
-     * @param patch lies in the project that it changes
-     * @param folder is made, for the changed sources and their classes
-     * @param classPath of the server
+     * @param patch a file inside the project that it changes
+     * @param folder a new folder for the changed sources and their classes
+     * @param classPath the server's class path
      * @return the jar
-     * @throws IOException if the patch does not apply any more, or does not compile
+     * @throws IOException if the patch no longer applies, or does not compile
      */
     public static Path jar(Path patch, Path folder, String classPath) throws IOException {
         Path sources = folder.resolve(SOURCES);
@@ -83,9 +84,7 @@ public final class PatchedClasses {
         ProcessBuilder builder = new ProcessBuilder("git", "apply", "-C1", patch.toString())
                 .directory(folder.resolve(SOURCES).toFile())
                 .redirectErrorStream(true);
-        // Or git would look for the files in a repository around this folder, and change nothing without a word. It
-        // ignores
-        // relative paths.
+        // Otherwise git would find an enclosing repository and silently change nothing. The path must be absolute.
         builder.environment()
                 .put("GIT_CEILING_DIRECTORIES", folder.toAbsolutePath().toString());
         Process git = builder.start();

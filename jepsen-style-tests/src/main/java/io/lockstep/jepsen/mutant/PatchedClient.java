@@ -13,22 +13,23 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Tests a Java client with a mistake. Each test is a process of its own, since this one has loaded the right client.
+ * Tests a Java client with a planted bug. Each test runs in its own JVM, because this one has already loaded the
+ * correct client.
  *
- * @param classPath of the test, the mistake first
+ * @param classPath the test's class path, with the patched classes first
  */
 record PatchedClient(Mutant mutant, Path folder, String classPath) {
-    /** A checker that objects, and the first of its reasons. */
+    /** Matches a failed checker and its first problem in a report. */
     private static final Pattern OBJECTION = Pattern.compile("(?m)^(\\S.*?) +INVALID .*\\R  - (.*)$");
 
-    /** @throws IOException if the mistake can't be planted */
+    /** @throws IOException if the bug can't be planted */
     static PatchedClient plant(Mutant mutant, Path folder) throws IOException {
         String plain = LockstepServer.classPath();
         Path jar = PatchedClasses.jar(mutant.patch(), Files.createTempDirectory(folder, "build"), plain);
         return new PatchedClient(mutant, folder, jar.toAbsolutePath() + File.pathSeparator + plain);
     }
 
-    /** How long it takes to find the mistake is not known: each run counts in full. */
+    /** Runs the test for each seed. The report does not say when the bug was revealed, so each run counts in full. */
     MutantRun.Findings run(long firstSeed, int seeds) throws IOException {
         List<Double> seconds = new ArrayList<>();
         String by = "";

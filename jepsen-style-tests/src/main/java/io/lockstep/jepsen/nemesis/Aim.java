@@ -8,23 +8,23 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 
-/** Whom a fault hits. */
+/** The nodes that a fault hits. */
 enum Aim {
     LEADER,
     FOLLOWER,
-    /** Half of the time the leader: one that cannot hear, or is not heard, is the interesting one. */
+    /** The leader half of the time, because faults of the leader matter most; otherwise a random node. */
     LEADER_OR_ONE,
     ONE,
     MINORITY,
     MAJORITY,
     ALL,
-    /** The fault itself decides. */
+    /** No nodes: the fault chooses its own target. */
     OPEN;
 
     private static final int LEADER_ATTEMPTS = 40;
     private static final int LEADER_RETRY_MILLIS = 100;
 
-    /** @param pick decides where there is a choice */
+    /** @param pick a random number that decides between the possible nodes */
     List<Integer> nodes(Cluster cluster, int pick) {
         int size = cluster.size();
         return switch (this) {

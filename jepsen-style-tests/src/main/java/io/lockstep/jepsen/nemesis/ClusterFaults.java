@@ -24,11 +24,14 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** What operators and time do to a cluster: members leave and join, leadership moves, history is compacted. */
+/**
+ * Faults that change the cluster: members leave and join, leadership moves, history is compacted, and a follower falls
+ * so far behind that it needs a snapshot.
+ */
 final class ClusterFaults {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final int RETRY_MILLIS = 100;
-    /** Time for watches that record the history, before it is compacted. */
+    /** How long the watches that record the history get to receive it, before it is compacted. */
     private static final int HEARD_MILLIS = 1_000;
 
     private static final int BETWEEN_MOVES_MILLIS = 1_200;
@@ -36,19 +39,22 @@ final class ClusterFaults {
     private static final Duration REFUSAL = Duration.ofSeconds(30);
     private static final String ARRIVED_DAMAGED = "arrived damaged";
     private static final String CHANGING = "lockstep_members_changing";
-    /** The file that names the state which a member uses. */
+    /** The file that names a member's current state directory. */
     private static final String LIVE_STATE = "/state/CURRENT";
 
     private ClusterFaults() {}
 
     interface Attempt {
-        /** True once it has worked. */
+        /** Returns whether the attempt has succeeded. */
         boolean run() throws IOException;
     }
 
-    /** Repeats the request: a cluster that has just lost a member rejects many for a moment. */
-    static String within(Duration patience, String otherwise, Attempt attempt) {
-        long deadline = System.nanoTime() + patience.toNanos();
+    /**
+     * Repeats an attempt until it succeeds, because a cluster that has just lost a member rejects many requests.
+     * Returns an empty string, or the text {@code otherwise} on timeout.
+     */
+    static String within(Duration timeout, String otherwise, Attempt attempt) {
+        long deadline = System.nanoTime() + timeout.toNanos();
         String why = "";
         while (System.nanoTime() - deadline < 0) {
             try {
@@ -78,12 +84,12 @@ final class ClusterFaults {
         return leave(cluster, nodes.get(0), true);
     }
 
-    /** The same with a node that runs: it has to notice, and end its process. */
+    /** Removes a running node, which must notice that and exit. It then joins again as a new member. */
     static Fault removeAlive(Cluster cluster, List<Integer> nodes) {
         return leave(cluster, nodes.get(0), false);
     }
 
-    /** Removes a node, and splits the rest, an even number, into halves: neither is a majority. */
+    /** Removes a node, and partitions the remaining even number of nodes into halves, so that neither is a majority. */
     static Fault halves(Cluster cluster, List<Integer> all) {
         Fault gone = replaceDead(cluster, all);
         List<Integer> rest = all.subList(1, all.size());
@@ -92,7 +98,7 @@ final class ClusterFaults {
     }
 
     static String awaitEnd(Cluster cluster, int node) throws IOException {
-        return within(PATIENCE, "n" + node + " runs on though removed", () -> !cluster.isAlive(node));
+        return within(TIMEOUT, "n" + node + " is still running after its removal", () -> !cluster.isAlive(node));
     }
 
     private static Fault leave(Cluster cluster, int node, boolean dead) {
@@ -106,19 +112,19 @@ final class ClusterFaults {
                 () -> comeBack(cluster, neighbour(cluster, node), node));
     }
 
-    /** The id of a node that runs; on a busy machine it may not answer at once. */
+    /** Returns the member id of a running node. Retries, because on a busy machine the node may not answer at once. */
     static long member(Cluster cluster, int node) {
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         Optional<NodeStatus> status = cluster.health().status(node);
         while (status.isEmpty() && System.nanoTime() - deadline < 0) {
             Pause.millis(RETRY_MILLIS);
             status = cluster.health().status(node);
         }
         return status.map(NodeStatus::member)
-                .orElseThrow(() -> new IllegalStateException("n" + node + " does not say who it is"));
+                .orElseThrow(() -> new IllegalStateException("n" + node + " does not report its member id"));
     }
 
-    /** The next node that knows a leader: several may be down, or have none. */
+    /** Returns the next node that knows a leader, since several nodes may be down or have no leader. */
     static int neighbour(Cluster cluster, int node) {
         return IntStream.range(0, cluster.size() - 1)
                 .map(step -> 1 + (node + step) % cluster.size())
@@ -130,10 +136,10 @@ final class ClusterFaults {
                 .orElse(1 + node % cluster.size());
     }
 
-    /** @param other the node that is asked */
+    /** @param other the node that receives the request */
     static String remove(Cluster cluster, int other, int node, long member) throws IOException {
         cluster.leaves(node, System.nanoTime());
-        return within(PATIENCE, "n" + node + " was not removed", () -> {
+        return within(TIMEOUT, "n" + node + " was not removed", () -> {
             if (isMember(cluster, other, node)) {
                 cluster.operator(other).ask(client -> client.cluster().remove(member));
             }
@@ -142,12 +148,12 @@ final class ClusterFaults {
     }
 
     /**
-     * A node that was removed joins without its data, and has a vote in the end.
+     * Adds a removed node again without its data, and waits until it is a voter.
      *
-     * @param other the node that is asked
+     * @param other the node that receives the request
      */
     static String comeBack(Cluster cluster, int other, int node) throws IOException {
-        String problems = within(PATIENCE, "n" + node + " was not added", () -> {
+        String problems = within(TIMEOUT, "n" + node + " was not added", () -> {
             if (!isMember(cluster, other, node)) {
                 cluster.operator(other).ask(client -> client.cluster().add(List.of(cluster.peerUrl(node)), false));
             }
@@ -160,14 +166,14 @@ final class ClusterFaults {
     static String awaitLeader(Cluster cluster, int node) {
         return within(
                 Nemesis.RECOVERY,
-                "n" + node + " does not get going",
+                "n" + node + " finds no leader",
                 () -> cluster.health()
                         .status(node)
                         .filter(NodeStatus::knowsLeader)
                         .isPresent());
     }
 
-    /** Waits until every member that is to vote does; etcd has no such metric, and gives the vote at once. */
+    /** Waits until all new members are voters. etcd lacks the metric for this, but makes them voters at once. */
     static String awaitVotes(Cluster cluster) {
         return within(Nemesis.RECOVERY, "a new member has no vote", () -> {
             Optional<Integer> leader = cluster.health().leader();
@@ -175,7 +181,7 @@ final class ClusterFaults {
         });
     }
 
-    /** 0 if there is none of this name. */
+    /** Returns the value of a metric, or 0 if the node has no such metric. */
     private static double metric(Cluster cluster, int node, String name) throws IOException {
         try {
             return cluster.health().metric(node, name).orElse(0);
@@ -193,7 +199,7 @@ final class ClusterFaults {
                 int leader = Aim.leader(cluster);
                 int next = 1 + leader % cluster.size();
                 long member = member(cluster, next);
-                return within(PATIENCE, "n" + next + " does not lead", () -> {
+                return within(TIMEOUT, "n" + next + " does not lead", () -> {
                     if (cluster.health().leader().equals(Optional.of(next))) {
                         return true;
                     }
@@ -222,12 +228,12 @@ final class ClusterFaults {
         };
     }
 
-    /** Compacts the history up to now, once the watches that record it can have received it. */
+    /** Compacts the history up to the present, after the watches that record it have had time to receive it. */
     static Fault compact(Cluster cluster, List<Integer> nodes) {
         return Fault.of(
                 () -> {
                     List<Long> revisions = new ArrayList<>();
-                    String silent = within(PATIENCE, "not every node has something to forget", () -> {
+                    String silent = within(TIMEOUT, "not every node has a history to compact", () -> {
                         revisions.clear();
                         nodes.forEach(node -> cluster.health()
                                 .status(node)
@@ -265,7 +271,9 @@ final class ClusterFaults {
         }
     }
 
-    /** History is compacted up to a deletion, since servers have lost deletions exactly there. */
+    /**
+     * Finds a recent deletion to compact up to, because servers have lost deletions at exactly the compact revision.
+     */
     private static long lastDeletion(Cluster cluster, int node, long revision) {
         try (NodeClient client = NodeClient.of(cluster, node)) {
             return client.lastDeletion(revision);
@@ -277,7 +285,7 @@ final class ClusterFaults {
         return new Away(cluster, nodes);
     }
 
-    /** The same, and its process dies at the moment when the snapshot becomes its state. */
+    /** Makes a follower need a snapshot, and crashes it at the moment when the snapshot becomes its state. */
     static FaultKind.Maker crashAtInstall(Syncs.Point point) {
         return (cluster, nodes) -> new Away(cluster, nodes) {
             @Override
@@ -292,7 +300,9 @@ final class ClusterFaults {
         };
     }
 
-    /** The same with a damaged snapshot. The follower has to reject it, and then gets an intact one. */
+    /**
+     * Makes a follower need a snapshot, and damages that snapshot. The follower must reject it and get an intact one.
+     */
     static FaultKind.Maker awayWithSnapshot(FileDamage.Way way) {
         return (cluster, nodes) -> new Away(cluster, nodes) {
             @Override
@@ -309,7 +319,7 @@ final class ClusterFaults {
                     problems = apart.end();
                 }
                 try {
-                    problems += within(REFUSAL, "n" + node + " took a damaged snapshot, or was sent none", () -> {
+                    problems += within(REFUSAL, "n" + node + " accepted a damaged snapshot, or was sent none", () -> {
                         damage.inflict();
                         return timesPrinted(cluster, node, ARRIVED_DAMAGED) > refusedBefore;
                     });
@@ -321,7 +331,7 @@ final class ClusterFaults {
         };
     }
 
-    /** By all of its processes. */
+    /** Counts the lines with this text in a node's log, which covers all its processes. */
     private static long timesPrinted(Cluster cluster, int node, String text) throws IOException {
         try (Stream<String> lines = Files.lines(cluster.log(node), StandardCharsets.ISO_8859_1)) {
             return lines.filter(line -> line.contains(text)).count();
@@ -329,8 +339,8 @@ final class ClusterFaults {
     }
 
     private static class Away implements Fault {
-        /** Some workloads write little. */
-        private static final Duration PATIENCE = Duration.ofSeconds(90);
+        /** This timeout is long because some workloads write little. */
+        private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
         private final Cluster cluster;
         private final int node;
@@ -358,7 +368,7 @@ final class ClusterFaults {
                     cluster.health().status(node).map(NodeStatus::revision).orElse(0L);
             Pause.millis(millis);
             return within(
-                    PATIENCE,
+                    TIMEOUT,
                     "too little was written for a snapshot",
                     () -> cluster.health()
                             .leader()
@@ -372,14 +382,14 @@ final class ClusterFaults {
             return comeBack(apart);
         }
 
-        /** Ends the partition, and waits for the snapshot, which this fault is about. */
+        /** Ends the partition, and waits until the follower has installed a snapshot. */
         String comeBack(Fault apart) throws IOException {
             return apart.end() + awaitInstalled();
         }
 
         final String awaitInstalled() throws IOException {
             return within(
-                    PATIENCE,
+                    TIMEOUT,
                     "n" + node + " came back without a snapshot",
                     () -> metric(cluster, node, snapshots.installed()) > installedBefore);
         }

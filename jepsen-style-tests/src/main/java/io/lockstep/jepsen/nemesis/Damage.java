@@ -20,22 +20,25 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
 /**
- * Damages files of nodes that are down: a bit flips, the end of a file is missing, or all files are. Then the nodes start. They may
- * refuse to run, or repair the damage from the other members; they must not continue as if nothing was missing. In the end, a node that
- * refused is replaced by a new member, as its log tells the operator to do; the files of the others are restored.
+ * Damages the files of stopped nodes, and starts the nodes again. The damage is a flipped bit, a truncated file, or the
+ * loss of all files. A node may refuse to run, or repair itself from other members, but it must not continue as if
+ * nothing was missing.
+ *
+ * <p>When the fault ends, each node that refused is replaced by a new member, as its log advises. The files of the
+ * other nodes are restored.
  */
 final class Damage implements Fault {
-    /** Near the end of a file is what was written last, and is still needed. */
+    /** The log is damaged near its end, because the newest entries are still needed. */
     private static final double NEAR_THE_END = 0.9;
 
     private static final double MIDDLE = 0.5;
 
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final int MAX_DIFFERENCES = 30;
     /** Time for a server to notice the damage by itself, and to end. */
     private static final Duration NOTICED = Duration.ofSeconds(3);
 
-    /** What is damaged. */
+    /** The files to damage. */
     enum Part {
         LOG("raft/log", ".log"),
         STATE("state", ".sst"),
@@ -51,8 +54,8 @@ final class Damage implements Fault {
     }
 
     /**
-     * @param member as which the node ran before
-     * @param file empty: all are gone
+     * @param member the node's member id before the damage
+     * @param file empty if all files were deleted
      */
     private record Wound(int node, long member, Optional<FileDamage> file) {}
 
@@ -62,7 +65,7 @@ final class Damage implements Fault {
     private final FileDamage.Way way;
     private final List<Wound> wounds = new ArrayList<>();
     private final Set<Integer> refused = new TreeSet<>();
-    /** The nodes that ran with the damage, and could not read all their keys in the end. */
+    /** The nodes that kept running with the damage, but could not read all their keys in the end. */
     private final Set<Integer> failed = new TreeSet<>();
 
     private Damage(Cluster cluster, List<Integer> nodes, Part part, FileDamage.Way way) {
@@ -84,7 +87,7 @@ final class Damage implements Fault {
         return (cluster, nodes) -> new Damage(cluster, nodes, part, FileDamage.Way.CUT);
     }
 
-    /** As if a disk was replaced without removing the member first. */
+    /** Deletes all data, as if a disk was replaced without removing the member first. */
     static Damage emptied(Cluster cluster, List<Integer> nodes) {
         return new Damage(cluster, nodes, Part.ALL, FileDamage.Way.CUT);
     }
@@ -94,10 +97,10 @@ final class Damage implements Fault {
         return harm() + startHarmed();
     }
 
-    /** Leaves the nodes down. */
+    /** Kills the nodes and damages their files, without starting them again. */
     String harm() throws IOException {
         for (int node : nodes) {
-            ClusterFaults.within(PATIENCE, "", () -> fileOf(node).isPresent());
+            ClusterFaults.within(TIMEOUT, "", () -> fileOf(node).isPresent());
         }
         Map<Integer, Long> members = new HashMap<>();
         nodes.forEach(node -> members.put(node, ClusterFaults.member(cluster, node)));
@@ -117,7 +120,7 @@ final class Damage implements Fault {
         StringBuilder problems = new StringBuilder(cluster.start(nodes));
         cluster.excuse(nodes);
         for (int node : nodes) {
-            String stuck = ClusterFaults.within(PATIENCE, "n" + node + " neither runs nor ends", () -> {
+            String stuck = ClusterFaults.within(TIMEOUT, "n" + node + " neither runs nor ends", () -> {
                 if (!cluster.isAlive(node)) {
                     refused.add(node);
                 }
@@ -151,7 +154,8 @@ final class Damage implements Fault {
         try (Stream<Path> files = Files.walk(folder)) {
             return files.filter(file -> file.toString().endsWith(part.ending)
                             && file.toFile().length() > 0)
-                    // The newest part of the state is a few rows, which may never be read again.
+                    // For the state, take the largest file: the newest one has only a few rows, which may never be
+                    // read.
                     .max(Comparator.comparingLong(file -> part == Part.STATE
                             ? file.toFile().length()
                             : file.toFile().lastModified()));
@@ -174,7 +178,9 @@ final class Damage implements Fault {
                 problems.append(readAll(node));
             }
         }
-        nodes.stream().filter(node -> !cluster.isAlive(node)).forEach(refused::add); // some notice late
+        nodes.stream()
+                .filter(node -> !cluster.isAlive(node))
+                .forEach(refused::add); // some nodes notice the damage late
         for (Wound wound : wounds) {
             int node = wound.node();
             if (refused.contains(node)) {
@@ -188,14 +194,17 @@ final class Damage implements Fault {
                 problems.append(cluster.start(List.of(node)));
             }
         }
-        // Only now: no member can join while another is down.
+        // Join only after all removals, because no member can join while another one is down.
         for (int node : refused) {
             problems.append(ClusterFaults.comeBack(cluster, ClusterFaults.neighbour(cluster, node), node));
         }
         return problems.toString();
     }
 
-    /** A node that runs with damaged files may fail to read them. The keys that it can read must be as on the others. */
+    /**
+     * Compares a damaged node with a sound one. The damaged node may fail to read its keys, but must not return wrong
+     * ones.
+     */
     private String readAll(int node) throws IOException {
         int other = cluster.nodes().stream()
                 .filter(sound -> !nodes.contains(sound))
@@ -206,7 +215,7 @@ final class Damage implements Fault {
                 .findFirst()
                 .orElseGet(() -> ClusterFaults.neighbour(cluster, node));
         AtomicInteger differences = new AtomicInteger();
-        return ClusterFaults.within(PATIENCE, "n" + node + " and n" + other + " never had the same revision", () -> {
+        return ClusterFaults.within(TIMEOUT, "n" + node + " and n" + other + " never had the same revision", () -> {
             Optional<Long> revision = cluster.health().status(other).map(NodeStatus::revision);
             if (revision.isEmpty()
                     || cluster.health()

@@ -9,14 +9,17 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Disks lose power, fill up, stop responding, break, or fail to synchronise. A node may end because of that; it must not lie. */
+/**
+ * Disks lose power, fill up, hang, turn read-only, or fail to sync. A node may exit because of that, but it must not
+ * give wrong answers.
+ */
 final class DiskFaults {
     private static final int DISARM_ATTEMPTS = 100;
     private static final int DISARM_RETRY_MILLIS = 200;
 
     private DiskFaults() {}
 
-    /** At one moment, processes stop, nothing more reaches their disks, and their memory is lost. */
+    /** A power cut: the processes stop at the same moment, and everything that they have not synced is lost. */
     static Fault power(Cluster cluster, List<Integer> nodes) {
         return Fault.of(() -> cutPower(cluster, nodes), () -> cluster.start(nodes));
     }
@@ -56,7 +59,9 @@ final class DiskFaults {
                 });
     }
 
-    /** The alarm NOSPACE stays until an operator clears it, and is raised again while a member has no space. */
+    /**
+     * Clears the alarm NOSPACE. It stays until an operator clears it, and is raised again while a member has no space.
+     */
     private static String disarm(Cluster cluster) {
         for (int attempt = 0; attempt < DISARM_ATTEMPTS; attempt++) {
             Pause.millis(DISARM_RETRY_MILLIS);
@@ -105,7 +110,7 @@ final class DiskFaults {
                     return problems.toString();
                 },
                 () -> {
-                    cluster.kill(nodes); // some have ended by themselves
+                    cluster.kill(nodes); // some nodes have already exited
                     nodes.forEach(node -> cluster.disk(node).repair());
                     return cluster.start(nodes);
                 });

@@ -5,21 +5,24 @@ import io.lockstep.jepsen.history.Promotion;
 import java.io.IOException;
 import java.util.List;
 
-/** One fault at work, made for one step of a plan. Each method returns what shows that it had no effect, or an empty text. */
+/**
+ * One fault, created for one step of a plan. The methods {@link #begin}, {@link #last} and {@link #end} verify their
+ * effect: each returns an empty string on success, and otherwise describes the problem.
+ */
 interface Fault {
 
     String begin() throws IOException;
 
-    /** Lets it last for so long, or for longer where it needs to. */
+    /** Keeps the fault in effect for this long, or longer if the fault needs it. */
     default String last(long millis) throws IOException {
         Pause.millis(millis);
         return "";
     }
 
-    /** Undoes it. */
+    /** Undoes the fault. The nemesis calls it even if {@link #begin} has failed. */
     String end() throws IOException;
 
-    /** What is worth telling of what it did, or an empty text; once it has ended. */
+    /** Returns details for the report, or an empty string. Call it after {@link #end}. */
     default String detail() {
         return "";
     }
@@ -29,12 +32,12 @@ interface Fault {
         return List.of();
     }
 
-    /** A part of a fault. */
+    /** One step of a fault, which returns an empty string or a problem. */
     interface Deed {
         String run() throws IOException;
     }
 
-    /** One that is simply done and undone. */
+    /** Returns a fault that needs only one step to begin and one to end. */
     static Fault of(Deed begin, Deed end) {
         return new Fault() {
             @Override

@@ -14,14 +14,18 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The faults that can be done to a cluster. */
+/**
+ * All faults, one row each. A row gives the fault's group, the nodes that it hits, whether the cluster must keep
+ * accepting writes meanwhile, and the code that creates the {@link Fault}. The row's name is the name on the command
+ * line.
+ */
 public enum FaultKind {
     PARTITION_HALVES(Group.PARTITION, Aim.MINORITY, true, NetworkFaults::apart),
     PARTITION_LEADER(Group.PARTITION, Aim.LEADER, true, NetworkFaults::apart),
     PARTITION_ONE_WAY_IN(Group.PARTITION, Aim.LEADER_OR_ONE, true, NetworkFaults::deaf),
     PARTITION_ONE_WAY_OUT(Group.PARTITION, Aim.LEADER_OR_ONE, true, NetworkFaults::mute),
     PARTITION_BRIDGE(Group.PARTITION, Aim.ALL, true, NetworkFaults::bridge),
-    /** Of three nodes each hears both others: it takes five. */
+    /** This fault needs five nodes, because in a ring of three no link is cut. */
     PARTITION_RING(Group.RING, Aim.ALL, true, NetworkFaults::ring),
     LINK_FLAP(Group.LINK, Aim.LEADER_OR_ONE, true, NetworkFaults::flap),
 
@@ -55,13 +59,13 @@ public enum FaultKind {
     CRASH_BEFORE_INSTALL(Group.CRASH, Aim.FOLLOWER, true, ClusterFaults.crashAtInstall(Point.BEFORE_RENAME)),
     CRASH_AFTER_INSTALL(Group.CRASH, Aim.FOLLOWER, true, ClusterFaults.crashAtInstall(Point.AFTER_RENAME)),
 
-    /** Every member refuses writes then. */
+    /** One full disk raises an alarm that makes every member refuse writes. */
     DISK_FULL(Group.DISK, Aim.ONE, false, DiskFaults::full),
     /** Every write to the file system waits. */
     DISK_FROZEN(Group.DISK, Aim.LEADER_OR_ONE, true, DiskFaults::frozen),
-    /** Writes reach the page cache, and every request to synchronise them waits. */
+    /** Writes reach the page cache, but every fsync hangs. */
     DISK_HUNG(Group.DISK, Aim.LEADER, true, DiskFaults.slow(Syncs.UNTIL_RESTORED)),
-    /** Each synchronisation takes longer than a client waits, but not so long that it seems to hang. */
+    /** Each fsync takes longer than a client waits, but not so long that the disk seems to hang. */
     DISK_CRAWLS(Group.DISK, Aim.LEADER, true, DiskFaults.slow(1_500)),
     DISK_READ_ONLY(Group.DISK, Aim.LEADER_OR_ONE, true, DiskFaults::readOnly),
     DISK_SLOW(Group.DISK, Aim.LEADER_OR_ONE, true, DiskFaults.slow(150)),
@@ -88,21 +92,23 @@ public enum FaultKind {
     STOP_AT_STEPS(Group.STOPS, Aim.ALL, false, ProcessFaults::stops),
     CLOCK_SLOW(Group.CLOCK, Aim.FOLLOWER, true, ProcessFaults.clockRate(0.82)),
     CLOCK_FAST(Group.CLOCK, Aim.FOLLOWER, true, ProcessFaults.clockRate(1.2)),
-    /** Leases last by its clock. */
-    CLOCK_SLOW_LEADER(Group.CLOCK, Aim.LEADER, true, ProcessFaults.clockRateOfOneThatIsHeard(0.82)),
-    CLOCK_FAST_LEADER(Group.CLOCK, Aim.LEADER, true, ProcessFaults.clockRateOfOneThatIsHeard(1.2)),
+    /** The leader's clock matters because it decides when leases expire. */
+    CLOCK_SLOW_LEADER(Group.CLOCK, Aim.LEADER, true, ProcessFaults.clockRateWhileConnected(0.82)),
+    CLOCK_FAST_LEADER(Group.CLOCK, Aim.LEADER, true, ProcessFaults.clockRateWhileConnected(1.2)),
     CLOCK_AHEAD(Group.WALL, Aim.LEADER, true, ProcessFaults.wall(Duration.ofMinutes(1))),
     CLOCK_BEHIND(Group.WALL, Aim.MINORITY, true, ProcessFaults.wall(Duration.ofHours(-1))),
-    /** By more than it was told to allow for. */
+    /** A follower's clock is slower than {@code --max-clock-drift} allows. */
     CLOCK_BEYOND(Group.CLOCK_TOO_SLOW, Aim.FOLLOWER, true, ProcessFaults.clockRate(0.5)),
-    /** It learns late that nobody follows it any more. What is linearizable hangs on no clock. */
+    /**
+     * A leader with a slow clock notices late that it has lost its followers. Linearizability must not depend on that.
+     */
     CLOCK_BEYOND_LEADER(Group.CLOCK_TOO_SLOW, Aim.LEADER, true, ProcessFaults.clockRate(0.5)),
-    /** The same while two members are removed at once. */
+    /** The leader's clock is too slow while two members are removed at once. */
     CLOCK_BEYOND_REMOVALS(
             Group.CLOCK_TOO_SLOW,
             Aim.LEADER,
             false,
-            Together.onSame(ProcessFaults.clockRateOfOneThatIsHeard(0.5), TwoAtOnce::new)),
+            Together.onSame(ProcessFaults.clockRateWhileConnected(0.5), TwoAtOnce::new)),
 
     KILL_IN_PARTITION(Group.MIXED, Aim.ALL, false, Together.of(PARTITION_LEADER, KILL_ONE)),
     PAUSE_IN_LOSS(Group.MIXED, Aim.ALL, false, Together.of(PACKETS_LOST, PAUSE_ONE)),
@@ -131,7 +137,7 @@ public enum FaultKind {
     STANDBY_KILL_ALL(Group.SITES, Aim.OPEN, true, SiteFaults.atStandby(KILL_ALL)),
     STANDBY_PARTITION_LEADER(Group.SITES, Aim.OPEN, true, SiteFaults.atStandby(PARTITION_LEADER)),
     STANDBY_AWAY(Group.SITES, Aim.OPEN, true, SiteFaults::away),
-    /** The first site takes no writes meanwhile, as in all that follow. */
+    /** During this fault and the following site faults, the first site accepts no writes. */
     SITE_SWITCH(Group.SITES, Aim.OPEN, false, SiteFaults::switched),
     SWITCH_IN_KILL(Group.SITES, Aim.OPEN, false, Together.of(KILL_LEADER, SITE_SWITCH)),
     SWITCH_IN_STANDBY_KILL(Group.SITES, Aim.OPEN, false, Together.of(STANDBY_KILL_LEADER, SITE_SWITCH)),
@@ -153,16 +159,19 @@ public enum FaultKind {
     SWITCH_ABORTED(Group.OPERATOR_SITES, Aim.OPEN, false, SiteRepairs::switchAborted),
     PROMOTIONS_IN_A_ROW(Group.OPERATOR_SITES, Aim.OPEN, false, LostSite::inARow);
 
-    /** What the servers are told to allow for: a clock that shows 0.82 s for a second is off by 22 %. */
+    /** The value of {@code --max-clock-drift} for clock faults. A clock that runs at a rate of 0.82 is off by 22 %. */
     public static final int DRIFT_PERCENT = 25;
 
     /**
-     * A word for all of them, but for clocks at other rates, which change what may be promised, what takes five nodes, what takes two
-     * sites, and the operator's actions, whose members replace lost ones by themselves.
+     * The name for all faults, except the groups that need a special setup: clock rates, the ring, two sites, and the
+     * operator's actions.
      */
     private static final String ALL = "all";
 
-    /** The names that stand for several faults. */
+    /**
+     * Groups of faults, with the gear that each group needs. The command line accepts a group's name for all its
+     * faults.
+     */
     public enum Group {
         PARTITION,
         RING,
@@ -183,15 +192,15 @@ public enum FaultKind {
         WALL(Gear.CLOCKS),
         CLOCK(Gear.CLOCKS),
         CLOCK_TOO_SLOW(Gear.CLOCKS),
-        /** Two at one time. */
+        /** Two faults at the same time. */
         MIXED(Gear.LINKS),
-        /** To two sites, of which the second follows the first. */
+        /** Faults of a standby, and of the link between the standby and its source. */
         SITES(Gear.STANDBY),
-        /** The first site is lost. */
+        /** The first site is lost, and the standby is promoted. */
         PROMOTION(Gear.STANDBY),
-        /** What an operator does on a bad day. */
+        /** An operator's emergency actions, such as restoring a cluster. */
         OPERATOR,
-        /** The same with two sites. */
+        /** An operator's emergency actions on one of two sites. */
         OPERATOR_SITES(Gear.STANDBY);
 
         private final List<Gear> gear;
@@ -200,12 +209,12 @@ public enum FaultKind {
             this.gear = List.of(gear);
         }
 
-        /** As on the command line. */
+        /** Returns the name on the command line. */
         public String label() {
             return name().toLowerCase(Locale.ROOT).replace('_', '-');
         }
 
-        /** Whether it is done to two sites. */
+        /** Returns whether this group needs two sites. */
         public boolean isOfSites() {
             return gear.contains(Gear.STANDBY);
         }
@@ -215,14 +224,14 @@ public enum FaultKind {
         }
     }
 
-    /** Makes the fault for one step. */
+    /** Creates the fault for one step of a plan. */
     interface Maker {
         Fault on(Cluster cluster, List<Integer> nodes);
     }
 
-    /** The same for one that has more to choose than whom it hits. */
+    /** Creates a fault that makes random choices of its own. */
     interface Chooser {
-        /** @param pick decides, from the step */
+        /** @param pick the step's random number */
         Fault on(Cluster cluster, List<Integer> nodes, int pick);
     }
 
@@ -246,7 +255,7 @@ public enum FaultKind {
         return group;
     }
 
-    /** @param pick decides whom it hits, and how, where there is a choice */
+    /** @param pick a random number that decides the nodes and the fault's other choices */
     Fault on(Cluster cluster, int pick) {
         return on(cluster, aim.nodes(cluster, pick), pick);
     }
@@ -259,27 +268,29 @@ public enum FaultKind {
         return aim;
     }
 
-    /** True if the cluster must go on working while it lasts, once it has found another leader. */
+    /** Returns whether the cluster must keep accepting writes during this fault, perhaps after an election. */
     public boolean leavesQuorum() {
         return leavesQuorum;
     }
 
-    /** True if a clock is then wrong by more than the servers were told to allow for: nothing that hangs on time is promised. */
+    /**
+     * Returns whether a clock drifts beyond {@code --max-clock-drift}, which voids all guarantees that depend on time.
+     */
     public boolean breaksBounds() {
         return group == Group.CLOCK_TOO_SLOW;
     }
 
-    /** True if a site is promoted, so that acknowledged writes are lost. */
+    /** Returns whether a site is promoted, which loses acknowledged writes. */
     public boolean losesWrites() {
         return group == Group.PROMOTION || this == PROMOTIONS_IN_A_ROW;
     }
 
-    /** True if all members run with {@code --replace-lost-members} for it. */
+    /** Returns whether this fault needs all members to run with {@code --replace-lost-members}. */
     public boolean replacesLostMembers() {
         return this == LEADER_WIPED || this == MINORITY_WIPED;
     }
 
-    /** How long a plan waits for the operator to undo it. Other faults are undone in a moment. */
+    /** Returns the time that a plan reserves for undoing this fault. Only an operator's repairs take long. */
     int repairMillis() {
         return switch (group) {
             case OPERATOR -> 8_000;
@@ -288,23 +299,22 @@ public enum FaultKind {
         };
     }
 
-    /** What the members must be started with. */
     public List<Gear> gear() {
         return group.gear;
     }
 
-    /** Whether it can be done to other servers than ours. */
+    /** Returns whether this fault also works with etcd. */
     public boolean isForAnyServer() {
         return switch (group) {
             case CRASH, DAMAGE, STOPS, WALL, CLOCK, CLOCK_TOO_SLOW, SITES, PROMOTION, OPERATOR, OPERATOR_SITES -> false;
             case DISK -> this == DISK_FULL || this == DISK_FROZEN || this == DISK_READ_ONLY;
-            // etcd takes the second, too.
+            // etcd accepts the second removal too.
             case MEMBERS -> this != MEMBERS_AT_ONCE;
             default -> true;
         };
     }
 
-    /** Flags that a server needs for it. */
+    /** Returns the flags that a server needs for this fault. */
     public List<String> flagsFor(ServerKind server) {
         return switch (group) {
             case SNAPSHOT, CRASH, DAMAGE -> server.snapshots().flags();
@@ -314,12 +324,12 @@ public enum FaultKind {
         };
     }
 
-    /** As on the command line: {@code kill-leader}. */
+    /** Returns the name on the command line, such as {@code kill-leader}. */
     public String label() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    /** Faults by their own names or by those of their groups, separated by commas. */
+    /** Parses a comma-separated list of the names of faults and groups. */
     public static List<FaultKind> parse(String names) {
         List<FaultKind> kinds = new ArrayList<>();
         for (String name : names.split(",")) {

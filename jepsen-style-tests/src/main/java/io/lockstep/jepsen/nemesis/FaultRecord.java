@@ -3,15 +3,15 @@ package io.lockstep.jepsen.nemesis;
 import java.util.List;
 
 /**
- * A fault that was done.
+ * The record of one injected fault. Times are {@link System#nanoTime}.
  *
- * @param nodes to whom
- * @param beganNanos the harness' clock once it was in effect
- * @param endedNanos when undoing it began
- * @param effective it was shown to have taken effect, and to be undone
- * @param recoveryMillis from its end until a write by way of every node was acknowledged; -1 if that never came
- * @param detail what was done, or why it was not effective
- * @param outage why the cluster did not serve while the fault lasted; empty if it did, or did not have to
+ * @param nodes the nodes that it hit
+ * @param beganNanos when it was in effect
+ * @param endedNanos when the nemesis began to undo it
+ * @param effective whether both the fault and its undoing were verified
+ * @param recoveryMillis the time from its end until every node had acknowledged a write; -1 if that never happened
+ * @param detail what was done, or why the fault was not effective
+ * @param outage why the cluster accepted no writes during the fault; empty if it did, or did not have to
  */
 public record FaultRecord(
         FaultKind kind,

@@ -8,22 +8,22 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /**
- * What was done to a file, and what puts it right again.
+ * Damage to one file, with the data that is needed to undo it.
  *
- * @param original what was there from {@code at} on
+ * @param original the bytes that the file had from the offset {@code at} on
  */
 record FileDamage(Path file, long at, byte[] original, long sizeAfter) {
-    /** A bit of one byte. */
+    /** The mask of the bit to flip. */
     private static final int BIT = 0x10;
 
     enum Way {
-        /** One bit turns over. */
+        /** One bit is flipped. */
         FLIP,
-        /** The rest is missing. */
+        /** The file is truncated. */
         CUT
     }
 
-    /** @param where in the file, from 0 to 1 */
+    /** @param where the position in the file, from 0 (start) to 1 (end) */
     static FileDamage inflict(Path file, Way way, double where) throws IOException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
             long at = (long) (channel.size() * where);
@@ -38,7 +38,7 @@ record FileDamage(Path file, long at, byte[] original, long sizeAfter) {
         }
     }
 
-    /** Unless the file is gone, or somebody has written to it since. */
+    /** Undoes the damage, unless the file has been deleted or has changed its size since. */
     void mend() throws IOException {
         if (Files.exists(file) && Files.size(file) == sizeAfter) {
             try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {

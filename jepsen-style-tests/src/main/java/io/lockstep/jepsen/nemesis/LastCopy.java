@@ -6,11 +6,12 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * What was written last is with a bare majority, because the others were cut off. Then one of those who have it is damaged or
- * emptied, and the rest of them are down. Those who are there are a majority by number, and must not go on without it.
+ * Destroys the last reachable copy of the newest writes. First a minority is partitioned, so only a bare majority gets
+ * these writes. Then one node of that majority is damaged or emptied, and the others are killed. The damaged node and
+ * the former minority are now a majority by number, but they must not continue without the writes.
  */
 final class LastCopy implements Fault {
-    /** Time for several elections. */
+    /** How long the incomplete majority runs: enough for several elections. */
     private static final long TEMPTING_MILLIS = 4_000;
 
     private final Cluster cluster;
@@ -46,7 +47,7 @@ final class LastCopy implements Fault {
     @Override
     public String last(long millis) throws IOException {
         Pause.millis(millis);
-        // In this order: those who were cut off must not get it from anybody.
+        // The order matters: the partitioned nodes must not get the newest writes from anybody.
         String problems = cluster.kill(down) + damage.harm() + behind.end() + damage.startHarmed();
         Pause.millis(TEMPTING_MILLIS);
         return problems;

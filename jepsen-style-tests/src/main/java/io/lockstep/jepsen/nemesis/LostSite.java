@@ -10,14 +10,14 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The site that leads is lost with its newest writes, and the standby is promoted. Then the old one returns, says what the other lacks,
- * becomes its standby, and takes over again.
+ * The leading site is lost with its newest writes, and the standby is promoted. Then the old primary returns, lists the
+ * lost writes, becomes a standby, and takes over again.
  */
 final class LostSite implements Fault {
-    /** So long it writes what the standby does not hear of. */
+    /** How long the primary keeps accepting writes after the standby is cut off. */
     private static final int AHEAD_MILLIS = 800;
 
-    /** The first site, which knows the other one. */
+    /** The first site, which owns the standby and the cable. */
     private final Cluster sites;
     /** The site that is lost. */
     private final Cluster cluster;
@@ -40,17 +40,20 @@ final class LostSite implements Fault {
         this.switchesBack = switchesBack;
     }
 
-    /** All of its members die. */
+    /** All members of the primary are killed. */
     static Fault dead(Cluster cluster, List<Integer> nodes) {
         return new LostSite(cluster, cluster, true, true);
     }
 
-    /** It lives on and can't be reached: until the sites hear each other again, both take writes. */
+    /** The primary keeps running but is unreachable, so both sites accept writes until the link is back. */
     static Fault unreachable(Cluster cluster, List<Integer> nodes) {
         return new LostSite(cluster, cluster, false, true);
     }
 
-    /** The first site is lost and returns as the standby. Then the second one is lost, with no planned switch in between. */
+    /**
+     * The first site is lost and returns as the standby. Then the second one is lost, with no planned switch in
+     * between.
+     */
     static Fault inARow(Cluster cluster, List<Integer> nodes, int pick) {
         Fault first = new LostSite(cluster, cluster, pick % 2 == 0, false);
         Fault second = new LostSite(cluster, cluster.standby().cluster(), pick / 2 % 2 == 0, false);
@@ -133,7 +136,7 @@ final class LostSite implements Fault {
                 () -> SiteFaults.role(cluster) == Role.SUPERSEDED);
         endedNanos = System.nanoTime();
         Pause.millis(SiteFaults.HEARD_MILLIS);
-        problems += ClusterFaults.within(Nemesis.RECOVERY, "the old primary does not say what is lost", () -> {
+        problems += ClusterFaults.within(Nemesis.RECOVERY, "the old primary does not list the lost changes", () -> {
             lost = LostChanges.read(cluster.siteOperator(), sharedRevision + 1, SiteFaults.revision(cluster));
             return true;
         });

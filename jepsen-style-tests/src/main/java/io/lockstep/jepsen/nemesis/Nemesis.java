@@ -10,12 +10,17 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 
-/** Carries out a plan. One thread; the cluster's faults belong to it until it is done. */
+/** Injects the faults of a plan, one after the other, on one thread. No other thread may inject faults meanwhile. */
 public final class Nemesis {
-    /** How long a cluster may take to work again: during a fault that leaves a majority sound, and after any fault. */
+    /**
+     * How long a cluster may take to accept writes again: after any fault, and during a fault that spares a majority.
+     */
     public static final Duration RECOVERY = Duration.ofSeconds(60);
 
-    /** Between a recovery and the next fault, even if that is late: a fault can only lose what was written. */
+    /**
+     * The least time between a recovery and the next fault, even if the plan is behind. Clients need it to write data
+     * that the next fault could lose.
+     */
     private static final long QUIET_MILLIS = 1_500;
 
     /** How much longer a fault may last, so that a client's write gets through. */
@@ -31,8 +36,9 @@ public final class Nemesis {
     private boolean hasAwaitedClient;
 
     /**
-     * @param done called with each fault once it is over, by this thread
-     * @param clientWroteSince whether a client has made a whole write since this {@link System#nanoTime}
+     * @param done receives each fault when it is over, on the nemesis thread
+     * @param clientWroteSince whether a client has sent a write after this {@link System#nanoTime}, and got it
+     *     acknowledged
      */
     public Nemesis(Cluster cluster, Plan plan, Consumer<FaultRecord> done, LongPredicate clientWroteSince) {
         this.cluster = cluster;
@@ -41,7 +47,9 @@ public final class Nemesis {
         this.clientWroteSince = clientWroteSince;
     }
 
-    /** Blocks until the plan is through, or the cluster did not serve or recover: more faults would show nothing. */
+    /**
+     * Runs the plan, and blocks until it is over. Stops early after an outage, because more faults would show nothing.
+     */
     public void run(long originNanos) {
         for (Plan.Step step : plan.steps()) {
             Pause.millis(Math.max(QUIET_MILLIS, step.atMillis() - (System.nanoTime() - originNanos) / 1_000_000));
@@ -58,11 +66,11 @@ public final class Nemesis {
         return List.copyOf(promotions);
     }
 
-    /** Leaves no fault behind, whatever happened before. Returns what could not be undone, or an empty text. */
+    /** Heals the network, and resumes or starts every node. Returns an empty string, or the problem. */
     public static String undoEverything(Cluster cluster) throws IOException {
         String network = cluster.healNetwork();
         for (int node : cluster.nodes()) {
-            cluster.resume(List.of(node)); // most do not run or are not stopped: that is no problem
+            cluster.resume(List.of(node)); // this fails for nodes that are not paused, which is fine
         }
         String started = cluster.start(cluster.nodes());
         String ofStandby = cluster.hasStandby()
@@ -85,7 +93,7 @@ public final class Nemesis {
         }
         String problems = attempt(fault::begin);
         if (!step.kind().group().isOfSites()) {
-            began = System.nanoTime(); // what happens to sites is in effect before it is complete
+            began = System.nanoTime(); // a site fault takes effect before begin() returns
         }
         problems += attempt(() -> fault.last(step.lastingMillis()));
         String outage = step.kind().leavesQuorum() ? cluster.health().awaitWritesOfMajority(RECOVERY) : "";
@@ -93,14 +101,17 @@ public final class Nemesis {
             awaitClientWrite(began);
         }
         long ended = System.nanoTime();
-        problems += attempt(fault::end); // also if it did not begin as it should: half of it may be there
+        problems += attempt(fault::end); // even after a failed begin(), which may have done half of the fault
         promotions.addAll(fault.promotions());
         boolean effective = problems.isEmpty();
         String detail = effective ? "nodes " + nodes + fault.detail() : problems;
         return new FaultRecord(step.kind(), nodes, began, ended, awaitRecovery(ended), effective, detail, outage);
     }
 
-    /** A run proves nothing unless a client writes during one fault. On a busy machine the election alone can take its planned time. */
+    /**
+     * A run proves nothing unless a client writes during one fault. On a busy machine the election alone can take its
+     * planned time.
+     */
     private void awaitClientWrite(long beganNanos) {
         hasAwaitedClient = true;
         long end = System.nanoTime() + CLIENT_WRITE.toNanos();
@@ -117,7 +128,7 @@ public final class Nemesis {
         }
     }
 
-    /** The next fault meets a cluster that works, however slow the machine is. */
+    /** Waits until the cluster works again, however slow the machine is. Returns the time it took, or -1 on timeout. */
     private long awaitRecovery(long endedNanos) {
         String missing = cluster.awaitService(RECOVERY);
         return missing.isEmpty() ? (System.nanoTime() - endedNanos) / 1_000_000 : -1;

@@ -8,28 +8,31 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiPredicate;
 
-/** Packets between nodes are lost by direction, or come late, twice, out of order or damaged. Clients reach every node. */
+/**
+ * Faults of the network between nodes: partitions, and packets that are delayed, lost, duplicated, reordered or
+ * corrupted. Clients always reach every node.
+ */
 final class NetworkFaults {
     private static final int FLAP_MILLIS = 400;
 
     private NetworkFaults() {}
 
-    /** These nodes hear nothing of the others, and the others nothing of them. */
+    /** Partitions these nodes from the others, in both directions. */
     static Fault apart(Cluster cluster, List<Integer> nodes) {
         return cut(cluster, (from, to) -> nodes.contains(from) != nodes.contains(to));
     }
 
-    /** They hear nothing. */
+    /** Drops the packets that these nodes receive from the others. */
     static Fault deaf(Cluster cluster, List<Integer> nodes) {
         return cut(cluster, (from, to) -> !nodes.contains(from) && nodes.contains(to));
     }
 
-    /** They are not heard. */
+    /** Drops the packets that these nodes send to the others. */
     static Fault mute(Cluster cluster, List<Integer> nodes) {
         return cut(cluster, (from, to) -> nodes.contains(from) && !nodes.contains(to));
     }
 
-    /** The last one hears everybody, and the halves on either side of it only themselves and it. */
+    /** Splits the nodes into two halves that can't reach each other. Only the last node reaches both halves. */
     static Fault bridge(Cluster cluster, List<Integer> all) {
         int half = (all.size() - 1) / 2;
         int middle = all.get(all.size() - 1);
@@ -37,7 +40,7 @@ final class NetworkFaults {
         return cut(cluster, (from, to) -> from != middle && to != middle && side.contains(from) != side.contains(to));
     }
 
-    /** Each hears its neighbours on a ring: every node sees a majority, and no two see the same one. */
+    /** Lets each node reach only its neighbours on a ring. Every node sees a majority, and no two see the same one. */
     static Fault ring(Cluster cluster, List<Integer> all) {
         return cut(cluster, (from, to) -> {
             int way = Math.abs(all.indexOf(from) - all.indexOf(to));
@@ -57,7 +60,7 @@ final class NetworkFaults {
         return Fault.of(() -> cluster.cut(directions), cluster::healNetwork);
     }
 
-    /** Their links go down and up again, faster than an election. */
+    /** Takes these nodes' links down and up repeatedly, faster than the election timeout. */
     static Fault flap(Cluster cluster, List<Integer> nodes) {
         Fault apart = apart(cluster, nodes);
         return new Fault() {

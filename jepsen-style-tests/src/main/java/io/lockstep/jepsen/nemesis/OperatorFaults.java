@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 
-/** What an operator does to one cluster on a bad day. Each action has the newest data at hand, so none may lose a write. */
+/** An operator's emergency actions on one cluster. Each action uses the newest data, so none may lose a write. */
 final class OperatorFaults {
     /** The settings of a node that has never run. */
     static final Map<String, String> AS_NEW = Map.of("--initial-cluster-state", "new");
@@ -31,7 +31,9 @@ final class OperatorFaults {
         return cluster.start(cluster.nodes()) + cluster.health().awaitReady(Nemesis.RECOVERY);
     }
 
-    /** All members die. The one with the highest revision continues alone, and the others join it without their data. */
+    /**
+     * All members die. The one with the highest revision continues alone, and the others join it without their data.
+     */
     static Fault forced(Cluster cluster, List<Integer> nodes) {
         return Fault.of(() -> cluster.kill(nodes), () -> {
             int survivor = Backup.newestOfStopped(cluster).node();
@@ -39,7 +41,7 @@ final class OperatorFaults {
             StringBuilder problems = new StringBuilder();
             cluster.start(survivor, Map.of("--force-new-cluster", "true"));
             problems.append(ClusterFaults.awaitLeader(cluster, survivor));
-            // The setting acts again only after a start without it.
+            // The node must be started once without the flag before the flag can take effect again.
             problems.append(cluster.stop(alone))
                     .append(cluster.start(alone))
                     .append(ClusterFaults.awaitLeader(cluster, survivor));
@@ -52,7 +54,9 @@ final class OperatorFaults {
         });
     }
 
-    /** Members lose their disks and start again at once. With {@code --replace-lost-members} they rejoin as new members. */
+    /**
+     * Members lose their disks and start again at once. With {@code --replace-lost-members} they rejoin as new members.
+     */
     static Fault wiped(Cluster cluster, List<Integer> nodes) {
         Map<Integer, Long> members = members(cluster, nodes);
         return Fault.of(
@@ -83,7 +87,10 @@ final class OperatorFaults {
         return members;
     }
 
-    /** Members restart with other values for the settings that count only at the first start, and later with the usual ones. */
+    /**
+     * Members restart with other values for the settings that only matter at the first start, and later with the usual
+     * values.
+     */
     static Fault changedSettings(Cluster cluster, List<Integer> nodes, int pick) {
         Map<Integer, Long> members = members(cluster, nodes);
         SplittableRandom random = new SplittableRandom(pick);
@@ -117,7 +124,7 @@ final class OperatorFaults {
         };
     }
 
-    /** At least one. */
+    /** Picks at least one setting to change. */
     private static Map<String, String> someChanges(Cluster cluster, int node, SplittableRandom random) {
         List<Map.Entry<String, String>> all = List.of(
                 Map.entry("--name", "renamed-" + node),

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * Faults with times, from a seed alone. Who leads when a step's time comes is not planned, nor how threads interleave: the
- * same plan makes similar runs, not equal ones.
+ * A schedule of faults, derived only from a seed. The plan controls neither who leads at each step nor how threads
+ * interleave, so the same plan gives similar runs, not equal ones.
  */
 public record Plan(List<Step> steps) {
     private static final int QUIET_BEFORE_MILLIS = 1_500;
@@ -21,14 +21,14 @@ public record Plan(List<Step> steps) {
     }
 
     /**
-     * One fault.
+     * One planned fault.
      *
-     * @param atMillis since the start of the run; later if the cluster takes longer to recover from the step before
-     * @param pick decides between nodes, where the fault leaves a choice
+     * @param atMillis the time since the start of the run; the fault comes later if the cluster is slow to recover
+     * @param pick a random number for the fault's choices, such as which node to hit
      */
     public record Step(FaultKind kind, long atMillis, long lastingMillis, int pick) {}
 
-    /** Every kind comes once, in random order, before any comes again; the last one is over when the time is. */
+    /** Plans each kind once, in random order, before any kind repeats. The last fault ends within {@code time}. */
     public static Plan of(long seed, List<FaultKind> kinds, Duration time) {
         SplittableRandom random = new SplittableRandom(seed);
         List<Step> steps = new ArrayList<>();

@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 
-/** Processes end, are paused, or restart; their clocks are wrong. */
+/** Faults of processes: they are killed, paused or restarted, or their clocks are wrong. */
 final class ProcessFaults {
     private static final long CRASH_MILLIS = 20_000;
 
@@ -67,7 +67,7 @@ final class ProcessFaults {
         };
     }
 
-    /** The process dies at one exact point of what it does with its files. */
+    /** Crashes the process at an exact point, just before or after an fsync or a rename. */
     static FaultKind.Maker crash(Syncs.Point point) {
         return (cluster, nodes) -> Fault.of(
                 () -> {
@@ -81,7 +81,7 @@ final class ProcessFaults {
     static String awaitCrash(Cluster cluster, List<Integer> nodes, Syncs.Point point) {
         for (long waited = 0; nodes.stream().anyMatch(cluster::isAlive); waited += 10) {
             if (waited > CRASH_MILLIS) {
-                return "not all of n" + nodes + " came to " + point;
+                return "not all of nodes " + nodes + " reached the crash point " + point;
             }
             Pause.millis(10);
         }
@@ -94,7 +94,10 @@ final class ProcessFaults {
         return problems.toString();
     }
 
-    /** A partitioned node knows only by its clock how stale it is: that shows so many seconds in one. */
+    /**
+     * Makes clocks run at this rate, and partitions their nodes, which must then judge their staleness by the clock
+     * alone.
+     */
     static FaultKind.Maker clockRate(double rate) {
         return (cluster, nodes) -> {
             Fault apart = NetworkFaults.apart(cluster, nodes);
@@ -104,8 +107,8 @@ final class ProcessFaults {
         };
     }
 
-    /** The same for a node that is not partitioned. */
-    static FaultKind.Maker clockRateOfOneThatIsHeard(double rate) {
+    /** Makes clocks run at this rate, without a partition. */
+    static FaultKind.Maker clockRateWhileConnected(double rate) {
         return (cluster, nodes) -> Fault.of(() -> runClocks(cluster, nodes, rate), () -> runClocks(cluster, nodes, 1));
     }
 
@@ -115,7 +118,7 @@ final class ProcessFaults {
         return problems.toString();
     }
 
-    /** The wall clock jumps ahead, or back: no promise may depend on it. */
+    /** Makes wall clocks jump ahead or back. No guarantee may depend on the wall clock. */
     static FaultKind.Maker wall(Duration ahead) {
         return (cluster, nodes) ->
                 Fault.of(() -> setWalls(cluster, nodes, ahead), () -> setWalls(cluster, nodes, Duration.ZERO));

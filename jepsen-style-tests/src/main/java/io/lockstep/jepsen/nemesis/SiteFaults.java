@@ -10,12 +10,15 @@ import io.lockstep.proto.site.SiteStatusResponse;
 import java.io.IOException;
 import java.util.List;
 
-/** What happens to a standby, between two sites, and to both. Each fault ends as it began: the first site leads, and the second follows. */
+/**
+ * Faults of a standby, and of the link between two sites. After each fault, the first site leads again and the second
+ * one follows.
+ */
 final class SiteFaults {
-    /** Time for watches that record the history, before a site forgets some of it. */
+    /** How long the watches that record the history get to receive it, before a site discards some of it. */
     static final int HEARD_MILLIS = 1_000;
 
-    /** So many revisions are missing at a standby that is to copy its source, at least. */
+    /** The least number of revisions that a standby must miss before its source compacts them. */
     private static final int REVISIONS_AWAY = 20;
 
     private SiteFaults() {}
@@ -32,12 +35,15 @@ final class SiteFaults {
         return Fault.of(cable::slowDown, cable::mend);
     }
 
-    /** The same as to a single cluster, to the standby. */
+    /** Applies a fault for a single cluster to the standby. */
     static FaultKind.Chooser atStandby(FaultKind kind) {
         return (cluster, nodes, pick) -> kind.on(cluster.standby().cluster(), pick);
     }
 
-    /** The standby takes over as planned, under load, and gives it back. One of the two times, the person who asked for it is gone half-way. */
+    /**
+     * Switches to the standby and back, under load. In one of the two switches the operator disappears halfway, so the
+     * new site has to take over by itself.
+     */
     static Fault switched(Cluster cluster, List<Integer> nodes, int pick) {
         Cluster other = cluster.standby().cluster();
         boolean firstAlone = pick % 2 == 0;
@@ -45,9 +51,9 @@ final class SiteFaults {
     }
 
     /**
-     * One site takes over from another.
+     * Makes one site take over from another.
      *
-     * @param alone without being asked to, once the other has yielded
+     * @param alone whether the new site must take over by itself, without a request, once the old one has yielded
      */
     static String handOver(Cluster from, Cluster to, boolean alone) throws IOException {
         String yielded = ClusterFaults.within(Nemesis.RECOVERY, "a site does not yield", () -> {
@@ -64,7 +70,7 @@ final class SiteFaults {
         });
         return yielded
                 + leads
-                + (to.health().awaitAnyWrite(Nemesis.RECOVERY) ? "" : "a site that has taken over takes no write");
+                + (to.health().awaitAnyWrite(Nemesis.RECOVERY) ? "" : "a site that has taken over accepts no write");
     }
 
     static SiteStatusResponse status(Cluster cluster) {
@@ -82,7 +88,7 @@ final class SiteFaults {
                 .build();
     }
 
-    /** The newest revision that a member knows; 0 if none answers. */
+    /** Returns the highest revision that any member reports, or 0 if none answers. */
     static long revision(Cluster cluster) {
         return cluster.nodes().stream()
                 .flatMap(node -> cluster.health().status(node).stream())
@@ -91,7 +97,10 @@ final class SiteFaults {
                 .orElse(0);
     }
 
-    /** The standby is down until its source has compacted what it needs: it has to copy the source. */
+    /**
+     * Keeps the standby down until its source has compacted the revisions that it needs, so it must copy the whole
+     * source.
+     */
     static Fault away(Cluster cluster, List<Integer> nodes) {
         Cluster standby = cluster.standby().cluster();
         return new Fault() {
@@ -123,13 +132,13 @@ final class SiteFaults {
                         + ClusterFaults.within(
                                 Nemesis.RECOVERY, "the standby came back without a copy", () -> copies(standby) > 0)
                         + standby.health().awaitReads(Nemesis.RECOVERY);
-                cluster.forgets(revision(cluster), startedNanos); // it has no history from before its copy
+                cluster.forgets(revision(cluster), startedNanos); // the standby has no history from before its copy
                 return problems;
             }
         };
     }
 
-    /** By all of its members since they were started: each counts its own. */
+    /** Returns how many full copies the standby's members have made since they were started. */
     private static long copies(Cluster standby) {
         return standby.nodes().stream()
                 .mapToLong(node ->

@@ -15,7 +15,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionException;
 
-/** What an operator does to one of two sites. No write may be lost, and in the end the first site leads again. */
+/**
+ * An operator's emergency actions on one of two sites. No write may be lost, and in the end the first site leads again.
+ */
 final class SiteRepairs {
     private SiteRepairs() {}
 
@@ -27,7 +29,10 @@ final class SiteRepairs {
                 () -> OperatorFaults.restore(standby, Backup.newestOfStopped(standby), cluster.urls()));
     }
 
-    /** The same from a backup of its source, which continues to write. */
+    /**
+     * The standby dies, and is restored with {@code --follow} from a backup of its source, which keeps accepting
+     * writes.
+     */
     static Fault standbySeeded(Cluster cluster, List<Integer> nodes) {
         Cluster standby = cluster.standby().cluster();
         return Fault.of(
@@ -51,12 +56,16 @@ final class SiteRepairs {
             } finally {
                 new Gate(standby).open();
             }
-            cluster.forgets(SiteFaults.revision(cluster), beganNanos); // it has no history from before its copy
+            cluster.forgets(
+                    SiteFaults.revision(cluster), beganNanos); // the standby has no history from before its copy
             return problems;
         });
     }
 
-    /** Bootstraps a site again, under its old cluster id. It is another store, so only the operator and the other site may reach it. */
+    /**
+     * Bootstraps a site again without its data, under its old cluster id. It is now a different store, so clients must
+     * not reach it; only the operator and the other site may.
+     */
     static String startEmpty(Cluster site) throws IOException {
         List<Integer> running = site.nodes().stream().filter(site::isAlive).toList();
         String problems = site.kill(running);
@@ -85,14 +94,15 @@ final class SiteRepairs {
         return problems.toString();
     }
 
-    /** The first site yields, but the standby can't reach it and so can't take over. The operator takes the switch back. */
+    /** The first site yields, but the standby can't reach it and so can't take over. The operator aborts the switch. */
     static Fault switchAborted(Cluster cluster, List<Integer> nodes) {
         Cluster standby = cluster.standby().cluster();
         Gate gate = new Gate(cluster);
         return Fault.of(
                 () -> ClusterFaults.within(Nemesis.RECOVERY, "a site does not yield", () -> {
                     if (SiteFaults.role(cluster) == Role.LEADS) {
-                        // A standby that has noticed the gate is no successor, so each attempt closes it afresh.
+                        // The site refuses to yield to a standby that has lost contact, so each attempt closes the gate
+                        // afresh.
                         gate.open();
                         var unused = standby.health().awaitReads(Nemesis.RECOVERY);
                         Site successor = SiteFaults.site(standby);
@@ -117,7 +127,7 @@ final class SiteRepairs {
         }
         try (KvClient here = clientOf(cluster);
                 KvClient there = clientOf(standby)) {
-            return ClusterFaults.within(Nemesis.RECOVERY, "the switch is not taken back", () -> {
+            return ClusterFaults.within(Nemesis.RECOVERY, "the switch is not aborted", () -> {
                 try {
                     return SiteFaults.role(cluster) == Role.LEADS
                             || here.sites().abortSwitch(there).join().role() == SiteStatus.Role.LEADS;

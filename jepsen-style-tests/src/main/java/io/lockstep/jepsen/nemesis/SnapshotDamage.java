@@ -15,7 +15,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The largest table in the newest snapshot of each node is damaged. The live state, which shares that file, keeps a sound one. */
+/**
+ * Damages the largest SST file in the newest snapshot of each node. The live state keeps an intact copy of that file.
+ */
 final class SnapshotDamage {
     private static final String SNAPSHOTS = "raft/snapshot";
     private static final String TABLE = ".sst";
@@ -32,7 +34,7 @@ final class SnapshotDamage {
         this.way = way;
     }
 
-    /** Damages what is not damaged yet: a newer snapshot may have come. */
+    /** Damages each node's newest snapshot, unless it is damaged already. Call it again to catch newer snapshots. */
     void inflict() throws IOException {
         for (int node : nodes) {
             try {
@@ -58,14 +60,14 @@ final class SnapshotDamage {
     }
 
     private FileDamage damage(Path table) throws IOException {
-        // A file of its own first: the live state has the same one.
+        // Replace the file by a copy first, because it is a hard link that the live state shares.
         Path copy = table.resolveSibling(table.getFileName() + ".copy");
         Files.copy(table, copy, StandardCopyOption.REPLACE_EXISTING);
         Files.move(copy, table, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.ATOMIC_MOVE);
         return FileDamage.inflict(table, way, MIDDLE);
     }
 
-    /** Makes sound again what is still there. */
+    /** Repairs the damaged files that still exist. */
     void mend() throws IOException {
         for (FileDamage each : damaged.values()) {
             each.mend();

@@ -6,11 +6,11 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
 
-/** Two faults at one time: the second comes and goes while the first lasts. */
+/** Two faults at the same time: the inner one begins and ends while the outer one lasts. */
 final class Together implements Fault {
     private final Fault outer;
     private final Fault inner;
-    /** Empty if the fault's own name says it. */
+    /** The names of the two faults if they were picked at random; otherwise empty. */
     private final String what;
 
     private Together(Fault outer, Fault inner, String what) {
@@ -19,12 +19,12 @@ final class Together implements Fault {
         this.what = what;
     }
 
-    /** Each hits whom it would by itself, which may be the same node. */
+    /** Combines two faults. Each chooses its own nodes, which may be the same. */
     static FaultKind.Chooser of(FaultKind outer, FaultKind inner) {
         return (cluster, nodes, pick) -> new Together(outer.on(cluster, pick), inner.on(cluster, pick), "");
     }
 
-    /** One of the first and one of the others, by chance. */
+    /** Combines a random outer fault with a random inner fault. */
     static FaultKind.Chooser anyOf(List<FaultKind> outers, List<FaultKind> inners) {
         return (cluster, nodes, pick) -> {
             SplittableRandom random = new SplittableRandom(pick);
@@ -35,7 +35,7 @@ final class Together implements Fault {
         };
     }
 
-    /** Both on the same nodes. */
+    /** Combines two faults on the same nodes. */
     static FaultKind.Maker onSame(FaultKind.Maker outer, FaultKind.Maker inner) {
         return (cluster, nodes) -> new Together(outer.on(cluster, nodes), inner.on(cluster, nodes), "");
     }

@@ -16,13 +16,13 @@ import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Two members are removed at the same time, and the leader is cut off from both as soon as one removal was refused. JRaft answers stale
- * reads where several voters change at once: the second must wait until the first is done.
+ * Asks the leader to remove two members at once, and partitions the leader as soon as it refuses one removal. The
+ * leader must refuse it, because JRaft can serve stale reads if several voters change at once.
  */
 final class TwoAtOnce implements Fault {
     private static final int REFUSED_WITHIN_MILLIS = 4_000;
 
-    /** What the leader said of a removal. */
+    /** The leader's response to a removal. */
     private enum Removal {
         ACKNOWLEDGED,
         REFUSED,
@@ -36,7 +36,7 @@ final class TwoAtOnce implements Fault {
     private final Map<Integer, Long> members = new HashMap<>();
     private final Map<Integer, CompletableFuture<Removal>> removals = new TreeMap<>();
 
-    /** @param leader who is asked to remove the others */
+    /** @param leader the node that is asked to remove two others */
     TwoAtOnce(Cluster cluster, List<Integer> leader) {
         this.cluster = cluster;
         this.asked = leader.get(0);
@@ -75,7 +75,10 @@ final class TwoAtOnce implements Fault {
         return refused ? Removal.REFUSED : Removal.OPEN;
     }
 
-    /** The other one has been taken then. Both may be, if the second came late: that shows nothing. */
+    /**
+     * Waits until one removal is refused, which means that the other one was accepted. If the second request arrives
+     * late, both are accepted and the fault has no effect.
+     */
     private String awaitRefusal() {
         for (int waited = 0; waited < REFUSED_WITHIN_MILLIS; waited++) {
             if (removals.values().stream().anyMatch(removal -> removal.getNow(Removal.OPEN) == Removal.REFUSED)) {
@@ -86,7 +89,10 @@ final class TwoAtOnce implements Fault {
         return "neither of two removals was refused";
     }
 
-    /** One after the other, and only while all goes well: each comes back without its data. */
+    /**
+     * Removes both members for good and adds them again without their data, one after the other. Stops at the first
+     * problem.
+     */
     @Override
     public String end() throws IOException {
         String problems = apart.end();

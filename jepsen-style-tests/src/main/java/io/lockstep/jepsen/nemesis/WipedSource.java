@@ -17,22 +17,23 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The site that leads loses all disks, and comes back as an empty store with its first addresses and cluster id. That store writes until it
- * has passed the standby's revision, and the standby must take nothing from it. Then the site is restored from a backup of its old disks.
+ * The leading site loses all disks, and comes back as an empty store with its old addresses and cluster id. That store
+ * is written to until it has passed the standby's revision, and the standby must copy nothing from it. Then the site is
+ * restored from a backup of its old disks.
  */
 final class WipedSource implements Fault {
-    /** After a promotion the standby's revision is out of reach. */
+    /** The limit for writing to the empty store, which can't catch up if a promotion has skipped many revisions. */
     private static final Duration MAX_WRITING = Duration.ofSeconds(10);
 
     private static final int WRITERS = 8;
     private static final int REVISIONS_AHEAD = 20;
-    /** If the standby took it, the checkers would find a value that no client wrote. */
+    /** The write to the empty store. If the standby copied it, the checkers would find a value that no client wrote. */
     private static final Action FOREIGN = new Action.Write(SitesWorkload.SOME_KEY, "of another store");
 
     private final Cluster cluster;
     private final Cluster standby;
     private final List<Integer> nodes;
-    /** Raised by the writers, read by the nemesis thread. */
+    /** The empty store's revision, raised by the writer threads and read by the nemesis thread. */
     private final AtomicLong written = new AtomicLong();
 
     private @Nullable Backup backup;
@@ -83,7 +84,9 @@ final class WipedSource implements Fault {
         }
     }
 
-    /** A standby that does not reach its source has a problem too, which proves nothing. */
+    /**
+     * Returns whether the standby refuses its source as a different store. A mere connection problem does not count.
+     */
     private boolean isRefused() {
         String problem = SiteFaults.status(standby).getLink().getProblem();
         return problem.contains("another store") || problem.contains("another cluster");

@@ -1,6 +1,6 @@
 /**
- * Faults: which, when and to whom is planned from a seed; each is done, shown to have taken effect, undone and written
- * down by one thread.
+ * The faults, and the nemesis that injects them. A seed decides the kind, time and target of each fault. One thread
+ * injects each fault, verifies its effect, undoes it and records it.
  */
 @NullMarked
 package io.lockstep.jepsen.nemesis;

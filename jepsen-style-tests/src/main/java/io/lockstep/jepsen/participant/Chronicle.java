@@ -12,10 +12,12 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * The history of a cluster that forgets its own: watches from the beginning tell it, each from another member as long as that
- * one has a leader. Compactions must leave them the time to hear of everything. One thread drives the watches.
+ * Records all changes of a cluster that compacts its history, with one watch from the first revision for each member. A
+ * watch moves to another member if its own has no leader. A fault must give the watches time to catch up before it
+ * compacts. One thread drives the watches.
  *
- * <p>Of two sites each has its watches: one that has forgotten something, as it was a copy of the other, has it from the other's.
+ * <p>With two sites, each site has its own watches. If a site lacks old revisions because it was copied from the other
+ * one, they come from the other site's watches.
  */
 public final class Chronicle implements AutoCloseable {
     private static final long TICK_MILLIS = 20;
@@ -26,18 +28,18 @@ public final class Chronicle implements AutoCloseable {
     private final int ofFirstSite;
     private final Supplier<Promotions> promotions;
     private final Thread thread = new Thread(this::drive, "chronicle");
-    private volatile boolean closed; // the owner to the driving thread
+    private volatile boolean closed; // set by the owner, read by the driving thread
 
-    /** @param hosts of the members, in order; none: there is nothing to note */
+    /** @param hosts the members' hosts, in order; empty to record nothing */
     public Chronicle(List<String> hosts, int port) {
         this(hosts, hosts.size(), port, () -> new Promotions(List.of()));
     }
 
     /**
-     * The same of two sites.
+     * Records the changes of two sites.
      *
-     * @param ofFirstSite how many of the hosts are
-     * @param promotions so far
+     * @param ofFirstSite how many of the hosts belong to the first site
+     * @param promotions returns the promotions so far
      */
     public Chronicle(List<String> hosts, int ofFirstSite, int port, Supplier<Promotions> promotions) {
         this.ofFirstSite = ofFirstSite;
@@ -66,12 +68,12 @@ public final class Chronicle implements AutoCloseable {
     }
 
     /**
-     * What each watch was told up to the last revision, which it may still have to; without those that missed something.
+     * Waits until the watches have reached this revision, and returns the log of each watch that has missed nothing.
      *
-     * @throws IllegalStateException if all did
+     * @throws IllegalStateException if every watch has missed something
      */
-    public List<EventLog> logs(long lastRevision, Duration patience) {
-        long deadline = System.nanoTime() + patience.toNanos();
+    public List<EventLog> logs(long lastRevision, Duration timeout) {
+        long deadline = System.nanoTime() + timeout.toNanos();
         while (watchers.stream().anyMatch(watcher -> watcher.next() <= lastRevision)
                 && System.nanoTime() - deadline < 0) {
             Pause.millis(TICK_MILLIS);
@@ -79,7 +81,7 @@ public final class Chronicle implements AutoCloseable {
         return ofFirstSite < watchers.size() ? logsOfSites(lastRevision) : logsOfMembers(lastRevision);
     }
 
-    /** One for each site. What it has forgotten is from the other one. */
+    /** Returns one log for each site. Revisions that a site lacks are taken from the other site. */
     private List<EventLog> logsOfSites(long lastRevision) {
         List<List<EventLog.Change>> told = watchers.stream()
                 .map(watcher -> changes(watcher.record(lastRevision).told()))
@@ -98,7 +100,7 @@ public final class Chronicle implements AutoCloseable {
                 .map(told -> new EventLog(changes(told), lastRevision))
                 .toList();
         if (logs.isEmpty()) {
-            throw new IllegalStateException("no watch was told of everything before it was forgotten");
+            throw new IllegalStateException("no watch received all changes before they were compacted");
         }
         return logs;
     }

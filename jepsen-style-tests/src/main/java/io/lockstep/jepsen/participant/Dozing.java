@@ -12,17 +12,17 @@ import io.lockstep.harness.process.Pause;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
-/** A client that is busy with something else, now and then and for long: what it is told piles up at the server. */
+/** Simulates a slow client, which now and then stops reading for a long time, so its events pile up at the server. */
 final class Dozing implements ClientInterceptor {
     private static final long AWAKE_NANOS = TimeUnit.SECONDS.toNanos(1);
-    /** For more than a stream holds while it passes for ready. */
+    /** The pause is long enough for the events to overflow the stream's buffers. */
     private static final long ASLEEP_NANOS = TimeUnit.SECONDS.toNanos(12);
 
     private static final long STEP_MILLIS = 20;
 
     private final BooleanSupplier mayDoze;
 
-    /** @param mayDoze false: it wakes up at once */
+    /** @param mayDoze returns false to end the pause at once */
     Dozing(BooleanSupplier mayDoze) {
         this.mayDoze = mayDoze;
     }
@@ -37,7 +37,7 @@ final class Dozing implements ClientInterceptor {
         };
     }
 
-    /** Nothing more is taken from the network before an answer has been listened to. */
+    /** Blocks in the listener. gRPC requests the next message only after the listener returns. */
     private final class Dozer<A> extends SimpleForwardingClientCallListener<A> {
         private long wokeNanos = System.nanoTime();
 

@@ -13,15 +13,15 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Judges leases: none ends early, all keys of one go at one revision, what is gone is not renewed, and all go in the end. How
- * late they went is told, and must not be without a reason: a new leader gives each lease its whole time again.
+ * Checks leases: no lease ends early, all keys of a lease are deleted at one revision, an ended lease is never renewed,
+ * and every lease ends eventually. A lease may end late only because of faults, since a new leader restarts its TTL.
  */
 final class LeaseChecker {
     private static final String NAME = "lease";
-    /** For the grain of clocks. */
+    /** The tolerance for the granularity of clocks. */
     private static final long GRAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
-    /** Members on a busy machine take their time. */
+    /** How late a lease may end without a fault. It is generous because the machine may be busy. */
     private static final long LATE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final EventLog log;
@@ -38,7 +38,7 @@ final class LeaseChecker {
         this.leeway = leeway;
     }
 
-    /** @param watches of all the keys; the first of them that was told of a deletion tells when it had happened */
+    /** @param watches watches of all leased keys; the first one to see a deletion gives the time of that deletion */
     static CheckResult check(List<LeaseLife> lives, List<WatchRecord> watches, EventLog log, Leeway leeway) {
         LeaseChecker checker = new LeaseChecker(log, firstTold(watches), leeway);
         lives.forEach(checker::judge);
@@ -81,7 +81,7 @@ final class LeaseChecker {
             deleted.ifPresent(deletions::add);
         }
         if (deletions.size() > 1) {
-            findings.violation(picture, "the keys of one lease went at revisions %s: %s", deletions, life);
+            findings.violation(picture, "the keys of one lease were deleted at revisions %s: %s", deletions, life);
         }
         if (gone != null) {
             judgeTime(life, gone);

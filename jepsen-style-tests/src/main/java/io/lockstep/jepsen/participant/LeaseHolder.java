@@ -29,12 +29,13 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes one lease after the other, each with two keys: keeps it alive for a while, by any member, then revokes it or leaves
- * it to expire, and tries to renew it once more when it is gone. A faithful one keeps its lease for as long as it can. One thread.
+ * Takes one lease after another, each with two keys. It keeps a lease alive for a while through random members, then
+ * revokes it or lets it expire, and tries to renew it once more after its end. A faithful holder instead keeps its
+ * lease for as long as it can. Each holder has one thread.
  */
 final class LeaseHolder implements Runnable {
     private static final long TTL_SECONDS = 3;
-    /** So that it outlives the restart of a member, also on a busy machine. */
+    /** A faithful holder's TTL is long enough to survive the restart of a member, even on a busy machine. */
     private static final long FAITHFUL_TTL_SECONDS = 8;
 
     private static final long DEADLINE_MILLIS = 1_500;
@@ -47,9 +48,9 @@ final class LeaseHolder implements Runnable {
     private final String prefix;
     private final List<Channel> members;
     private final Predicate<String> isGone;
-    private final BooleanSupplier goOn;
+    private final BooleanSupplier keepGoing;
     private final SplittableRandom random;
-    private final List<LeaseLife> lives = new ArrayList<>(); // this thread, then who joined it
+    private final List<LeaseLife> lives = new ArrayList<>(); // written by this thread, read after it has ended
 
     /** @param isGone whether a deletion of the key was seen */
     LeaseHolder(
@@ -57,13 +58,13 @@ final class LeaseHolder implements Runnable {
             String prefix,
             List<Channel> members,
             Predicate<String> isGone,
-            BooleanSupplier goOn,
+            BooleanSupplier keepGoing,
             SplittableRandom random) {
         this.faithful = faithful;
         this.prefix = prefix;
         this.members = List.copyOf(members);
         this.isGone = isGone;
-        this.goOn = goOn;
+        this.keepGoing = keepGoing;
         this.random = random;
     }
 
@@ -77,11 +78,11 @@ final class LeaseHolder implements Runnable {
 
     @Override
     public void run() {
-        while (goOn.getAsBoolean()) {
+        while (keepGoing.getAsBoolean()) {
             try {
                 live();
             } catch (StatusRuntimeException e) {
-                // It could not be granted: nobody needs to know of it.
+                // The grant failed, so there is nothing to record.
                 Pause.millis(RETRY_MILLIS);
             }
         }
@@ -101,13 +102,13 @@ final class LeaseHolder implements Runnable {
         boolean attached = put(keys, id);
         int most = faithful ? Integer.MAX_VALUE : random.nextInt(MAX_RENEWALS);
         for (int count = 0;
-                count < most && goOn.getAsBoolean() && last(renewals).alive();
+                count < most && keepGoing.getAsBoolean() && last(renewals).alive();
                 count++) {
             Pause.millis(RENEW_MILLIS);
             renew(id).ifPresent(renewals::add);
         }
         Long revokeSentNanos = !faithful && random.nextInt(4) == 0 ? revoke(id) : null;
-        for (int waited = 0; waited < GONE_WITHIN_MILLIS && !isGone.test(keys.get(0)) && goOn.getAsBoolean(); ) {
+        for (int waited = 0; waited < GONE_WITHIN_MILLIS && !isGone.test(keys.get(0)) && keepGoing.getAsBoolean(); ) {
             Pause.millis(RETRY_MILLIS);
             waited += RETRY_MILLIS;
         }
@@ -139,7 +140,7 @@ final class LeaseHolder implements Runnable {
         }
     }
 
-    /** When it was sent; it may have been carried out whatever came of it. */
+    /** Revokes a lease, and returns when the request was sent. Even a failed request may have taken effect. */
     private Long revoke(long lease) {
         long sentNanos = System.nanoTime();
         try {
@@ -147,12 +148,12 @@ final class LeaseHolder implements Runnable {
                     .withDeadlineAfter(DEADLINE_MILLIS, TimeUnit.MILLISECONDS)
                     .leaseRevoke(LeaseRevokeRequest.newBuilder().setID(lease).build());
         } catch (StatusRuntimeException e) {
-            // Then it expires.
+            // The lease will expire instead.
         }
         return sentNanos;
     }
 
-    /** Empty if there was no answer in time. */
+    /** Sends one keep-alive. Returns empty if no answer came in time. */
     private Optional<LeaseLife.Renewal> renew(long lease) {
         CompletableFuture<Long> ttl = new CompletableFuture<>();
         long sentNanos = System.nanoTime();

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 
-/** Holders of leases, and a watch from each member that tells when keys are gone. */
+/** Runs several lease holders, and one watch for each member that sees when the leased keys are deleted. */
 public final class LeaseHolders implements Participant {
     private static final int HOLDERS = 8;
     private static final int FAITHFUL = 2;
@@ -20,11 +20,11 @@ public final class LeaseHolders implements Participant {
     private final List<LeaseHolder> holders = new ArrayList<>();
     private final List<Thread> threads = new ArrayList<>();
     private final Thread driver = new Thread(this::drive, "lease-watchers");
-    private volatile boolean holding = true; // the owner to the holders' threads
-    private volatile boolean watching = true; // the owner to the driving thread
+    private volatile boolean holding = true; // set by the owner, read by the holders' threads
+    private volatile boolean watching = true; // set by the owner, read by the driving thread
     private long dueTo;
 
-    /** @param hosts of the members, in order */
+    /** @param hosts the members' hosts, in order */
     public LeaseHolders(List<String> hosts, int port, String prefix, long seed) {
         this.channels = Watchers.connect(hosts, port);
         List<Channel> members = List.copyOf(channels);
@@ -57,10 +57,10 @@ public final class LeaseHolders implements Participant {
         }
     }
 
-    /** No new leases; those that are there must end by themselves. */
+    /** Stops taking leases, and waits until the existing ones have expired. */
     @Override
-    public void settle(Duration patience) {
-        long deadline = System.nanoTime() + patience.toNanos();
+    public void settle(Duration timeout) {
+        long deadline = System.nanoTime() + timeout.toNanos();
         holding = false;
         threads.stream().filter(thread -> thread != driver).forEach(LeaseHolders::join);
         List<LeaseLife> lives =
@@ -70,7 +70,7 @@ public final class LeaseHolders implements Participant {
         }
     }
 
-    /** Keys that were put without an acknowledgement may never have been there. */
+    /** Returns whether all keys of a lease are gone. If their put was not acknowledged, they may never have existed. */
     private boolean isOver(LeaseLife life) {
         return life.keys().stream().allMatch(key -> isGone(key) || !(life.attached() || wasPut(key)));
     }
@@ -89,8 +89,8 @@ public final class LeaseHolders implements Participant {
     }
 
     @Override
-    public void awaitEnd(long lastRevision, Duration patience) {
-        long deadline = System.nanoTime() + patience.toNanos();
+    public void awaitEnd(long lastRevision, Duration timeout) {
+        long deadline = System.nanoTime() + timeout.toNanos();
         while (watchers.stream().anyMatch(watcher -> watcher.next() <= lastRevision)
                 && System.nanoTime() - deadline < 0) {
             Pause.millis(TICK_MILLIS);

@@ -9,12 +9,12 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One lease from its grant to its end, as its holder knows it. Times are of the harness' one monotonic clock.
+ * One lease from its grant to its end, as its holder saw it. Times are {@link System#nanoTime}.
  *
- * @param keys what was put with it, in one transaction
+ * @param keys the keys that one transaction put with this lease
  * @param attached whether that transaction was acknowledged
- * @param renewals each that was answered, the grant first
- * @param revokeSentNanos null: it was left to expire
+ * @param renewals the grant, followed by each keep-alive that was answered
+ * @param revokeSentNanos when the revocation was sent; null if the lease was left to expire
  */
 record LeaseLife(
         long id,
@@ -31,7 +31,7 @@ record LeaseLife(
         return renewals.get(0).sentNanos();
     }
 
-    /** Times are counted from its grant. */
+    /** Describes the lease, with times in seconds since its grant. */
     @Override
     public String toString() {
         String renewed = renewals.stream()
@@ -67,7 +67,7 @@ record LeaseLife(
         return all;
     }
 
-    /** @param ttlSeconds what the server said is left, 0: there is no such lease */
+    /** @param ttlSeconds the remaining TTL that the server reported; 0 if the lease does not exist */
     record Renewal(long sentNanos, long receivedNanos, long ttlSeconds) {
         boolean alive() {
             return ttlSeconds > 0;

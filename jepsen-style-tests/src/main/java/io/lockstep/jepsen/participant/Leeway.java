@@ -5,15 +5,15 @@ import io.lockstep.jepsen.check.EventLog;
 import java.util.List;
 
 /**
- * What a server may do though it looks wrong.
+ * The deviations that checkers must tolerate in a run.
  *
- * @param compactions what was before a change that one of them has reached may be gone
- * @param beforeAtOnce false: the server forgets it for changes that come in the very moment in which it makes a watch
- * @param clockDrift by how much its clock may be wrong, as a share of 1: leases are so much shorter or longer
- * @param troubles when faults were at work, or the cluster recovered from them
+ * @param compactions the requested compactions, which may have removed old revisions and previous values
+ * @param beforeAtOnce false if the server may omit the previous values in a watch's first response, as etcd does
+ * @param clockDrift the fraction by which a server's clock may be off, which shortens or lengthens leases
+ * @param troubles the times during which faults were in effect, or the cluster was recovering
  */
 public record Leeway(List<Compaction> compactions, boolean beforeAtOnce, double clockDrift, List<Trouble> troubles) {
-    /** Times are of the harness' clock. */
+    /** The time from the start of a fault until the recovery from it, in {@link System#nanoTime}. */
     public record Trouble(long fromNanos, long toNanos) {}
 
     public Leeway {
@@ -21,29 +21,29 @@ public record Leeway(List<Compaction> compactions, boolean beforeAtOnce, double 
         troubles = List.copyOf(troubles);
     }
 
-    /** Whether a watch may be told of a change without the value before it, though it asked for that. */
+    /** Returns whether an event may lack its previous value, although the watch asked for it. */
     boolean allowNothingBefore(EventLog.Change change, long toldNanos, boolean isFirst) {
         return (isFirst && !beforeAtOnce)
                 || compactions.stream()
                         .anyMatch(each -> each.revision() >= change.revision() && each.sentNanos() - toldNanos < 0);
     }
 
-    /** Whether somebody asked for all before a revision to be forgotten. */
+    /** Returns whether a compaction up to this revision, or further, was requested. */
     boolean allowsCompactionTo(long revision) {
         return compactions.stream().anyMatch(each -> each.revision() >= revision);
     }
 
-    /** How soon a lease may end. */
+    /** Returns the shortest time that a lease with this TTL may last. */
     long shortest(long ttlNanos) {
         return (long) (ttlNanos / (1 + clockDrift));
     }
 
-    /** How long it may last. */
+    /** Returns the longest time that a lease with this TTL may last. */
     long longest(long ttlNanos) {
         return (long) (ttlNanos / (1 - clockDrift));
     }
 
-    /** How much of a time was without trouble. */
+    /** Returns how much of an interval was free of faults and recoveries. */
     long calmNanos(long fromNanos, long toNanos) {
         long calm = toNanos - fromNanos;
         for (Trouble trouble : troubles) {

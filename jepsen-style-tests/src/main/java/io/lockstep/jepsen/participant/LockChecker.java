@@ -16,13 +16,14 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Judges locks. A lock hangs on a lease: whoever sleeps for too long loses it without knowing, so two may believe at one time
- * that they have it. That is counted, and no fault. What must hold is that nobody gets it before the one before has given it
- * back or can have lost it, and that what it protects is only written in the order of its holders.
+ * Checks locks. A lock depends on a lease, so a holder that sleeps too long loses it without knowing, and two clients
+ * may believe at once that they hold it. That is counted, but is no violation. No client may get the lock before the
+ * previous holder has released it or may have lost it, and the protected key must be written in the order of the
+ * holders.
  */
 final class LockChecker {
     private static final String NAME = "lock";
-    /** For the grain of clocks. */
+    /** The tolerance for the granularity of clocks. */
     private static final long GRAIN_NANOS = 10_000_000;
 
     private final EventLog log;
@@ -54,7 +55,7 @@ final class LockChecker {
         return checker.findings.result(
                 NAME,
                 String.format(
-                        "%d holds, %d times two believed to hold one, %d writes refused of who had lost it",
+                        "%d holds, %d times with two clients that believed to hold the same lock, %d writes refused after a loss",
                         holds.size(), checker.overlaps, checker.refused));
     }
 
@@ -68,7 +69,7 @@ final class LockChecker {
                 if (next.acquiredNanos() < first.exclusiveUntilNanos(leeway) - GRAIN_NANOS) {
                     findings.violation(
                             picture(first, next),
-                            "got %.3f s before the one before could have lost it: %s after %s",
+                            "acquired %.3f s before the previous holder could have lost it: %s after %s",
                             (first.exclusiveUntilNanos(leeway) - next.acquiredNanos()) / 1e9,
                             next,
                             first);
@@ -84,7 +85,10 @@ final class LockChecker {
                 .toList();
     }
 
-    /** What was acknowledged is in the log, and what was refused is not, which happens only to who can have lost the lock. */
+    /**
+     * Checks that the log has each acknowledged write and no refused one. A write may only be refused if its holder may
+     * have lost the lock.
+     */
     private void checkWrites(List<LockHold> holds) {
         Map<String, Set<String>> written = new HashMap<>();
         for (EventLog.Change change : log.changes()) {

@@ -6,14 +6,14 @@ import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One lock from its acquisition to its release, as its holder knows it. Times are of the harness' one monotonic clock.
+ * One hold of a lock, from acquisition to release, as its holder saw it. Times are {@link System#nanoTime}.
  *
- * @param lock its name
- * @param token the create revision of the holder's key: who comes later has a higher one
- * @param leaseSentNanos when the lease was asked for on which it hangs, and which is never renewed
- * @param acquiredNanos when the holder was told that it has the lock
- * @param releaseSentNanos when it began to give it back
- * @param writes what it did under the protection of the lock
+ * @param lock the lock's name
+ * @param token the fencing token: the create revision of the holder's key, which is higher for each later holder
+ * @param leaseSentNanos when the holder requested its lease, which it never renews
+ * @param acquiredNanos when the holder learned that it had the lock
+ * @param releaseSentNanos when the holder began to release the lock
+ * @param writes the writes that the holder made under the lock
  */
 record LockHold(
         String lock, long token, long leaseSentNanos, long acquiredNanos, long releaseSentNanos, List<Write> writes) {
@@ -23,7 +23,7 @@ record LockHold(
         writes = List.copyOf(writes);
     }
 
-    /** Times are counted from the request for its lease. */
+    /** Describes the hold, with times in seconds since the lease was requested. */
     @Override
     public String toString() {
         return String.format(
@@ -42,22 +42,22 @@ record LockHold(
                 new Stretch("holder " + token, "has " + lock, acquiredNanos, releaseSentNanos));
     }
 
-    /** What came of a write that only the holder of the lock may do. */
+    /** The outcome of a write that only the holder of the lock may make. */
     enum Outcome {
         DONE,
-        /** The lock was not its own any more. */
+        /** The writer no longer held the lock. */
         REFUSED,
         UNKNOWN
     }
 
     record Write(String value, Outcome outcome) {}
 
-    /** Until when its lease lasts at least. */
+    /** Returns the earliest time at which the holder's lease may end. */
     long leaseEndNanos(Leeway leeway) {
         return leaseSentNanos + leeway.shortest(TimeUnit.SECONDS.toNanos(TTL_SECONDS));
     }
 
-    /** Until when nobody else can have it. */
+    /** Returns the time before which no other client may get the lock. */
     long exclusiveUntilNanos(Leeway leeway) {
         return Math.min(releaseSentNanos, leaseEndNanos(leeway));
     }

@@ -24,12 +24,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /**
- * Takes a lock, writes a few times under its protection, and gives it back, again and again. Now and then it falls asleep
- * while it holds the lock, until that is somebody else's, and writes all the same. One thread.
+ * Repeatedly takes a lock, makes a few fenced writes, and releases the lock. Now and then it sleeps until it has lost
+ * the lock, and then writes anyway. Each holder has one thread.
  */
 final class LockHolder implements Runnable {
     private static final long DEADLINE_MILLIS = 1_500;
-    /** To wait in line. */
+    /** The deadline for acquiring the lock, which includes waiting for other holders. */
     private static final long LOCK_DEADLINE_MILLIS = 3_000;
 
     private static final int MAX_WRITES = 5;
@@ -40,16 +40,21 @@ final class LockHolder implements Runnable {
     private final String name;
     private final String protectedKey;
     private final List<Channel> members;
-    private final BooleanSupplier goOn;
+    private final BooleanSupplier keepGoing;
     private final SplittableRandom random;
-    private final List<LockHold> holds = new ArrayList<>(); // this thread, then who joined it
+    private final List<LockHold> holds = new ArrayList<>(); // written by this thread, read after it has ended
 
-    /** @param protectedKey what only the holder may write */
-    LockHolder(String name, String protectedKey, List<Channel> members, BooleanSupplier goOn, SplittableRandom random) {
+    /** @param protectedKey the key that only the holder of the lock may write */
+    LockHolder(
+            String name,
+            String protectedKey,
+            List<Channel> members,
+            BooleanSupplier keepGoing,
+            SplittableRandom random) {
         this.name = name;
         this.protectedKey = protectedKey;
         this.members = List.copyOf(members);
-        this.goOn = goOn;
+        this.keepGoing = keepGoing;
         this.random = random;
     }
 
@@ -71,7 +76,7 @@ final class LockHolder implements Runnable {
 
     @Override
     public void run() {
-        while (goOn.getAsBoolean()) {
+        while (keepGoing.getAsBoolean()) {
             long leaseSentNanos = System.nanoTime();
             try {
                 long lease = leases().leaseGrant(LeaseGrantRequest.newBuilder()
@@ -80,7 +85,7 @@ final class LockHolder implements Runnable {
                         .getID();
                 hold(lease, leaseSentNanos);
             } catch (StatusRuntimeException e) {
-                Pause.millis(RETRY_MILLIS); // no lease or no lock: nobody needs to know of it
+                Pause.millis(RETRY_MILLIS); // the grant or the lock failed, so there is nothing to record
             }
         }
     }
@@ -96,7 +101,7 @@ final class LockHolder implements Runnable {
         long acquiredNanos = System.nanoTime();
         RangeResponse own = keys().range(RangeRequest.newBuilder().setKey(key).build());
         if (own.getKvsCount() == 0) {
-            return; // its lease has ended already
+            return; // the lease has ended already
         }
         long token = own.getKvs(0).getCreateRevision();
         if (random.nextInt(ONE_IN_SO_MANY_SLEEPS) == 0) {
@@ -113,7 +118,7 @@ final class LockHolder implements Runnable {
         release(key, lease);
     }
 
-    /** Only if the lock's key is still the one that this holder made. */
+    /** Writes the protected key, on the condition that this holder's lock key still exists. */
     private LockHold.Outcome write(ByteString lockKey, long token, String value) {
         TxnRequest guarded = TxnRequest.newBuilder()
                 .addCompare(Compare.newBuilder()
@@ -133,7 +138,7 @@ final class LockHolder implements Runnable {
         }
     }
 
-    /** By itself half of the time, else by the end of its lease. */
+    /** Releases the lock: half of the time with an unlock call, and otherwise just by revoking the lease. */
     private void release(ByteString key, long lease) {
         if (random.nextBoolean()) {
             var unused = LockGrpc.newBlockingStub(anyMember())

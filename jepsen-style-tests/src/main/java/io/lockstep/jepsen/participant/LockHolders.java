@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 
-/** A few locks, each wanted by a few. */
+/** Runs several holders that compete for a few locks. */
 public final class LockHolders implements Participant {
     private static final int LOCKS = 2;
     private static final int HOLDERS_PER_LOCK = 3;
@@ -16,11 +16,11 @@ public final class LockHolders implements Participant {
     private final List<ManagedChannel> channels;
     private final List<LockHolder> holders = new ArrayList<>();
     private final List<Thread> threads = new ArrayList<>();
-    private volatile boolean holding = true; // the owner to the holders' threads
+    private volatile boolean holding = true; // set by the owner, read by the holders' threads
 
     /**
-     * @param hosts of the members, in order
-     * @param prefix of the locks' keys and of what they protect
+     * @param hosts the members' hosts, in order
+     * @param prefix the prefix of the locks' keys and of the protected keys
      */
     public LockHolders(List<String> hosts, int port, String prefix, long seed) {
         this.channels = Watchers.connect(hosts, port);
@@ -41,9 +41,9 @@ public final class LockHolders implements Participant {
     }
 
     @Override
-    public void settle(Duration patience) {
+    public void settle(Duration timeout) {
         holding = false;
-        long deadline = System.nanoTime() + patience.toNanos();
+        long deadline = System.nanoTime() + timeout.toNanos();
         for (Thread thread : threads) {
             try {
                 thread.join(Math.max(1, TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime())));
@@ -55,8 +55,8 @@ public final class LockHolders implements Participant {
     }
 
     @Override
-    public void awaitEnd(long lastRevision, Duration patience) {
-        // They have ended before the log was read.
+    public void awaitEnd(long lastRevision, Duration timeout) {
+        // The holders have already ended in settle().
     }
 
     @Override

@@ -2,21 +2,21 @@ package io.lockstep.jepsen.participant;
 
 import java.time.Duration;
 
-/** Something that uses the store beside the clients, in its own way, from the start of a test to its end. */
+/** A user of the store that runs alongside the client threads, from the start of a test to its end. */
 public interface Participant extends AutoCloseable {
-    /** Everything is mended: ends what changes the store, which may take so long. */
-    default void settle(Duration patience) {
-        // Who only looks on changes nothing.
+    /** Stops changing the store, within this timeout. The test calls it after all faults are undone. */
+    default void settle(Duration timeout) {
+        // A participant that only watches has nothing to stop.
     }
 
     /**
-     * Everything is mended and written: brings what it does to an end, which may take so long.
+     * Finishes, within this timeout. The test calls it after the last write.
      *
-     * @param lastRevision of the store
+     * @param lastRevision the store's final revision
      */
-    void awaitEnd(long lastRevision, Duration patience);
+    void awaitEnd(long lastRevision, Duration timeout);
 
-    /** After the end, once. */
+    /** Returns this participant's records. Call it once, after {@link #awaitEnd}. */
     Seen seen();
 
     @Override

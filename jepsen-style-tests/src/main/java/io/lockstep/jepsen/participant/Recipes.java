@@ -9,21 +9,21 @@ public final class Recipes implements Participant {
     private final RecipeUsers users;
 
     /**
-     * @param hosts of the members, in order
-     * @param prefix of all keys that they use
+     * @param hosts the members' hosts, in order
+     * @param prefix the prefix of all keys that the users touch
      */
     public Recipes(List<String> hosts, int port, String prefix, long seed) {
         users = new RecipeUsers(hosts.stream().map(host -> host + ":" + port).toList(), prefix, seed);
     }
 
     @Override
-    public void settle(Duration patience) {
-        users.settle(System.nanoTime() + patience.toNanos());
+    public void settle(Duration timeout) {
+        users.settle(System.nanoTime() + timeout.toNanos());
     }
 
     @Override
-    public void awaitEnd(long lastRevision, Duration patience) {
-        // They have ended before the log was read.
+    public void awaitEnd(long lastRevision, Duration timeout) {
+        // The users have already ended in settle().
     }
 
     @Override

@@ -33,10 +33,10 @@ import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All that a participant was told, and what it did: enough to judge it, now or from a file.
+ * Everything that one participant did and saw. That is enough to check it, now or later from a file.
  *
- * @param recipes null: it used none
- * @param managed null: it used none of the recipes whose leases the client manages
+ * @param recipes null unless the kind is {@code RECIPES}
+ * @param managed null unless the kind is {@code MANAGED}
  */
 public record Seen(
         Kind kind,
@@ -45,7 +45,7 @@ public record Seen(
         List<LockHold> locks,
         @Nullable RecipeHistory recipes,
         @Nullable ManagedHistory managed) {
-    /** Who saw it. */
+    /** The kind of participant. */
     public enum Kind {
         WATCHES,
         LEASES,
@@ -72,7 +72,7 @@ public record Seen(
         return new Seen(Kind.MANAGED, List.of(), List.of(), List.of(), null, managed);
     }
 
-    /** As it lies in a file. */
+    /** The content of the saved file. */
     private record Kept(Leeway leeway, List<Seen> seen) {}
 
     private static final Gson GSON = new GsonBuilder()
@@ -90,7 +90,7 @@ public record Seen(
         };
     }
 
-    /** Packed: the same events are told to many. */
+    /** Saves the records with gzip, because many watches receive the same events. */
     public static void write(Path file, List<Seen> seen, Leeway leeway) throws IOException {
         try (Writer out =
                 new OutputStreamWriter(new GZIPOutputStream(Files.newOutputStream(file)), StandardCharsets.UTF_8)) {
@@ -99,9 +99,9 @@ public record Seen(
     }
 
     /**
-     * Judges what {@link #write} wrote.
+     * Checks the records that {@link #write} has saved.
      *
-     * @throws IOException also if the file has another content
+     * @throws IOException if the file can't be read, or has the wrong format
      */
     public static List<CheckResult> checkFile(Path file, EventLog log) throws IOException {
         try (Reader in =
@@ -115,7 +115,7 @@ public record Seen(
         }
     }
 
-    /** With the name of its class, as Gson would not know which of them to make. */
+    /** Adds the name of the class to the JSON, because Gson could not tell the subtypes apart. */
     private static final class ToldInJson implements JsonSerializer<Told>, JsonDeserializer<Told> {
         private static final String WHAT = "told";
         private static final Gson PLAIN = new Gson();
@@ -139,7 +139,7 @@ public record Seen(
             String what = json.getAsJsonObject().get(WHAT).getAsString();
             Class<? extends Told> known = CLASSES.get(what);
             if (known == null) {
-                throw new JsonParseException("nobody can be told \"" + what + "\"");
+                throw new JsonParseException("unknown kind of watch response \"" + what + "\"");
             }
             return PLAIN.fromJson(json, known);
         }

@@ -5,13 +5,13 @@ import io.lockstep.jepsen.history.Version;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** One thing that a watch was told. */
+/** One response that a watch received, or the end of its stream. */
 sealed interface Told {
     /**
-     * The watch stands.
+     * The server has created the watch.
      *
-     * @param from the first revision that was asked for; 0: from now on
-     * @param revision of the member that serves it
+     * @param from the requested start revision; 0 means from now on
+     * @param revision the current revision of the member that serves the watch
      */
     record Created(int node, long from, long revision) implements Told {}
 
@@ -22,19 +22,19 @@ sealed interface Told {
         }
     }
 
-    /** Everything up to this revision has been told. */
+    /** A progress notification: all events up to this revision have been sent. */
     record Progress(long revision) implements Told {}
 
-    /** The server ended the watch, and not its stream. */
+    /** The server has cancelled the watch, while the stream stays open. */
     record Canceled(long compactRevision, String reason) implements Told {}
 
-    /** The stream ended; the watch goes on elsewhere. */
+    /** The stream has ended, and the watch continues on another member. */
     record Broken(String error) implements Told {}
 
     /**
      * One event.
      *
-     * @param before null: there was none, or it was not asked for
+     * @param before the previous version; null if there was none, or the watch did not ask for it
      */
     record Seen(EventLog.Change change, @Nullable Version before) {}
 }

@@ -10,8 +10,8 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Judges what watches were told by the log of all changes: each event once, in order, whole revisions, nothing left out, and
- * nothing behind a progress notification, over any number of broken streams.
+ * Checks watches against the log of all changes. A watch must receive every event exactly once, in order and in whole
+ * revisions, and no event after a progress notification that covers it. This must hold across broken streams.
  */
 final class WatchChecker {
     private static final String NAME = "watch";
@@ -33,7 +33,7 @@ final class WatchChecker {
         WatchChecker checker = new WatchChecker(log, leeway);
         records.forEach(checker::judge);
         if (checker.events == 0) {
-            checker.findings.doubt("no watch was told of any event");
+            checker.findings.doubt("no watch received any event");
         }
         return checker.findings.result(
                 NAME,
@@ -47,15 +47,17 @@ final class WatchChecker {
         wrong.ifPresent(text -> findings.violation("%s (%s): %s", record.name(), record.spec(), text));
     }
 
-    /** Goes through one record; the first fault ends it, since what follows is of no use. */
+    /**
+     * Checks the record of one watch. It stops at the first violation, because later ones would only follow from it.
+     */
     private final class OneWatch {
         private final WatchRecord record;
-        /** What is still to be told: set when the watch is created, as only then its beginning is known. */
+        /** The events that the watch must receive. They are known once its creation has fixed the start revision. */
         private List<EventLog.Change> due = List.of();
 
         private int next;
         private boolean created;
-        /** Nothing was told since the watch was made, here or on another member. */
+        /** Whether no event has arrived since the watch was last created or resumed. */
         private boolean isFirst;
 
         private long lastProgress;
@@ -77,7 +79,7 @@ final class WatchChecker {
                 return Optional.of("was never created");
             }
             return next < due.size() && due.get(next).revision() <= record.dueTo()
-                    ? Optional.of("never told of " + due.get(next) + " and " + (due.size() - next - 1) + " more")
+                    ? Optional.of("never received " + due.get(next) + " and " + (due.size() - next - 1) + " more")
                     : Optional.empty();
         }
 
@@ -94,10 +96,12 @@ final class WatchChecker {
             return told instanceof Told.Canceled canceled ? canceled(canceled) : Optional.empty();
         }
 
-        /** What it needs next may have been forgotten; it goes on with what is left. */
+        /**
+         * Checks that a cancellation was justified by a compaction. The watch then continues at the compact revision.
+         */
         private Optional<String> canceled(Told.Canceled answer) {
             if (answer.compactRevision() <= Math.max(askedFrom, Math.max(lastRevision, lastProgress) + 1)) {
-                return Optional.of("was cancelled, though what it needs next was there: " + answer);
+                return Optional.of("was cancelled, although its next revision was not compacted: " + answer);
             }
             if (!leeway.allowsCompactionTo(answer.compactRevision())) {
                 return Optional.of("was cancelled for a compaction that nobody asked for: " + answer);
@@ -128,7 +132,7 @@ final class WatchChecker {
 
         private Optional<String> events(Told.Events answer) {
             if (!created) {
-                return Optional.of("told of " + answer + " before it was created");
+                return Optional.of("received " + answer + " before it was created");
             }
             List<EventLog.Change> group = new ArrayList<>();
             for (Told.Seen seen : answer.events()) {
@@ -144,14 +148,15 @@ final class WatchChecker {
             }
             isFirst = false;
             if (!group.isEmpty()) {
-                return Optional.of("told of half of revision " + lastRevision + " in one answer, without " + group);
+                return Optional.of("received half of revision " + lastRevision + " in one answer, without " + group);
             }
             return answer.revision() < lastRevision
-                    ? Optional.of("told of revision " + lastRevision + " by a member at " + answer.revision())
+                    ? Optional.of(
+                            "received revision " + lastRevision + " from a member at revision " + answer.revision())
                     : Optional.empty();
         }
 
-        /** The changes of the next revision that is due, taken off; empty if nothing more is due. */
+        /** Removes and returns the expected changes of the next revision; empty if no more are expected. */
         private List<EventLog.Change> nextRevision() {
             List<EventLog.Change> group = new ArrayList<>();
             while (next < due.size()
@@ -165,15 +170,15 @@ final class WatchChecker {
         private Optional<String> event(Told.Seen seen, List<EventLog.Change> group, long toldNanos) {
             EventLog.Change change = seen.change();
             if (change.revision() <= lastProgress) {
-                return Optional.of("told of " + change + " after the notification that all up to " + lastProgress
-                        + " had been told");
+                return Optional.of(
+                        "received " + change + " after a progress notification for revision " + lastProgress);
             }
             if (group.isEmpty()) {
                 return Optional.of(
-                        "told of " + change + ", which the log does not have, or not any more at this place");
+                        "received " + change + ", which the log does not have, or not any more at this place");
             }
             if (!group.remove(change)) {
-                return Optional.of("told of " + change + " where " + group.get(0) + " is due");
+                return Optional.of("received " + change + " where " + group.get(0) + " was expected");
             }
             Version expected = record.spec().before()
                     ? log.stateAt(change.key(), change.revision() - 1).orElse(null)
@@ -181,7 +186,8 @@ final class WatchChecker {
             boolean forgotten = seen.before() == null && leeway.allowNothingBefore(change, toldNanos, isFirst);
             return forgotten || Objects.equals(seen.before(), expected)
                     ? Optional.empty()
-                    : Optional.of("told that " + seen.before() + " was before " + change + ", which was " + expected);
+                    : Optional.of("received the previous value " + seen.before() + " for " + change + ", expected "
+                            + expected);
         }
 
         private Optional<String> progress(long revision) {
@@ -194,7 +200,7 @@ final class WatchChecker {
                         + " and events of " + lastRevision);
             }
             if (next < due.size() && due.get(next).revision() <= revision) {
-                return Optional.of("progress to revision " + revision + ", but not yet told of " + due.get(next));
+                return Optional.of("progress to revision " + revision + ", but has not yet received " + due.get(next));
             }
             lastProgress = revision;
             return Optional.empty();

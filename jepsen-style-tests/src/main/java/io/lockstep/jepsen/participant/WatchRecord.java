@@ -3,9 +3,9 @@ package io.lockstep.jepsen.participant;
 import java.util.List;
 
 /**
- * All that one watch was told, in the order in which it was told.
+ * Everything that one watch received, in order.
  *
- * @param dueTo up to this revision it was given the time to hear of everything; 0: it could end at any time
+ * @param dueTo the revision up to which the watch must have received all events; 0 if it was closed early
  */
 record WatchRecord(String name, WatchSpec spec, long dueTo, List<Told> told) {
     WatchRecord {

@@ -5,8 +5,8 @@ import io.lockstep.jepsen.check.EventLog;
 /**
  * What a watch asks for.
  *
- * @param key a key, or the prefix of all that are watched
- * @param before with the version that each event replaced
+ * @param key the watched key, or the prefix of the watched keys
+ * @param before whether each event must include the previous version
  */
 record WatchSpec(String key, boolean prefix, boolean puts, boolean deletes, boolean before) {
     static WatchSpec allBelow(String prefix) {
@@ -24,6 +24,6 @@ record WatchSpec(String key, boolean prefix, boolean puts, boolean deletes, bool
                 + (prefix ? "*" : "")
                 + (puts ? "" : ", no puts")
                 + (deletes ? "" : ", no deletes")
-                + (before ? ", with what was before" : "");
+                + (before ? ", with previous values" : "");
     }
 }

@@ -24,13 +24,13 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One watch that goes on: when its stream breaks it asks another member for what comes after all that it was told, where a
- * progress notification counts as told. Guarded by this: a driving thread ticks it, gRPC's threads tell it.
+ * A watch that survives broken streams. It resumes on another member, after the last revision that an event or a
+ * progress notification has covered. Its lock orders the driving thread, which calls {@link #tick}, and gRPC's threads.
  */
 final class Watcher {
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(150);
     private static final long ASK_PROGRESS_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
-    /** As a key the first one; as the end of a range, none. */
+    /** As both the start and the end of a range, a zero byte means all keys. */
     private static final ByteString EVERYTHING = ByteString.copyFrom(new byte[1]);
 
     private static final ClientInterceptor WITH_LEADER_ONLY = MetadataUtils.newAttachHeadersInterceptor(leaderOnly());
@@ -40,11 +40,11 @@ final class Watcher {
     private final List<Channel> members;
     private final boolean endsWithoutLeader;
     private final List<Told> told = new ArrayList<>();
-    /** Each key that it was told of, and whether it was there after the last event. */
+    /** For each key with an event, whether the key existed after its last event. */
     private final Map<String, Boolean> there = new HashMap<>();
 
     private int member;
-    /** What to ask for next; 0: from now on. */
+    /** The start revision for the next stream; 0 means from now on. */
     private long from;
 
     private @Nullable Stream stream;
@@ -53,10 +53,10 @@ final class Watcher {
     private boolean closed;
 
     /**
-     * @param members channels to all, in order of their numbers
-     * @param member index of the one to begin with
-     * @param from the first revision; 0: from now on
-     * @param endsWithoutLeader whether to move on from a member that knows no leader
+     * @param members a channel to each member, in order
+     * @param member the index of the first member to use
+     * @param from the start revision; 0 means from now on
+     * @param endsWithoutLeader whether to leave a member that has no leader
      */
     Watcher(String name, WatchSpec spec, List<Channel> members, int member, long from, boolean endsWithoutLeader) {
         this.name = name;
@@ -74,7 +74,7 @@ final class Watcher {
         return metadata;
     }
 
-    /** Opens what is broken, and asks how far the watch is. */
+    /** Opens a new stream if the last one broke, and otherwise requests a progress notification now and then. */
     synchronized void tick() {
         long nowNanos = System.nanoTime();
         Stream open = stream;
@@ -93,7 +93,7 @@ final class Watcher {
         }
     }
 
-    /** The first revision that it has not been told of, 0 as long as it does not know where it began. */
+    /** Returns the first revision that the watch has not received, or 0 while its start revision is unknown. */
     synchronized long next() {
         return from;
     }
@@ -106,7 +106,7 @@ final class Watcher {
         return Boolean.FALSE.equals(there.get(key));
     }
 
-    /** Ends the watch; its record is complete then. */
+    /** Ends the watch, and returns its complete record. */
     synchronized WatchRecord close(long dueTo) {
         closed = true;
         if (stream != null) {
@@ -134,7 +134,7 @@ final class Watcher {
         long revision = answer.getHeader().getRevision();
         if (answer.getCanceled()) {
             told.add(new Told.Canceled(answer.getCompactRevision(), answer.getCancelReason()));
-            from = Math.max(from, answer.getCompactRevision()); // what was before is gone for good
+            from = Math.max(from, answer.getCompactRevision()); // earlier revisions are gone for good
             which.end();
             broken(which, "cancelled");
         } else if (answer.getCreated()) {
@@ -194,7 +194,7 @@ final class Watcher {
             try {
                 requests.onNext(request);
             } catch (IllegalStateException e) {
-                // The call has just ended; its end is told by itself.
+                // The call has just ended, and the observer is notified of that.
             }
         }
 
@@ -202,11 +202,11 @@ final class Watcher {
             try {
                 requests.onError(Status.CANCELLED.asRuntimeException());
             } catch (IllegalStateException e) {
-                // Ended already.
+                // The call has ended already.
             }
         }
 
-        /** The first key after all that begin with the prefix, whose last character must be an ASCII one. */
+        /** Returns the end of the range of keys with this prefix. The prefix's last character must be ASCII. */
         private static ByteString prefixEnd(String prefix) {
             int last = prefix.length() - 1;
             return ByteString.copyFromUtf8(prefix.substring(0, last) + (char) (prefix.charAt(last) + 1));

@@ -13,8 +13,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Watches of all kinds for the whole of a test, and short ones that begin anywhere: in the past, now, and in the future.
- * One thread drives them.
+ * Runs watches of all kinds for a whole test, and short-lived ones that start in the past, the present or the future.
+ * One thread drives them all.
  */
 public final class Watchers implements Participant {
     private static final long TICK_MILLIS = 50;
@@ -33,15 +33,17 @@ public final class Watchers implements Participant {
     private final List<ManagedChannel> channels;
     private final List<Watcher> lasting = new ArrayList<>();
     private final Thread thread = new Thread(this::drive, "watchers");
-    private volatile boolean ending; // the owner to the driving thread
-    private volatile boolean working = true; // the owner to gRPC's threads
+    private volatile boolean ending; // set by the owner, read by the driving thread
+    private volatile boolean working = true; // set by the owner, read by gRPC's threads
 
-    /** Driving thread, then its owner: what has ended. */
+    /**
+     * The records of the watches that have ended. The driving thread writes them, and the owner reads them afterwards.
+     */
     private final List<WatchRecord> ended = new ArrayList<>();
 
     /**
-     * @param hosts of the members, in order
-     * @param compactedTo up to where somebody had history forgotten; 0: nobody did
+     * @param hosts the members' hosts, in order
+     * @param compactedTo returns the highest requested compact revision, or 0 if there is none
      */
     public Watchers(List<String> hosts, int port, String prefix, String someKey, LongSupplier compactedTo, long seed) {
         this.compactedTo = compactedTo;
@@ -69,7 +71,9 @@ public final class Watchers implements Participant {
         thread.start();
     }
 
-    /** On connections of its own, which hold little: others would have to wait for it. */
+    /**
+     * Opens separate connections with small buffers for the slow watch, which would otherwise block the other watches.
+     */
     private List<Channel> dozing(List<String> hosts, int port) {
         List<Channel> dozing = new ArrayList<>();
         for (String host : hosts) {
@@ -131,7 +135,7 @@ public final class Watchers implements Participant {
         long kept = compactedTo.getAsLong();
         long from = switch (random.nextInt(kept > 0 ? 5 : 4)) {
             case 0 -> 0;
-            case 4 -> kept; // the edge, where servers have lost events
+            case 4 -> kept; // the compact revision, where servers have lost events
             case 1 -> newest + 1 + random.nextInt(REVISIONS_AHEAD);
             default -> Math.max(1, newest - random.nextInt(REVISIONS_BACK));
         };
@@ -148,12 +152,12 @@ public final class Watchers implements Participant {
         return new ShortLived(watcher, 4 + random.nextInt(MAX_SHORT_TICKS));
     }
 
-    /** Waits until each lasting watch has been told of all; which has not is for the checker to say. */
+    /** Waits until each long-lived watch has reached the last revision. The checker reports any that has not. */
     @Override
-    public void awaitEnd(long lastRevision, Duration patience) {
+    public void awaitEnd(long lastRevision, Duration timeout) {
         working = false;
-        long deadline = System.nanoTime() + patience.toNanos();
-        // A progress notification counts as told, so each of them gets there, whatever it watches.
+        long deadline = System.nanoTime() + timeout.toNanos();
+        // Progress notifications bring every watch to the last revision, even if its keys did not change.
         while (lasting.stream().anyMatch(watcher -> watcher.next() <= lastRevision)
                 && System.nanoTime() - deadline < 0) {
             Pause.millis(TICK_MILLIS);

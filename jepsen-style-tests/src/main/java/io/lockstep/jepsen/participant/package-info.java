@@ -1,6 +1,7 @@
 /**
- * What uses the store beside the clients of a test, in its own way and on through every fault: watches, holders of leases.
- * Each drives itself by threads of its own; what it was told is judged, when all is over, by the log of all changes.
+ * Participants, which use the store alongside a test's client threads and through every fault: watches, holders of
+ * leases and locks, and users of recipes. Each runs on its own threads and records what it sees. At the end, those
+ * records are checked against the log of all changes.
  */
 @NullMarked
 package io.lockstep.jepsen.participant;

@@ -3,9 +3,9 @@ package io.lockstep.jepsen.recipe;
 import io.lockstep.jepsen.history.Outcome;
 
 /**
- * An item that was added to a queue, or may have been. Times are of the harness's monotonic clock.
+ * An attempt to add an item to a queue. Times are {@link System#nanoTime}.
  *
- * @param value that no other item has
+ * @param value the item's unique value
  */
 public record Added(String value, long sentNanos, long answeredNanos, Outcome outcome) {
     public boolean isAnswered() {

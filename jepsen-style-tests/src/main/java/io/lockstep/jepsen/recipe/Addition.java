@@ -6,13 +6,13 @@ import java.util.Locale;
 import java.util.function.LongSupplier;
 
 /**
- * A call of a counter. Times are of the harness's monotonic clock.
+ * One call of a counter. Times are {@link System#nanoTime}.
  *
- * @param amount above 0; 0: it only read the counter
- * @param total what the counter answered
+ * @param amount the positive amount that was added, or 0 for a read
+ * @param total the total that the call returned
  */
 public record Addition(long amount, long sentNanos, long answeredNanos, Outcome outcome, long total) {
-    /** Makes a call that returns the total. */
+    /** Makes a call that returns the total, and records its outcome. */
     public static Addition of(int amount, LongSupplier call) {
         long sentNanos = System.nanoTime();
         try {
@@ -23,7 +23,7 @@ public record Addition(long amount, long sentNanos, long answeredNanos, Outcome 
         }
     }
 
-    /** Of an addition: what the counter showed just before it. */
+    /** Returns the counter's value just before this addition. */
     long before() {
         return total - amount;
     }

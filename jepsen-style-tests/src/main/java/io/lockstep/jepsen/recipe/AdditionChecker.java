@@ -10,9 +10,9 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Judges a counter to which each addition must be made exactly once. Every answered addition owns a stretch of the number
- * line, from the total before it to the total after it. These stretches never overlap, and what lies between them belongs to
- * additions whose outcome is unknown. {@link CounterChecker} judges the totals by time, so the last read is the sum.
+ * Checks that each addition to a counter is applied exactly once. An acknowledged addition owns the interval from the
+ * total before it to the total after it. These intervals must not overlap, and additions with an unknown outcome must
+ * explain the gaps between them. {@link CounterChecker} also checks each total against real time.
  */
 public final class AdditionChecker {
     private static final String NAME = "additions";
@@ -53,7 +53,7 @@ public final class AdditionChecker {
                 NAME, String.format("%d answered, which made %d; %d unknown", answered.size(), end, unknown));
     }
 
-    /** Each answer is a read of the total, too. */
+    /** Translates additions for {@link CounterChecker}. An acknowledged addition also counts as a read of the total. */
     private static List<Call<CounterChecker.Use>> calls(List<Addition> additions) {
         List<Call<CounterChecker.Use>> calls = new ArrayList<>();
         for (Addition each : additions) {

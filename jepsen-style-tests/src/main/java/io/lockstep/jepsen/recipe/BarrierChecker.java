@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * Judges a barrier that is used again and again by exactly as many parties as it waits for. Nobody gets in before all have
- * arrived, and nobody gets out while another one has not called {@code leave}, unless that one can have lost its lease.
+ * Checks a barrier that a fixed set of parties uses repeatedly. No party may enter before all have arrived. No party
+ * may leave before all others have called {@code leave}, or may have lost their leases.
  */
 final class BarrierChecker {
     private static final String NAME = "barrier";
@@ -16,8 +16,8 @@ final class BarrierChecker {
     private BarrierChecker() {}
 
     /**
-     * @param parties how many the barrier waits for; they are numbered from 0
-     * @param driftNanos how much earlier than its owner thinks a lease may end, since clocks differ
+     * @param parties how many parties the barrier waits for; they are numbered from 0
+     * @param driftNanos how much earlier than its owner expects a lease may end, because of clock drift
      */
     static CheckResult check(List<Visit> visits, int parties, long driftNanos) {
         Findings findings = new Findings();
@@ -26,19 +26,19 @@ final class BarrierChecker {
                     .filter(other -> other.enterNanos() <= visit.endNanos() && visit.enterNanos() <= other.endNanos())
                     .toList();
             if (visit.hasEntered() && !hadAll(visit, near, parties)) {
-                findings.violation(picture(near), "got in before all %d had arrived: %s", parties, visit);
+                findings.violation(picture(near), "entered before all %d had arrived: %s", parties, visit);
             }
             near.stream()
                     .filter(other -> visit.hasLeft() && isLeftBehind(other, visit, driftNanos))
                     .forEach(other -> findings.violation(
-                            picture(near), "got out while another one was inside: %s; %s", visit, other));
+                            picture(near), "left while another party was inside: %s; %s", visit, other));
         }
         long entered = visits.stream().filter(Visit::hasEntered).count();
         if (entered == 0) {
-            findings.doubt("nobody ever got into the barrier");
+            findings.doubt("no party ever entered the barrier");
         }
         long left = visits.stream().filter(Visit::hasLeft).count();
-        return findings.result(NAME, String.format("%d visits, %d got in, %d got out", visits.size(), entered, left));
+        return findings.result(NAME, String.format("%d visits, %d entered, %d left", visits.size(), entered, left));
     }
 
     /** Whether there was a moment during the call at which the barrier could count all parties. */
@@ -51,7 +51,9 @@ final class BarrierChecker {
                                 near.stream().anyMatch(other -> other.party() == party && other.mayCountAt(nanos))));
     }
 
-    /** Whether the other one was inside when this one called {@code leave}, and still was when that returned. */
+    /**
+     * Returns whether {@code other} was inside the barrier during the whole of {@code visit}'s call to {@code leave}.
+     */
     private static boolean isLeftBehind(Visit other, Visit visit, long driftNanos) {
         return other.party() != visit.party()
                 && other.enteredNanos() < visit.leaveNanos()

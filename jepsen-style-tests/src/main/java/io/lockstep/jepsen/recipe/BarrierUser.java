@@ -7,20 +7,20 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** One party of a barrier: enters and leaves it again and again, and sometimes dies inside. One thread. */
+/** One party of a barrier, with its own thread. It enters and leaves repeatedly, and sometimes dies inside. */
 final class BarrierUser implements Runnable {
     private static final String NAME = "barrier";
-    /** Where all parties meet once more when the faults are over. */
+    /** The barrier at which all parties meet once more after the faults. */
     private static final String LAST_NAME = "last-barrier";
 
-    private static final Duration LAST_PATIENCE = Duration.ofSeconds(20);
+    private static final Duration LAST_TIMEOUT = Duration.ofSeconds(20);
     private static final int INSIDE_MILLIS = 20;
     private static final int ONE_IN_SO_MANY_DIES = 12;
 
     private final Workplace place;
     private final int party;
     private final int parties;
-    private final List<Visit> visits = new ArrayList<>(); // this thread, then whoever joined it
+    private final List<Visit> visits = new ArrayList<>(); // written by this thread, read after it has ended
 
     BarrierUser(Workplace place, int party, int parties) {
         this.place = place;
@@ -34,15 +34,15 @@ final class BarrierUser implements Runnable {
 
     @Override
     public void run() {
-        place.repeat(() -> visit(NAME, Workplace.PATIENCE, place.oneIn(ONE_IN_SO_MANY_DIES)));
+        place.repeat(() -> visit(NAME, Workplace.TIMEOUT, place.oneIn(ONE_IN_SO_MANY_DIES)));
         try {
-            visit(LAST_NAME, LAST_PATIENCE, false);
+            visit(LAST_NAME, LAST_TIMEOUT, false);
         } catch (ClientException noLease) {
             // The members still can't be reached.
         }
     }
 
-    private void visit(String name, Duration patience, boolean dies) {
+    private void visit(String name, Duration timeout, boolean dies) {
         Lease lease = place.openLease();
         Barrier barrier = place.keys().barrier(name, parties);
         long enterNanos = System.nanoTime();
@@ -51,18 +51,18 @@ final class BarrierUser implements Runnable {
         long leaveNanos = Visit.NEVER;
         long leftNanos = Visit.NEVER;
         try {
-            barrier.enter(lease, patience);
+            barrier.enter(lease, timeout);
             enteredNanos = System.nanoTime();
             place.pauseUpTo(INSIDE_MILLIS);
             long nowNanos = System.nanoTime();
             aliveNanos = lease.isAlive() ? nowNanos : aliveNanos;
             if (!dies) {
                 leaveNanos = System.nanoTime();
-                barrier.leave(patience);
+                barrier.leave(timeout);
                 leftNanos = System.nanoTime();
             }
         } catch (ClientException others) {
-            // They did not come, or did not leave.
+            // The other parties did not arrive, or did not leave, in time.
         }
         long goneNanos = place.end(lease);
         visits.add(new Visit(party, enterNanos, enteredNanos, aliveNanos, leaveNanos, leftNanos, goneNanos));

@@ -4,7 +4,7 @@ import io.lockstep.client.Counter;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Adds to a counter, and reads it. One thread. */
+/** Adds to a counter and reads it, on its own thread. */
 final class CounterUser implements Runnable {
     private static final String NAME = "counter";
     private static final int MAX_AMOUNT = 9;
@@ -13,7 +13,7 @@ final class CounterUser implements Runnable {
 
     private final Workplace place;
     private final Counter counter;
-    private final List<Addition> additions = new ArrayList<>(); // this thread, then whoever joined it
+    private final List<Addition> additions = new ArrayList<>(); // written by this thread, read after it has ended
 
     CounterUser(Workplace place) {
         this.place = place;
@@ -37,7 +37,7 @@ final class CounterUser implements Runnable {
         });
     }
 
-    /** The last read, when nobody adds any more, shows the sum. */
+    /** Records a read of the counter. After the last addition, a read must show the sum of all. */
     void read() {
         additions.add(Addition.of(0, counter::get));
     }

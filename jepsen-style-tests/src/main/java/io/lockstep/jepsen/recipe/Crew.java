@@ -5,13 +5,13 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 
-/** The threads of a run's users. One thread owns it. */
+/** Starts and stops the threads of the recipes' users. One thread owns it. */
 public final class Crew {
     private final List<Thread> threads = new ArrayList<>();
     /** Written by the users' threads, read by the owner. */
     private final List<String> surprises = new CopyOnWriteArrayList<>();
 
-    private volatile boolean working = true; // the owner to the users' threads
+    private volatile boolean working = true; // set by the owner, read by the users' threads
 
     public void start(Runnable user) {
         Thread thread = new Thread(user, "recipe-user-" + threads.size());
@@ -26,7 +26,7 @@ public final class Crew {
         return working;
     }
 
-    /** Asks all users to come to an end. */
+    /** Asks all users to stop. */
     public void stop() {
         working = false;
     }
@@ -45,7 +45,7 @@ public final class Crew {
         return threads.stream().noneMatch(Thread::isAlive);
     }
 
-    /** The exceptions of which users died. */
+    /** Returns the exceptions that have killed users. */
     public List<String> surprises() {
         return surprises;
     }

@@ -1,9 +1,9 @@
 package io.lockstep.jepsen.recipe;
 
-/** The outcome of a write that only the holder of something may make. */
+/** The outcome of a fenced write, which only the holder of a lock or an item may make. */
 public enum Fenced {
     DONE,
-    /** It certainly did not happen, usually because the writer had lost what it held. */
+    /** The write certainly did not happen, usually because the writer had lost its lock or item. */
     REFUSED,
     UNKNOWN
 }

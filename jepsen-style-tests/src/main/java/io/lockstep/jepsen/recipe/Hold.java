@@ -5,15 +5,15 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * One hold of a lock or of a permit, or one term of a latch, as its holder knows it. Times are of the harness's monotonic clock.
+ * One hold of a lock or a permit, or one term of a latch, as its holder saw it. Times are {@link System#nanoTime}.
  *
- * @param what the key below which the lock or the semaphore lies
- * @param holder a name that no other hold has
- * @param share how much of the capacity it takes: a writer takes all of it, a reader or the holder of a permit 1
- * @param revision at which it was certainly held; {@link #UNKNOWN_REVISION}: only its marks in the log show one
- * @param acquiredNanos when the holder learned that it has it
- * @param heldNanos when the holder last found it certainly held, by its own clock
- * @param marks what it wrote on the condition that it was still held
+ * @param what the key prefix of the lock, semaphore or latch
+ * @param holder a unique name for this hold
+ * @param share how much of the capacity the hold takes: all of it for a writer, 1 for a reader or a permit
+ * @param revision a revision at which the hold was valid, or {@link #UNKNOWN_REVISION} if only its marks show one
+ * @param acquiredNanos when the holder learned that it had acquired the hold
+ * @param heldNanos the last time at which the holder was sure, by its own clock, that the hold was valid
+ * @param marks the fenced writes that the holder made
  */
 public record Hold(
         String what,
@@ -29,8 +29,8 @@ public record Hold(
     /**
      * A fenced write.
      *
-     * @param value that nobody else writes
-     * @param answeredNanos when its outcome was known
+     * @param value a unique value
+     * @param answeredNanos when the call returned
      */
     public record Mark(String value, Fenced outcome, long answeredNanos) {}
 
@@ -38,7 +38,7 @@ public record Hold(
         marks = List.copyOf(marks);
     }
 
-    /** The key of all marks for the same lock or semaphore. */
+    /** Returns the key to which all holders of this lock or semaphore write their marks. */
     public static String marksOf(String what) {
         return what + ".marks";
     }

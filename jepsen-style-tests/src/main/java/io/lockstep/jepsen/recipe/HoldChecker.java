@@ -11,12 +11,9 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Judges locks, semaphores and latches: at no moment do holders have more than there is. It looks at two scales.
- *
- * <ul>
- *   <li>Revisions need no clock. A hold lasts at least until its last mark in the log, whatever its holder learned of that.
- *   <li>By time, a hold lasts as long as its holder finds it held by its own clock.
- * </ul>
+ * Checks that the holders of a lock, semaphore or latch never exceed its capacity. It checks this in two ways. By
+ * revision, a hold lasts at least until its last mark in the log, whether or not the holder saw that write succeed. By
+ * time, a hold lasts for as long as its holder considers it valid by its own clock.
  */
 public final class HoldChecker {
     private static final String NAME = "holds";
@@ -31,7 +28,7 @@ public final class HoldChecker {
         this.driftNanos = driftNanos;
     }
 
-    /** @param driftNanos how much earlier than its holder thinks a lease may end, since clocks differ */
+    /** @param driftNanos how much earlier than its holder expects a lease may end, because of clock drift */
     public static CheckResult check(List<Hold> holds, EventLog log, long driftNanos) {
         HoldChecker checker = new HoldChecker(log, driftNanos);
         Map<String, List<Hold>> byName = new TreeMap<>();
@@ -73,7 +70,7 @@ public final class HoldChecker {
         return Span.check(byTime, capacity, all -> tooMany("by time", all));
     }
 
-    /** The revision of each mark. */
+    /** Returns the revision at which each mark was written to this key. */
     private Map<String, Long> written(String key) {
         Map<String, Long> revisions = new HashMap<>();
         for (EventLog.Change change : log.changes()) {

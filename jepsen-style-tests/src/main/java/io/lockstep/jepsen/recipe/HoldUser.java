@@ -9,8 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Reads or writes under a read-write lock, or works with one of a few permits. It sometimes loses its lease without knowing,
- * and writes all the same. One thread.
+ * Takes a read lock, a write lock or a permit, and makes fenced writes, on its own thread. It sometimes loses its lease
+ * without knowing, and writes anyway.
  */
 final class HoldUser implements Runnable {
     private static final String LOCK = "rw";
@@ -22,9 +22,9 @@ final class HoldUser implements Runnable {
 
     private final Workplace place;
     private final int readers;
-    private final List<Hold> holds = new ArrayList<>(); // this thread, then whoever joined it
+    private final List<Hold> holds = new ArrayList<>(); // written by this thread, read after it has ended
 
-    /** @param readers as many as can ever read at the same time */
+    /** @param readers the largest number of readers that can hold the lock at once */
     HoldUser(Workplace place, int readers) {
         this.place = place;
         this.readers = readers;
@@ -48,12 +48,12 @@ final class HoldUser implements Runnable {
 
     private void hold(Lease lease) {
         switch (place.random().nextInt(5)) {
-            case 0 -> use(lease, place.keys().writeLock(LOCK, lease, Workplace.PATIENCE), LOCK, readers, readers);
-            case 1, 2 -> use(lease, place.keys().readLock(LOCK, lease, Workplace.PATIENCE), LOCK, 1, readers);
+            case 0 -> use(lease, place.keys().writeLock(LOCK, lease, Workplace.TIMEOUT), LOCK, readers, readers);
+            case 1, 2 -> use(lease, place.keys().readLock(LOCK, lease, Workplace.TIMEOUT), LOCK, 1, readers);
             default ->
                 use(
                         lease,
-                        place.keys().permit(PERMITS, PERMIT_COUNT, lease, Workplace.PATIENCE),
+                        place.keys().permit(PERMITS, PERMIT_COUNT, lease, Workplace.TIMEOUT),
                         PERMITS,
                         1,
                         PERMIT_COUNT);
@@ -75,7 +75,7 @@ final class HoldUser implements Runnable {
             heldNanos = lock.isHeld() ? nowNanos : heldNanos;
         }
         if (loses) {
-            var unused = place.endBehindItsBack(lease);
+            var unused = place.revokeSecretly(lease);
             place.pauseUpTo(MARK_PAUSE_MILLIS);
             String value = holder + "." + marks.size();
             marks.add(new Hold.Mark(value, mark(lock, Hold.marksOf(what), value), System.nanoTime()));

@@ -12,8 +12,9 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * Judges a queue that is emptied in the end. Each item is finished exactly once, which the log shows; nobody gets an item while
- * another one certainly has it; and of two items that were added one after the other, the first is taken first.
+ * Checks a queue that is emptied at the end of the run. The log must show that each item is finished exactly once. No
+ * worker may get an item while another one certainly has it. If one item was added before another, it must be taken
+ * first.
  */
 public final class QueueChecker {
     private static final String NAME = "queue";
@@ -30,9 +31,9 @@ public final class QueueChecker {
     }
 
     /**
-     * @param emptied whether the queue was seen to be empty in the end; otherwise nobody knows whether an item is lost
-     * @param finished who finished each item, by its value, in the order of the log
-     * @param driftNanos how much earlier than its owner thinks a lease may end, since clocks differ
+     * @param emptied whether the queue was seen to be empty at the end; if not, lost items cannot be detected
+     * @param finished the takers that finished each item, by the item's value, in the order of the log
+     * @param driftNanos how much earlier than its owner expects a lease may end, because of clock drift
      */
     static CheckResult check(
             List<Added> added,
@@ -62,7 +63,10 @@ public final class QueueChecker {
                         added.stream().filter(Added::isAnswered).count(), finished.size(), twice));
     }
 
-    /** The values below a key prefix, by the rest of the key: what each end of an item leaves. */
+    /**
+     * Returns who finished each item, by the item's value. Finishing an item writes the taker's name to {@code prefix +
+     * value}.
+     */
     public static Map<String, List<String>> finished(EventLog log, String prefix) {
         Map<String, List<String>> takers = new HashMap<>();
         for (EventLog.Change change : log.changes()) {
@@ -113,11 +117,11 @@ public final class QueueChecker {
                     spans,
                     1,
                     both -> findings.violation(
-                            both.stream().map(Taken::picture).toList(), "two have the same item: %s", both));
+                            both.stream().map(Taken::picture).toList(), "two takers have the same item: %s", both));
         });
     }
 
-    /** @param firstSentNanos when the first call began that took it */
+    /** @param firstSentNanos when the first call that took the item was sent */
     private record Waiting(Added item, long firstSentNanos) {}
 
     private void checkOrder() {
@@ -145,7 +149,7 @@ public final class QueueChecker {
                 .orElse(Long.MAX_VALUE);
     }
 
-    /** Whether a failed call may have had any item at the moment when the other one got its own. */
+    /** Returns whether a failed call may have held some item at the moment when {@code take} got its item. */
     private static boolean mayHaveHeldIt(Taken failed, Taken take) {
         return failed.sentNanos() <= take.answeredNanos() && failed.goneNanos() >= take.sentNanos();
     }

@@ -13,8 +13,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Adds items to a queue and takes as many. The end of each leaves a key, in the same transaction. It sometimes dies before it
- * has finished an item, or loses its lease without knowing and tries to finish the item all the same. One thread.
+ * Adds items to a queue and takes the same number, on its own thread. Finishing an item also writes a key, in the same
+ * transaction. The user sometimes dies before it finishes an item, or loses its lease without knowing and tries to
+ * finish the item anyway.
  */
 public final class QueueUser implements Runnable {
     public static final String FINISHED = "finished/";
@@ -22,7 +23,7 @@ public final class QueueUser implements Runnable {
     private static final String NAME = "work";
     private static final int MAX_ITEMS = 3;
     private static final int WORK_MILLIS = 20;
-    /** Long enough for another one to take the item. */
+    /** The pause after losing the lease, which lets another user take the item. */
     private static final int LOST_MILLIS = 100;
 
     private static final int ONE_IN_SO_MANY_DIES = 12;
@@ -30,7 +31,7 @@ public final class QueueUser implements Runnable {
 
     private final Workplace place;
     private final WorkQueue queue;
-    private final List<Added> added = new ArrayList<>(); // this thread, then whoever joined it, like the next one
+    private final List<Added> added = new ArrayList<>(); // both lists are read only after this thread has ended
     private final List<Taken> taken = new ArrayList<>();
 
     QueueUser(Workplace place) {
@@ -59,7 +60,7 @@ public final class QueueUser implements Runnable {
         });
     }
 
-    /** Finishes what is left, when nobody adds any more. Returns whether the queue is empty then. */
+    /** Finishes the remaining items, after all users have stopped adding. Returns whether the queue is then empty. */
     boolean drain(long deadlineNanos) {
         while (System.nanoTime() - deadlineNanos < 0) {
             try {
@@ -106,7 +107,7 @@ public final class QueueUser implements Runnable {
         place.pauseUpTo(WORK_MILLIS);
         long nowNanos = System.nanoTime();
         long heldNanos = lease.isAlive() ? nowNanos : answeredNanos;
-        boolean lost = place.oneIn(ONE_IN_SO_MANY_LOSES_ITS_LEASE) && place.endBehindItsBack(lease);
+        boolean lost = place.oneIn(ONE_IN_SO_MANY_LOSES_ITS_LEASE) && place.revokeSecretly(lease);
         if (lost) {
             place.pauseUpTo(LOST_MILLIS);
         }

@@ -10,10 +10,10 @@ import java.util.function.LongUnaryOperator;
 /**
  * What all users of recipes did in a run.
  *
- * @param parties how many the barrier waits for
- * @param finishedPrefix of the keys that the ends of items leave
- * @param emptied whether the queue was seen to be empty in the end
- * @param surprises what a recipe threw that is no failure of a call
+ * @param parties how many parties the barrier waits for
+ * @param finishedPrefix the prefix of the keys that record finished items
+ * @param emptied whether the queue was seen to be empty at the end
+ * @param surprises the unexpected exceptions that recipes threw
  */
 public record RecipeHistory(
         List<Hold> holds,
@@ -34,7 +34,7 @@ public record RecipeHistory(
         surprises = List.copyOf(surprises);
     }
 
-    /** @param shortest how soon a lease may end by its owner's clock, for a TTL; both in nanoseconds */
+    /** @param shortest maps a TTL to the shortest time that such a lease may last, both in nanoseconds */
     public List<CheckResult> check(EventLog log, LongUnaryOperator shortest) {
         long ttlNanos = Workplace.TTL.toNanos();
         long driftNanos = ttlNanos - shortest.applyAsLong(ttlNanos);
@@ -45,7 +45,7 @@ public record RecipeHistory(
         results.add(new CheckResult(
                 "recipes",
                 surprises.isEmpty() ? Verdict.VALID : Verdict.INVALID,
-                "they fail only as they say",
+                "no recipe threw an unexpected exception",
                 surprises));
         return results;
     }

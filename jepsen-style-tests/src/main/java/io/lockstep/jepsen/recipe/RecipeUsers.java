@@ -7,9 +7,9 @@ import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 
 /**
- * All users of a run, each with a thread. The parties of the barrier, which need each other, and half of the others have a
- * client that knows all members. The rest have clients that know a single one, and so lose their leases when it is gone for a
- * while.
+ * Runs all users of recipes, each on its own thread. The barrier's parties, which depend on each other, and half of the
+ * other users have a client that knows all members. The rest know a single member, so they lose their leases when that
+ * member is down for a while.
  */
 public final class RecipeUsers implements AutoCloseable {
     private static final int HOLD_USERS = 5;
@@ -29,8 +29,8 @@ public final class RecipeUsers implements AutoCloseable {
     private boolean emptied;
 
     /**
-     * @param members their addresses, each as "host:port"
-     * @param prefix of all keys
+     * @param members the members' addresses, each as {@code host:port}
+     * @param prefix the prefix of all keys
      */
     public RecipeUsers(List<String> members, String prefix, long seed) {
         this.prefix = prefix;
@@ -76,14 +76,14 @@ public final class RecipeUsers implements AutoCloseable {
         return new Workplace(client, client.keys().withPrefix(prefix), prefix, name, crew::isWorking, random.split());
     }
 
-    /** All members can be reached again: ends the work, reads the counter and empties the queue. */
+    /** Stops the users, reads the counter and empties the queue. Call it after all faults are undone. */
     public void settle(long deadlineNanos) {
         crew.join(deadlineNanos);
         counterUsers.get(0).read();
         emptied = queueUsers.get(0).drain(deadlineNanos);
     }
 
-    /** What they did, once they have settled. */
+    /** Returns what the users did. Call it after {@link #settle}. */
     public RecipeHistory history() {
         return new RecipeHistory(
                 holdUsers.stream().flatMap(user -> user.holds().stream()).toList(),

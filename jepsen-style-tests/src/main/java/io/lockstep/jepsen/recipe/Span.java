@@ -6,17 +6,16 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * A share that somebody certainly had from one moment to another, both included.
- *
- * @param from a time or a revision, like the end
+ * An interval, with both ends included, in which a holder certainly had a share of some capacity. The ends are either
+ * both times or both revisions.
  */
 record Span<H>(H holder, int share, long from, long to) {
 
     /**
-     * Finds when there were too many.
+     * Finds the moments at which the shares exceeded the capacity.
      *
-     * @param excess receives all holders of such a moment, the last to come at the end
-     * @return the largest share that all had together
+     * @param excess receives the holders at each such moment, with the newest one last
+     * @return the largest sum of shares at any moment
      */
     static <H> int check(List<Span<H>> spans, int capacity, Consumer<List<H>> excess) {
         List<Span<H>> there = new ArrayList<>();

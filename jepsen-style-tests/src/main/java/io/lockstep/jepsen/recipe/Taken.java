@@ -4,15 +4,15 @@ import io.lockstep.jepsen.check.Stretch;
 import java.util.Locale;
 
 /**
- * A call that took an item of a queue, or may have. Times are of the harness's monotonic clock.
+ * An attempt to take an item from a queue. Times are {@link System#nanoTime}.
  *
- * @param value of the item; empty: the call failed, so nobody knows whether it had got one
- * @param taker a name that no other call has
+ * @param value the item's value; empty if the call failed, in which case it may still have taken some item
+ * @param taker a unique name for this call
  * @param answeredNanos when the call returned
- * @param heldNanos when the taker last found the item certainly its own, by its own clock
+ * @param heldNanos the last time at which the taker was sure, by its own clock, that it had the item
  * @param goneNanos when the item had certainly been finished or released
- * @param lost whether its lease had certainly ended before it tried to finish the item
- * @param finished what came of its end, which leaves the taker's name in the log; {@code REFUSED} also if it never tried
+ * @param lost whether the taker's lease had certainly ended before it tried to finish the item
+ * @param finished the outcome of finishing the item; also {@code REFUSED} if the taker never tried
  */
 record Taken(
         String value,

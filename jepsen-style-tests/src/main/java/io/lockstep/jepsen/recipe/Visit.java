@@ -4,15 +4,17 @@ import io.lockstep.jepsen.check.Stretch;
 import java.util.Locale;
 
 /**
- * One party's way through a barrier. Times are of the harness's monotonic clock; {@link #NEVER}: that did not happen.
+ * One party's passage through a barrier. Times are {@link System#nanoTime}, or {@link #NEVER} for a step that did not
+ * happen.
  *
- * @param party a party makes one visit after the other
- * @param enterNanos when it called {@code enter}
- * @param enteredNanos when that returned
- * @param aliveNanos when it last found its lease certainly alive while it was inside; before {@code enteredNanos}: never
- * @param leaveNanos when it called {@code leave}
- * @param leftNanos when that returned
- * @param goneNanos when its lease had certainly ended
+ * @param party the party's number; its visits never overlap
+ * @param enterNanos when the party called {@code enter}
+ * @param enteredNanos when {@code enter} returned
+ * @param aliveNanos the last time inside the barrier at which the party was sure that its lease was alive; before
+ *     {@code enteredNanos} if there was none
+ * @param leaveNanos when the party called {@code leave}
+ * @param leftNanos when {@code leave} returned
+ * @param goneNanos when the party's lease had certainly ended
  */
 record Visit(
         int party,
@@ -32,12 +34,12 @@ record Visit(
         return leftNanos != NEVER;
     }
 
-    /** From when on it can have no influence on the others. */
+    /** Returns the time after which this visit cannot affect the other parties. */
     long endNanos() {
         return Math.min(leftNanos, goneNanos);
     }
 
-    /** Whether the barrier may count it as one that has arrived and does not want to leave yet. */
+    /** Returns whether the barrier may count this party, at this time, as arrived and not yet leaving. */
     boolean mayCountAt(long nanos) {
         return enterNanos <= nanos && nanos <= (hasLeft() ? leaveNanos : goneNanos);
     }
@@ -46,7 +48,7 @@ record Visit(
         return new Stretch("party " + party, hasEntered() ? "entered" : "gave up", enterNanos, endNanos());
     }
 
-    /** Times are counted from the call of {@code enter}. */
+    /** Describes the visit, with times in seconds since the call of {@code enter}. */
     @Override
     public String toString() {
         return String.format(

@@ -13,24 +13,31 @@ import java.util.concurrent.CompletionException;
 import java.util.function.BooleanSupplier;
 
 /**
- * What one user has to work with. One thread.
+ * The client and the settings of one user of recipes. Only that user's thread uses it.
  *
- * @param keys of the client, below {@code prefix}
- * @param name of the user: no other one has it
- * @param goOn false: the user comes to an end
+ * @param keys the client's keys under {@code prefix}
+ * @param name the user's unique name
+ * @param keepGoing returns false when the user should stop
  */
 public record Workplace(
-        KvClient client, Keyspace keys, String prefix, String name, BooleanSupplier goOn, SplittableRandom random) {
+        KvClient client,
+        Keyspace keys,
+        String prefix,
+        String name,
+        BooleanSupplier keepGoing,
+        SplittableRandom random) {
     public static final Duration TTL = Duration.ofSeconds(3);
     /** How long a user waits for others. */
-    public static final Duration PATIENCE = Duration.ofSeconds(4);
+    public static final Duration TIMEOUT = Duration.ofSeconds(4);
 
     private static final int RETRY_MILLIS = 200;
     private static final int MAX_END_ATTEMPTS = 300;
 
-    /** Repeats a task until the user comes to an end. One that fails before it has anything to tell is started again. */
+    /**
+     * Repeats a task until the user is asked to stop. A task that fails with a client error is simply started again.
+     */
     public void repeat(Runnable task) {
-        while (goOn.getAsBoolean()) {
+        while (keepGoing.getAsBoolean()) {
             try {
                 task.run();
             } catch (ClientException nothingHappened) {
@@ -55,8 +62,8 @@ public record Workplace(
         return keys.openLease(TTL);
     }
 
-    /** Ends the lease without its owner's knowledge, as an operator can. Returns whether it has certainly ended. */
-    boolean endBehindItsBack(Lease lease) {
+    /** Revokes a lease without its owner's knowledge, as an operator could. Returns whether it has certainly ended. */
+    boolean revokeSecretly(Lease lease) {
         try {
             client.leases().revoke(lease.id()).join();
             return true;
@@ -65,7 +72,9 @@ public record Workplace(
         }
     }
 
-    /** Ends the lease, and returns a time at which it had certainly ended; {@link Visit#NEVER}: nobody knows. */
+    /**
+     * Ends a lease. Returns a time at which it had certainly ended, or {@link Visit#NEVER} if that cannot be confirmed.
+     */
     long end(Lease lease) {
         lease.close();
         for (int attempt = 0; attempt < MAX_END_ATTEMPTS; attempt++) {

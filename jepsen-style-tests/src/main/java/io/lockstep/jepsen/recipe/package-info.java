@@ -1,6 +1,7 @@
 /**
- * Users of the Java client's recipes, such as locks, latches, counters and queues, and the rules that their answers must keep.
- * The records hold what a user did and learned; the checkers are pure functions of them and of the log of all changes.
+ * Users of the Java client's recipes (locks, semaphores, barriers, counters and queues), and their checkers. Each user
+ * has its own thread, and records what it does and learns. The checkers are pure functions of these records and of the
+ * log of all changes.
  */
 @NullMarked
 package io.lockstep.jepsen.recipe;

@@ -4,11 +4,11 @@ import io.lockstep.harness.server.ServerKind;
 import java.nio.file.Path;
 
 /**
- * A bulk run.
+ * The settings of a {@link BulkRun}.
  *
- * @param keys how many are written, each once, with a value that follows from it
- * @param away whether one node is cut off while half of them are written, so that it comes back behind the others' log
- * @param results where the members' logs go
+ * @param keys how many keys to write, each once
+ * @param away whether to partition one node for the first half of the writes, so that it needs a snapshot
+ * @param results the folder for the members' logs
  */
 public record BulkOptions(ServerKind server, int keys, int valueBytes, boolean away, Path results) {
     public BulkOptions {

@@ -16,13 +16,14 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Loads many keys, kills all nodes at once, starts them again, and reads every acknowledged key back on every node. With
- * {@code away}, one node is cut off for half of the load and must catch up by a snapshot while the other half is written.
+ * Loads many keys, kills all nodes at once, starts them again, and reads every acknowledged key back on every node.
+ * With {@code away}, one node is cut off for half of the load and must catch up by a snapshot while the other half is
+ * written.
  */
 public final class BulkRun {
     private static final int NODES = 3;
     private static final int OUTSTANDING = 384;
-    private static final Duration PATIENCE = Duration.ofSeconds(180);
+    private static final Duration TIMEOUT = Duration.ofSeconds(180);
 
     private static final int SENT = 0;
     private static final int ACKNOWLEDGED = 1;
@@ -39,7 +40,7 @@ public final class BulkRun {
         this.outcomes = new AtomicIntegerArray(options.keys());
     }
 
-    /** Returns what went wrong: nothing, if every acknowledged key was read back on every node. */
+    /** Runs the test, and returns its problems. There are none if every node has every acknowledged key. */
     public static List<String> run(BulkOptions options, Consumer<String> progress)
             throws IOException, InterruptedException {
         BulkRun run = new BulkRun(options, progress);
@@ -82,7 +83,7 @@ public final class BulkRun {
                 .toList();
     }
 
-    /** That the others' logs no longer reached back is the point of being away. */
+    /** Checks that the partitioned node needed a snapshot, which is the purpose of {@code --away}. */
     private void requireSnapshot(Cluster cluster, int away) throws IOException, InterruptedException {
         OptionalDouble installed =
                 cluster.health().metric(away, cluster.kind().snapshots().installed());
@@ -99,7 +100,7 @@ public final class BulkRun {
     }
 
     private void awaitReady(Cluster cluster, String when) {
-        String missing = cluster.health().awaitReady(PATIENCE);
+        String missing = cluster.health().awaitReady(TIMEOUT);
         if (!missing.isEmpty()) {
             throw new IllegalStateException(when + ": " + missing);
         }
@@ -154,12 +155,12 @@ public final class BulkRun {
         }
     }
 
-    /** One that was away for long refuses linearizable reads until it has caught up. */
+    /** Waits for a node that was partitioned, which refuses linearizable reads until it has caught up. */
     private void awaitCaughtUp(BulkClient client, int node) {
         long begun = System.nanoTime();
         while (!client.isCaughtUp()) {
-            if (secondsSince(begun) > PATIENCE.toSeconds()) {
-                throw new IllegalStateException("n" + node + " did not catch up in " + PATIENCE.toSeconds() + " s");
+            if (secondsSince(begun) > TIMEOUT.toSeconds()) {
+                throw new IllegalStateException("n" + node + " did not catch up in " + TIMEOUT.toSeconds() + " s");
             }
         }
         if (secondsSince(begun) > 1) {
@@ -182,12 +183,12 @@ public final class BulkRun {
             }
         }
         progress.accept(String.format(
-                "%s: %,d acknowledged, %,d of them lost; %,d of unknown outcome, %,d of them there",
+                "%s: %,d acknowledged, %,d of them lost; %,d of unknown outcome, %,d of them found",
                 where, acknowledged, lost, unknown, unknownFound));
         if (lost > 0) {
             problems.add(where + ": " + lost + " acknowledged keys are lost");
         }
-        wrong.forEach(key -> problems.add(where + ": another value than was written: " + key));
+        wrong.forEach(key -> problems.add(where + ": wrong value for the key " + key));
     }
 
     private void reportMemory(Cluster cluster, String when) {

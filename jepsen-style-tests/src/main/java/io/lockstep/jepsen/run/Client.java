@@ -15,17 +15,17 @@ import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 
 /**
- * One client thread: takes actions from the workload, one at a time, sends each to a node, and records the outcome. Most
- * threads have one node; a session sends each request to another.
+ * One client thread. It takes one action at a time from the workload, sends it to a node, and records the outcome. Most
+ * threads use a single node; a session picks a random node for each request.
  */
 final class Client implements Runnable {
 
     /**
-     * @param thread from 0
-     * @param threads how many there are in a run, with those that read in the end: process numbers after an unknown outcome go up by
-     *     this, so that none comes twice
-     * @param meanPauseMicros between two operations
-     * @param session whether this thread is a session, with one process number for all that it does
+     * @param thread this thread's number, from 0
+     * @param threads the number of threads, including the final readers. After an unknown outcome the process number
+     *     rises by this much, so it stays unique
+     * @param meanPauseMicros the mean pause between two operations
+     * @param session whether this thread is a session, which keeps one process number throughout
      */
     record Settings(
             int thread, int threads, long seed, long meanPauseMicros, boolean staleAsLinearizable, boolean session) {}
@@ -33,22 +33,22 @@ final class Client implements Runnable {
     /** A node, and how to reach it. */
     record Target(int node, Caller caller) {}
 
-    /** A node that is down refuses at once: asking it all the time would only fill the history. */
+    /** The pause after a refused connection. Without it, calls to a dead node would flood the history. */
     private static final int UNREACHABLE_PAUSE_MILLIS = 200;
 
     private final Settings settings;
     private final List<Target> targets;
     private final Workload workload;
     private final Recorder recorder;
-    private final BooleanSupplier goOn;
+    private final BooleanSupplier keepGoing;
     private int process;
 
-    Client(Settings settings, List<Target> targets, Workload workload, Recorder recorder, BooleanSupplier goOn) {
+    Client(Settings settings, List<Target> targets, Workload workload, Recorder recorder, BooleanSupplier keepGoing) {
         this.settings = settings;
         this.targets = List.copyOf(targets);
         this.workload = workload;
         this.recorder = recorder;
-        this.goOn = goOn;
+        this.keepGoing = keepGoing;
         this.process = settings.thread();
     }
 
@@ -56,7 +56,7 @@ final class Client implements Runnable {
     public void run() {
         SplittableRandom random = new SplittableRandom(settings.seed() * 31 + settings.thread());
         int hurried = 0;
-        while (goOn.getAsBoolean()) {
+        while (keepGoing.getAsBoolean()) {
             if (workload.isUnderWay(settings.thread())) {
                 hurried++;
             } else {

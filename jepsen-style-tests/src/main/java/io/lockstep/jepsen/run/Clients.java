@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 
-/** The client threads of a run, and their connections, which closing closes. */
+/** The client threads of a run. Closing this object closes their connections. */
 final class Clients implements AutoCloseable {
     static final int THREADS = 10;
 
@@ -20,8 +20,8 @@ final class Clients implements AutoCloseable {
     private final List<Client.Target> connections = new ArrayList<>();
     private final List<Thread> threads = new ArrayList<>();
 
-    /** @param goOn whether they take another action */
-    Clients(TestOptions options, Cluster cluster, Workload workload, Recorder recorder, BooleanSupplier goOn) {
+    /** @param keepGoing whether the threads should start another action */
+    Clients(TestOptions options, Cluster cluster, Workload workload, Recorder recorder, BooleanSupplier keepGoing) {
         this.options = options;
         this.cluster = cluster;
         this.sessions = workload.hasSessions();
@@ -35,16 +35,19 @@ final class Clients implements AutoCloseable {
                     THREADS * 1_000_000L / options.operationsPerSecond(),
                     options.staleAsLinearizable(),
                     sessions);
-            threads.add(new Thread(new Client(settings, targets, workload, recorder, goOn), "client-" + thread));
+            threads.add(new Thread(new Client(settings, targets, workload, recorder, keepGoing), "client-" + thread));
         }
     }
 
-    /** Not yet started. */
+    /** Returns the threads, which the caller starts. */
     List<Thread> threads() {
         return threads;
     }
 
-    /** A thread has one node. A session has all of them: half of the sessions use our client, the others jetcd. */
+    /**
+     * Connects a thread to one node, or a session to all nodes. Half of the sessions use the Java client, and half
+     * jetcd.
+     */
     private List<Client.Target> targets(int thread) {
         if (!sessions) {
             int node = 1 + thread % cluster.nodesOfAllSites().size();

@@ -17,12 +17,12 @@ import java.util.Map;
 import java.util.OptionalDouble;
 
 /**
- * What must have been seen for a verdict to mean something: stops at every step, members that were named as missing,
- * accepted writes that were lost. Without that a run is UNKNOWN. And whether the servers counted the same.
+ * Checks that a run has provoked the situations that it is meant to test: stops at every step, members reported as
+ * missing, and lost accepted writes. Otherwise the run is UNKNOWN. It also checks the servers' counters of lost writes.
  */
 final class Effects {
     private static final String NAME = "effects";
-    /** On a healthy cluster: a bound that is true and useless would be no use. */
+    /** The limit for the median staleness bound of a healthy cluster. A huge bound would be correct but useless. */
     private static final long USEFUL_MILLIS = 200;
 
     private static final String LOST = "lockstep_accepted_writes_lost_total";
@@ -33,11 +33,11 @@ final class Effects {
     private Verdict bad = Verdict.UNKNOWN;
 
     /**
-     * What is asked of the cluster while it is there.
+     * The counters that are read from the cluster before it is shut down.
      *
      * @param stepStops how often members stopped themselves, by step
-     * @param acceptedLost as the servers counted; negative if that can't be known: a member was started again
-     * @param acceptedUnknown the same
+     * @param acceptedLost the servers' count of lost accepted writes; negative if a restart has reset it
+     * @param acceptedUnknown the servers' count of accepted writes with an unknown outcome; negative likewise
      */
     record Counters(Map<String, Integer> stepStops, double acceptedLost, double acceptedUnknown) {
         static Counters of(Cluster cluster) throws IOException {
@@ -97,13 +97,13 @@ final class Effects {
         seen.add("members named as missing: "
                 + counts.named().stream().map(Long::toHexString).sorted().toList());
         if (faults.stream().anyMatch(Effects::takesAMemberAway) && counts.withMissing() == 0) {
-            problems.add("no write to all ever named a missing member");
+            problems.add("no ack=all write ever reported a missing member");
         }
         if (faults.stream().anyMatch(fault -> fault.kind() == FaultKind.PARTITION_LEADER) && counts.lost() == 0) {
             problems.add("no accepted write was lost with a leader that was cut off");
         }
         if (counters.acceptedLost() < 0) {
-            seen.add("the servers' counters are gone with those that were started again");
+            seen.add("the servers' counters were reset by restarts");
             return;
         }
         seen.add(String.format(
@@ -117,7 +117,7 @@ final class Effects {
         }
     }
 
-    /** For longer than the others wait for it. */
+    /** Returns whether a fault makes a member unreachable for longer than an {@code ack=all} write waits for it. */
     private static boolean takesAMemberAway(FaultRecord fault) {
         return switch (fault.kind()) {
             case PARTITION_HALVES, PARTITION_LEADER, KILL_LEADER, KILL_ONE, PAUSE_ONE, POWER_ONE, AWAY_FOLLOWER -> true;
@@ -139,8 +139,7 @@ final class Effects {
             return;
         }
         long median = bounds[bounds.length / 2];
-        seen.add(
-                "the median bound of a healthy cluster is " + median + " ms, under " + USEFUL_MILLIS + " is asked for");
+        seen.add("the median bound of a healthy cluster is " + median + " ms; the limit is " + USEFUL_MILLIS + " ms");
         if (median >= USEFUL_MILLIS) {
             problems.add("a median bound of " + median + " ms is of no use");
         }

@@ -9,7 +9,10 @@ import io.lockstep.jepsen.workload.Workload;
 import java.util.List;
 import java.util.Optional;
 
-/** Reads everything on every node once the faults are over: otherwise the loss of an acknowledged write could go unnoticed. */
+/**
+ * Reads everything on every node once the faults are over: otherwise the loss of an acknowledged write could go
+ * unnoticed.
+ */
 record FinalReads(Cluster cluster, Workload workload, Recorder recorder, long seed) {
     private static final int ATTEMPTS = 5;
 
@@ -24,7 +27,7 @@ record FinalReads(Cluster cluster, Workload workload, Recorder recorder, long se
                 Client reader = new Client(settings, List.of(target), workload, recorder, () -> false);
                 for (Action read : workload.finalReads()) {
                     if (!isAnswered(reader, read, target)) {
-                        return Optional.of("n" + node + " does not answer " + read + " after all was mended");
+                        return Optional.of("n" + node + " does not answer " + read + " after all faults were undone");
                     }
                 }
             }

@@ -20,27 +20,27 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 
-/** What each member holds when all is over: the log of all changes, and a hash of the state. */
+/** Reads what each member holds at the end of a run: the log of all changes, and a hash of the state. */
 final class FinalStates {
     private static final int RETRY_MILLIS = 100;
     private static final int READ_ATTEMPTS = 5;
     private static final long NO_ANSWER = -1;
-    /** A standby asks once a minute. */
+    /** How long the sites may take to reach the same compact revision. A standby checks its source's once a minute. */
     private static final Duration COMPACTED_ALIKE = Duration.ofSeconds(90);
 
     private final Cluster cluster;
     private final Optional<Chronicle> chronicle;
-    // Both from the threads that read members.
+    // The threads that read the members write to both collections.
     private final Map<Integer, Convergence.MemberState> states = new ConcurrentSkipListMap<>();
     private final List<String> problems = new CopyOnWriteArrayList<>();
 
-    /** @param chronicle there if the members have forgotten some of their history */
+    /** @param chronicle the recorded history, if the members have compacted theirs */
     FinalStates(Cluster cluster, Optional<Chronicle> chronicle) {
         this.cluster = cluster;
         this.chronicle = chronicle;
     }
 
-    /** Waits until all members have the same revision, with a limit. Returns the newest. */
+    /** Waits, with a timeout, until all members have the same revision. Returns the highest revision. */
     long awaitSameRevision() {
         long deadline = System.nanoTime() + Nemesis.RECOVERY.toNanos();
         NavigableSet<Long> revisions = revisions();
@@ -67,7 +67,7 @@ final class FinalStates {
         return cluster.status(node).map(NodeStatus::revision).orElse(NO_ANSWER);
     }
 
-    /** Repeated if a write whose client had given up took effect in between. */
+    /** Reads all members. Reads them again if a write that had timed out takes effect in between. */
     void read() {
         if (cluster.hasStandby()) {
             compactAlike();
@@ -79,7 +79,7 @@ final class FinalStates {
         } while (++attempts < READ_ATTEMPTS && !endAtOneRevision());
     }
 
-    /** Hashes tell nothing of two sites unless both have forgotten the same. A standby follows the compactions of its source now and then. */
+    /** Waits until both sites have the same compact revision, because only then can their hashes be compared. */
     private void compactAlike() {
         long deadline = System.nanoTime() + COMPACTED_ALIKE.toNanos();
         NavigableSet<Long> compacted = compactRevisions();
@@ -127,7 +127,9 @@ final class FinalStates {
         }
     }
 
-    /** Another log for each node, as far as there are as many: they must be equal, too. */
+    /**
+     * Picks one of the recorded logs for a node. Different nodes get different logs, so those logs are compared too.
+     */
     private static EventLog heard(Chronicle chronicle, int node, long revision) {
         List<EventLog> logs = chronicle.logs(revision, Nemesis.RECOVERY);
         return logs.get(node % logs.size());
@@ -137,7 +139,7 @@ final class FinalStates {
         return states;
     }
 
-    /** Why members are not at rest, or could not be read. */
+    /** Returns the reasons why members did not converge, or could not be read. */
     List<String> problems() {
         return problems;
     }

@@ -40,11 +40,12 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Histories as JSON lines, by time: an operation is a line when it is invoked and one when it ends, with the same index;
- * faults have a line when they begin and one when they end. The first line names the workload. Beside it lies the event log, one change a line.
+ * Writes and reads histories as JSON lines, ordered by time. The first line names the workload. Each operation has one
+ * line for its invocation and one for its end, with the same index. Each fault has one line for its start and one for
+ * its end. The event log is a separate file, with one change on each line.
  */
 public final class HistoryFile {
-    /** What lies beside a history. */
+    /** The name of the event log's file. It and the next two files are in the same folder as the history. */
     public static final String LOG = "log.jsonl";
 
     public static final String PARTICIPANTS = "participants.json.gz";
@@ -62,7 +63,7 @@ public final class HistoryFile {
         Files.writeString(file, new Gson().toJson(promotions.all()));
     }
 
-    /** Of a file that need not be there. */
+    /** Reads the promotions of a run. A missing file means that there were none. */
     static Promotions readPromotions(Path file) throws IOException {
         return new Promotions(
                 Files.exists(file)
@@ -187,7 +188,7 @@ public final class HistoryFile {
         return json;
     }
 
-    /** Key, value, create revision, mod revision, version. */
+    /** Returns a version as an array: key, value, create revision, mod revision, version. */
     private static JsonArray versionJson(Version version) {
         JsonArray json = new JsonArray();
         json.add(version.key());
@@ -235,7 +236,7 @@ public final class HistoryFile {
         return json;
     }
 
-    /** What the clients did, by its name; empty if the file does not say. */
+    /** Returns the name of the workload, or empty if the file does not name one. */
     public static Optional<String> readWorkload(Path file) throws IOException {
         try (BufferedReader in = Files.newBufferedReader(file)) {
             String first = in.readLine();
@@ -244,11 +245,11 @@ public final class HistoryFile {
                     : JsonParser.parseString(first).getAsJsonObject().get(WORKLOAD);
             return Optional.ofNullable(name).map(JsonElement::getAsString);
         } catch (JsonParseException | IllegalStateException e) {
-            throw new IOException("line 1 of " + file + " is not of a history: " + e.getMessage(), e);
+            throw new IOException("line 1 of " + file + " is not a valid history line: " + e.getMessage(), e);
         }
     }
 
-    /** The processes of each node, by node. */
+    /** Returns the lifetimes of each node's processes, by node number. */
     public static Map<Integer, List<Life>> readLives(Path file) throws IOException {
         Map<Integer, List<Life>> lives = new HashMap<>();
         try (BufferedReader in = Files.newBufferedReader(file)) {
@@ -264,7 +265,7 @@ public final class HistoryFile {
         return lives;
     }
 
-    /** What was done to the nodes: the kinds of faults that are known here. */
+    /** Returns the kinds of faults in a history. Unknown kinds are ignored. */
     public static Set<FaultKind> readFaults(Path file) throws IOException {
         Set<String> names = new HashSet<>();
         try (BufferedReader in = Files.newBufferedReader(file)) {
@@ -292,7 +293,7 @@ public final class HistoryFile {
                     readLine(JsonParser.parseString(text).getAsJsonObject(), open, history);
                 } catch (RuntimeException e) {
                     throw new IOException(
-                            "line " + number + " of " + file + " is not of a history: " + e.getMessage(), e);
+                            "line " + number + " of " + file + " is not a valid history line: " + e.getMessage(), e);
                 }
             }
         }
@@ -304,7 +305,7 @@ public final class HistoryFile {
 
     private static void readLine(JsonObject json, Map<Integer, JsonObject> open, List<Operation> history) {
         if (!json.has("index")) {
-            return; // a fault, or the first line
+            return; // this line is the header or a fault
         }
         int index = json.get("index").getAsInt();
         if (json.get("type").getAsString().equals("invoke")) {

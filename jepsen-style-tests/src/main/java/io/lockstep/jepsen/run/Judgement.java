@@ -20,15 +20,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** The verdicts on what clients saw: at the end of a run, or again later, from the files that it left. */
+/** Runs the checkers on a history, either at the end of a run or later from the run's files. */
 public final class Judgement {
     private Judgement() {}
 
     /**
-     * What the workload promises, and whether revisions explain all answers.
+     * Runs the workload's checkers, and checks that the revisions explain all answers.
      *
      * @param changes the log of all changes, if it could be read
-     * @param promotions of a standby; what was lost by them is judged by itself
+     * @param promotions the promotions of a standby; the writes that they lost are checked separately
      */
     static List<CheckResult> of(
             Workload workload, Evidence evidence, Optional<EventLog> changes, Promotions promotions) {
@@ -41,7 +41,7 @@ public final class Judgement {
         return results;
     }
 
-    /** Judges a kept history again, with the files next to it. */
+    /** Checks a saved history again, using the files next to it. */
     public static List<CheckResult> again(Path file, Workload workload) throws IOException {
         List<Operation> history = HistoryFile.read(file);
         long originNanos =
@@ -58,7 +58,7 @@ public final class Judgement {
             results.add(new CheckResult(
                     "participants",
                     Verdict.UNKNOWN,
-                    "who watched, or held leases or locks",
+                    "watches, leases and locks",
                     List.of(log + " and " + participants + " are needed to judge them")));
         }
         boolean clockBeyond = HistoryFile.readFaults(file).stream().anyMatch(FaultKind::breaksBounds);

@@ -9,34 +9,34 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
-/** Asks each node again and again how it is, for the pictures of a run; a thread for each. */
+/** Polls the status of each node, for the charts in the report. Each node has its own thread. */
 public final class NodeStates implements AutoCloseable {
     public static final int EVERY_MILLIS = 250;
 
-    /** What a node says of itself, or why it says nothing. */
+    /** The role that a node reports, or the reason why it does not answer. */
     public enum State {
         LEADS,
         FOLLOWS,
         KNOWS_NO_LEADER,
-        /** There is no process, or one that was started and has yet to answer. */
+        /** The node has no process, or its new process has not answered yet. */
         DOWN,
         PAUSED,
-        /** It runs and does not answer. */
+        /** The process runs but does not answer. */
         SILENT
     }
 
     /**
-     * @param term 0 if it does not answer
-     * @param cutOff from a majority
+     * @param term 0 if the node does not answer
+     * @param cutOff whether the node is partitioned from a majority
      */
     public record Sample(long nanos, int node, State state, long term, boolean cutOff) {}
 
     private final ConcurrentLinkedQueue<Sample> samples =
-            new ConcurrentLinkedQueue<>(); // nodes' threads, then the owner
+            new ConcurrentLinkedQueue<>(); // filled by the polling threads, read by the owner
     private final List<Thread> threads = new ArrayList<>();
-    private volatile boolean closed; // the owner to the nodes' threads
+    private volatile boolean closed; // set by the owner, read by the polling threads
 
-    /** Those of a standby are numbered on from these. */
+    /** Starts polling. The standby's nodes get the numbers after those of the first cluster. */
     NodeStates(Cluster cluster) {
         observe(cluster, 0);
         if (cluster.hasStandby()) {
@@ -81,7 +81,7 @@ public final class NodeStates implements AutoCloseable {
         return status.leads() ? State.LEADS : State.FOLLOWS;
     }
 
-    /** In order of time; after the end. */
+    /** Returns the samples in order of time. Call it after {@link #close}. */
     List<Sample> samples() {
         return samples.stream().sorted(Comparator.comparingLong(Sample::nanos)).toList();
     }

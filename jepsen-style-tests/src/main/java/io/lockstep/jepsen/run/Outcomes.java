@@ -8,10 +8,10 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * What came of a test.
+ * Everything that a test has produced.
  *
- * @param originNanos when the clients began, by the harness' clock
- * @param states what the nodes said of themselves meanwhile
+ * @param originNanos the {@link System#nanoTime} at which the clients started
+ * @param states the states that the nodes reported during the test
  */
 public record Outcomes(
         TestOptions options,

@@ -11,13 +11,13 @@ import io.lockstep.jepsen.participant.Participant;
 import io.lockstep.jepsen.participant.Recipes;
 import io.lockstep.jepsen.participant.Seen;
 import io.lockstep.jepsen.participant.Watchers;
-import io.lockstep.jepsen.workload.BesideWorkload;
+import io.lockstep.jepsen.workload.BackgroundWorkload;
 import io.lockstep.jepsen.workload.MixWorkload;
 import io.lockstep.jepsen.workload.SitesWorkload;
 import io.lockstep.jepsen.workload.WatchWorkload;
 import java.util.List;
 
-/** What takes part in a test beside its clients. */
+/** The participants that a workload runs alongside its client threads: watches, leases, locks or recipes. */
 record Participants(List<Participant> all) implements AutoCloseable {
     static Participants of(TestOptions options, Cluster cluster) {
         List<String> hosts =
@@ -31,10 +31,10 @@ record Participants(List<Participant> all) implements AutoCloseable {
                                 ? List.of()
                                 : List.of(watchers(hosts, SitesWorkload.SOME_KEY, cluster, seed), leases(hosts, seed));
                     case WatchWorkload.NAME -> List.of(watchers(hosts, WatchWorkload.SOME_KEY, cluster, seed));
-                    case BesideWorkload.LEASE -> List.of(leases(hosts, seed));
-                    case BesideWorkload.LOCK -> List.of(locks(hosts, seed));
-                    case BesideWorkload.RECIPES -> List.of(recipes(hosts, seed));
-                    case BesideWorkload.MANAGED -> List.of(managed(hosts, seed));
+                    case BackgroundWorkload.LEASE -> List.of(leases(hosts, seed));
+                    case BackgroundWorkload.LOCK -> List.of(locks(hosts, seed));
+                    case BackgroundWorkload.RECIPES -> List.of(recipes(hosts, seed));
+                    case BackgroundWorkload.MANAGED -> List.of(managed(hosts, seed));
                     case MixWorkload.NAME ->
                         List.of(
                                 watchers(hosts, MixWorkload.SOME_KEY, cluster, seed),
@@ -50,27 +50,27 @@ record Participants(List<Participant> all) implements AutoCloseable {
     }
 
     private static Participant leases(List<String> hosts, long seed) {
-        return new LeaseHolders(hosts, Cluster.CLIENT_PORT, BesideWorkload.OTHERS_PREFIX + "lease/", seed);
+        return new LeaseHolders(hosts, Cluster.CLIENT_PORT, BackgroundWorkload.OTHERS_PREFIX + "lease/", seed);
     }
 
     private static Participant locks(List<String> hosts, long seed) {
-        return new LockHolders(hosts, Cluster.CLIENT_PORT, BesideWorkload.OTHERS_PREFIX, seed);
+        return new LockHolders(hosts, Cluster.CLIENT_PORT, BackgroundWorkload.OTHERS_PREFIX, seed);
     }
 
     private static Participant recipes(List<String> hosts, long seed) {
-        return new Recipes(hosts, Cluster.CLIENT_PORT, BesideWorkload.OTHERS_PREFIX, seed);
+        return new Recipes(hosts, Cluster.CLIENT_PORT, BackgroundWorkload.OTHERS_PREFIX, seed);
     }
 
     private static Participant managed(List<String> hosts, long seed) {
-        return new ManagedRecipes(hosts, Cluster.CLIENT_PORT, BesideWorkload.OTHERS_PREFIX, seed);
+        return new ManagedRecipes(hosts, Cluster.CLIENT_PORT, BackgroundWorkload.OTHERS_PREFIX, seed);
     }
 
-    /** Everything is mended: ends what they change. */
+    /** Makes the participants stop changing the store. Call it after all faults are undone. */
     void settle() {
         Parallel.each(all, participant -> participant.settle(Nemesis.RECOVERY));
     }
 
-    /** Waits until they are done, and tells what they saw. */
+    /** Waits until the participants have finished, and returns their records. */
     List<Seen> seen(long lastRevision) {
         return all.stream()
                 .map(participant -> {

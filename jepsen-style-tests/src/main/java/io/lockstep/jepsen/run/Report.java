@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The closing table, as text. */
+/** The report of a test, as plain text. */
 public final class Report {
 
     private Report() {}
@@ -32,7 +32,7 @@ public final class Report {
         return out.toString();
     }
 
-    /** How operations ended, by the word for them. */
+    /** Counts the outcomes of operations, by the name of their action. */
     static Map<String, Map<Outcome, Integer>> byAction(List<Operation> history) {
         Map<String, Map<Outcome, Integer>> counts = new TreeMap<>();
         for (Operation operation : history) {

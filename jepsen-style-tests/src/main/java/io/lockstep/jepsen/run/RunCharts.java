@@ -27,7 +27,7 @@ import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 
-/** The drawings of a run's page. */
+/** The charts in a run's HTML report. */
 final class RunCharts {
     private static final double BIN_SECONDS = 0.5;
     private static final int NEIGHBOURS = 24;
@@ -36,7 +36,7 @@ final class RunCharts {
     private static final Style UNKNOWN = Style.bars(Style.ORANGE, Style.Pattern.SOLID);
     private static final Style CUT = Style.bars(Style.VERMILLION, Style.Pattern.SOLID);
     private static final double CUT_HEIGHT = 0.3;
-    /** One for each node. */
+    /** The line style for each node's term. */
     private static final List<Style> TERMS = List.of(
             Style.line(Style.BLUE, 3, ""),
             Style.line(Style.ORANGE, 2, "7 3"),
@@ -47,7 +47,7 @@ final class RunCharts {
     private static final double TERM_GAP_SECONDS = 1;
     private static final Style MEDIAN = Style.line(Style.BLUE, 2, "");
     private static final Style P99 = Style.line(Style.VERMILLION, 1.4, "5 2.5");
-    /** What stands for each state, in this order. */
+    /** The style for each state of a node, in the order of the legend. */
     private static final Map<NodeStates.State, Style> STATES = new EnumMap<>(Map.of(
             NodeStates.State.LEADS,
             Style.bars(Style.BLUE, Style.Pattern.SOLID),
@@ -97,7 +97,7 @@ final class RunCharts {
 
     String clients() {
         return new TimeChart(
-                        "clients", "What the clients got over time", seconds, bands(), List.of(answers(), latency()))
+                        "clients", "The clients' operations over time", seconds, bands(), List.of(answers(), latency()))
                 .svg();
     }
 
@@ -107,17 +107,17 @@ final class RunCharts {
             panels.add(node(node));
         }
         panels.add(terms());
-        return new TimeChart("nodes", "What the nodes said of themselves over time", seconds, bands(), panels).svg();
+        return new TimeChart("nodes", "The states of the nodes over time", seconds, bands(), panels).svg();
     }
 
-    /** With those of a standby. */
+    /** Returns the number of nodes, including those of a standby. */
     private int observedNodes() {
         return outcomes.states().stream()
                 .mapToInt(NodeStates.Sample::node)
                 .reduce(outcomes.options().nodes(), Math::max);
     }
 
-    /** Two that lead at one time do so in different terms: each has a line of its own. */
+    /** Draws one line of terms for each node. This shows that two nodes that lead at once do so in different terms. */
     private Panel terms() {
         long highest = outcomes.states().stream()
                 .mapToLong(NodeStates.Sample::term)
@@ -142,7 +142,7 @@ final class RunCharts {
                 .toList();
     }
 
-    /** Something of each bin, by the middle of the bin. */
+    /** Computes one value from the operations that were sent in a time bin. */
     private interface Summary {
         double of(List<Operation> sent);
     }
@@ -198,7 +198,7 @@ final class RunCharts {
         List<Point> p99 = latencies(0.99);
         return new Panel(
                 "latency",
-                "of what was answered",
+                "of answered operations",
                 Scale.millis(1, p99.stream().mapToDouble(Point::y).max().orElse(10)),
                 80,
                 List.of(
@@ -227,7 +227,7 @@ final class RunCharts {
         return new Panel("n" + node, "", new Scale(0, 1, false, List.of(), Scale::plain), 16, lanes);
     }
 
-    /** Each sample stands until the next one of its node. */
+    /** Draws the times at which a node was in a state. Each sample counts until the node's next sample. */
     private Mark lane(int node, String label, Style style, double height, Predicate<NodeStates.Sample> wanted) {
         List<NodeStates.Sample> samples = samplesOf(node);
         double width = NodeStates.EVERY_MILLIS / 1e3;
@@ -276,10 +276,13 @@ final class RunCharts {
                 .toList();
     }
 
-    /** A drawing with what it shows. */
+    /** A chart of a problem, with its caption. */
     record Objection(String svg, String caption) {}
 
-    /** What the first problem is about: the operations that it names, and what went on beside them on the same keys, or its own picture. */
+    /**
+     * Draws the first problem: either the operations that it names, with the concurrent operations on the same keys, or
+     * the checker's own picture.
+     */
     Optional<Objection> objection(List<CheckResult> bad) {
         for (CheckResult result : bad) {
             for (String problem : result.problems()) {
@@ -312,7 +315,7 @@ final class RunCharts {
         }
         String svg = new LaneChart(
                         "objection",
-                        "Who had what over time",
+                        "Holders over time",
                         "milliseconds",
                         (to - from) / 1e6 * 1.04,
                         lanes.entrySet().stream()
@@ -323,7 +326,7 @@ final class RunCharts {
                 svg,
                 String.format(
                         Locale.ROOT,
-                        "What the checker \"%s\" objects to; the left edge is %.1f s after the start.",
+                        "The problem that the checker \"%s\" found. The left edge is %.1f s after the start.",
                         checker,
                         secondsOf(from)));
     }
@@ -364,9 +367,9 @@ final class RunCharts {
                 .svg();
         return new Objection(
                 svg,
-                "Those that the checker \"" + checker
-                        + "\" names are hatched; the others used the same keys at that time. From the sending of a"
-                        + " request to its answer; rest the pointer on one to read all of it.");
+                "The operations that the checker \"" + checker
+                        + "\" names are hatched; the others used the same keys at that time. Each bar runs from a"
+                        + " request to its answer. Hover over a bar for details.");
     }
 
     private LaneChart.Span span(Operation operation, Set<Integer> named, long from, double margin) {

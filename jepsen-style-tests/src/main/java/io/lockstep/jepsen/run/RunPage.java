@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** A run as one HTML file that needs nothing else. */
+/** The report of a run, as a self-contained HTML page. */
 final class RunPage {
     private static final int PROBLEMS_SHOWN = 8;
 
@@ -44,9 +44,9 @@ final class RunPage {
                 + outcomes.verdict().name().toLowerCase(Locale.ROOT));
         page.paragraph(
                 switch (outcomes.verdict()) {
-                    case VALID -> "All that the clients were told agrees with what the store promises.";
-                    case INVALID -> "What the clients were told can't be: the store broke a promise.";
-                    case UNKNOWN -> "This run proves nothing, neither good nor bad; why stands below.";
+                    case VALID -> "Every answer that the clients got is consistent with the store's guarantees.";
+                    case INVALID -> "The store broke one of its guarantees. The details are below.";
+                    case UNKNOWN -> "This run is inconclusive. The reasons are below.";
                 });
         List<FaultRecord> faults = outcomes.faults();
         long effective = faults.stream().filter(FaultRecord::effective).count();
@@ -83,7 +83,7 @@ final class RunPage {
                 .orElse("–");
     }
 
-    /** Worst first, with a picture of the first that names operations. */
+    /** Lists the problems, worst first, with a chart of the first one that can be drawn. */
     private void objections() {
         List<CheckResult> bad = new ArrayList<>(outcomes.results().stream()
                 .filter(result -> result.verdict() != Verdict.VALID)
@@ -94,40 +94,41 @@ final class RunPage {
         bad.sort((one, other) -> other.verdict().compareTo(one.verdict()));
         page.section("What is wrong", "");
         charts.objection(bad)
-                .ifPresent(objection -> page.figure("The first objection", objection.svg(), objection.caption()));
+                .ifPresent(objection -> page.figure("The first problem", objection.svg(), objection.caption()));
         for (CheckResult result : bad) {
             page.paragraph(result.checker() + ": " + result.verdict() + ", " + result.summary());
             result.problems().stream().limit(PROBLEMS_SHOWN).forEach(page::verbatim);
             int more = result.problems().size() - PROBLEMS_SHOWN;
             if (more > 0) {
-                page.paragraph("And " + more + " more, in report.txt beside this page.");
+                page.paragraph("And " + more + " more, in report.txt next to this page.");
             }
         }
     }
 
     private void course() {
-        page.section("What happened", "The shaded stretches are the faults, as long as they lasted.");
+        page.section("What happened", "The shaded areas show when each fault was in effect.");
         page.figure(
-                "What the clients got",
+                "Operations and latency",
                 charts.clients(),
-                "Answers and failures by the time of sending, and the latency of what was answered.");
+                "Answered and failed operations by the time they were sent, and the latency of the answered ones.");
         page.figure(
-                "How the nodes were",
+                "State of the nodes",
                 charts.nodes(),
-                "What each node said of itself, asked four times a second, and the term that it knew. A node is down until it has"
-                        + " answered for the first time. One that is cut off from others still answers who asks it.");
+                "The role and the term that each node reported, polled four times a second. A node counts as down"
+                        + " until its first answer. A partitioned node still answers clients.");
         charts.staleness()
-                .ifPresent(svg -> page.figure(
-                        "How stale answers were",
-                        svg,
-                        "The stalest answer of each half second: what the member proved, and what was true by the clock of"
-                                + " the clients. The true line must never be above the proven one."));
+                .ifPresent(
+                        svg -> page.figure(
+                                "Staleness of reads",
+                                svg,
+                                "The stalest answer in each half second: the bound that the member reported (proven), and the"
+                                        + " staleness that the clients measured (true). The true line must never be above the proven one."));
     }
 
     private void tables() {
         page.section("All figures", "");
         List<List<String>> verdicts = new ArrayList<>();
-        verdicts.add(List.of("checker", "verdict", "what was judged"));
+        verdicts.add(List.of("checker", "verdict", "what was checked"));
         outcomes.results()
                 .forEach(result ->
                         verdicts.add(List.of(result.checker(), result.verdict().name(), result.summary())));

@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** Looks for signs of a crash: in what the servers printed, and in processes that ended by themselves. */
+/** Looks for signs of a crash in the servers' logs, and reports processes that exited unexpectedly. */
 final class ServerLogs {
     private static final int MAX_SHOWN = 10;
     private static final Pattern CRASH =
@@ -25,7 +25,7 @@ final class ServerLogs {
     static CheckResult check(List<Path> logs, List<String> surprises) throws IOException {
         List<String> problems = new ArrayList<>(surprises);
         for (Path log : logs) {
-            // Not as UTF-8: a killed process may leave half a character.
+            // Read as Latin-1, because a killed process may leave half of a UTF-8 character.
             try (BufferedReader in = Files.newBufferedReader(log, StandardCharsets.ISO_8859_1)) {
                 in.lines()
                         .filter(line -> CRASH.matcher(line).find())

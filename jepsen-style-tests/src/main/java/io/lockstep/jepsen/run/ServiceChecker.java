@@ -7,9 +7,9 @@ import io.lockstep.jepsen.nemesis.Nemesis;
 import java.util.List;
 
 /**
- * Demands service during every fault that leaves a majority sound: each member of some majority must acknowledge a write
- * while the fault still lasts. The nemesis prolongs such a fault until that has happened, or for a minute. So a busy
- * machine makes a run longer, and not invalid.
+ * Checks that the cluster accepts writes during every fault that spares a majority: each member of some majority must
+ * acknowledge a write before the fault ends. The nemesis prolongs such a fault by up to a minute until that has
+ * happened. So a busy machine makes a run longer, but not invalid.
  */
 final class ServiceChecker {
     private ServiceChecker() {}
@@ -26,7 +26,7 @@ final class ServiceChecker {
         }
         return findings.result(
                 "service",
-                "writes by way of a majority within " + Nemesis.RECOVERY.toSeconds() + " s, during each of "
-                        + survivable.size() + " faults that leave one sound");
+                "writes through a majority within " + Nemesis.RECOVERY.toSeconds() + " s, during each of "
+                        + survivable.size() + " faults that spare one");
     }
 }

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * How much a run has shown. A run in which nothing succeeded, or in which a fault did nothing, proves nothing: that is
- * UNKNOWN, however consistent its history.
+ * Checks that a run has tested enough. If some kind of operation never succeeded, or a fault had no effect, the run is
+ * UNKNOWN, however consistent its history is.
  */
 final class Statistics {
     private static final String NAME = "statistics";

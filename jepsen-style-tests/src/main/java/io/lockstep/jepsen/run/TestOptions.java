@@ -14,16 +14,15 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What to test, and how.
+ * The settings of one test.
  *
- * @param time for clients and faults, longer if a cluster is slow to recover; start and final reads are not counted
- * @param operationsPerSecond of all clients together, at most
- * @param driver by what clients reach their nodes
+ * @param time how long clients and faults run, without the start and the final reads. A slow recovery extends it
+ * @param operationsPerSecond the limit for all clients together
+ * @param driver the library through which clients reach their nodes
  * @param seed decides the plan of faults and each client's choices
- * @param staleAsLinearizable a control: reads are sent as stale ones and judged as linearizable ones, which the checkers
- *     must find
- * @param results where the folder of this run is made
- * @param relays members talk through relays even if hosts can be built here
+ * @param staleAsLinearizable whether to send stale reads but check them as linearizable ones, which must fail
+ * @param results the parent of this run's folder
+ * @param relays whether members talk through relays even if network namespaces are available
  */
 public record TestOptions(
         String workload,
@@ -44,7 +43,7 @@ public record TestOptions(
         }
     }
 
-    /** With hosts, if they can be built. */
+    /** Creates settings that use network namespaces where they are available. */
     public TestOptions(
             String workload,
             List<FaultKind> faults,
@@ -79,7 +78,7 @@ public record TestOptions(
         return server.with(flags);
     }
 
-    /** What the faults need, and this machine. */
+    /** Returns the gear that the faults, the workload and this machine require. */
     Set<Gear> gear() {
         Stream<Gear> ofFaults = faults.stream().flatMap(fault -> fault.gear().stream());
         Stream<Gear> ofWorkload = Workloads.hasSites(workload) ? Stream.of(Gear.STANDBY) : Stream.empty();
@@ -87,7 +86,7 @@ public record TestOptions(
         return Stream.of(ofFaults, ofWorkload, ofMachine).flatMap(each -> each).collect(Collectors.toSet());
     }
 
-    /** By which share a member's clock may run too fast or too slow. */
+    /** Returns the fraction by which a member's clock may run fast or slow. */
     double clockDrift() {
         boolean drifts = faults.stream().anyMatch(fault -> fault.group() == FaultKind.Group.CLOCK);
         return drifts ? FaultKind.DRIFT_PERCENT / 100.0 : 0;

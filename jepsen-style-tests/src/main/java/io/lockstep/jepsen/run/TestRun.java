@@ -38,9 +38,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-/** One test. */
+/** Runs one test, from the start of its cluster to its report. */
 public final class TestRun {
-    /** Three JVMs that start at once on a busy machine with two cores. */
+    /** The timeout for the start. It allows for three JVMs that start at once on a busy machine with two cores. */
     private static final Duration START = Duration.ofSeconds(120);
 
     private static final Duration PROGRESS = Duration.ofSeconds(5);
@@ -54,11 +54,11 @@ public final class TestRun {
     private final Recorder recorder = new Recorder();
     /** Written by the nemesis thread, read by this one for progress. */
     private final List<FaultRecord> faults = new CopyOnWriteArrayList<>();
-    /** Written by threads of ours that die, read by this one when all have ended. */
+    /** The exceptions that killed client or nemesis threads. This thread reads them after all have ended. */
     private final List<String> crashes = new CopyOnWriteArrayList<>();
 
     private final List<CheckResult> results = new ArrayList<>();
-    /** From the nemesis thread too. */
+    /** Written by both this thread and the nemesis thread. */
     private final List<String> livenessProblems = new CopyOnWriteArrayList<>();
 
     /** Written by the nemesis thread before it ends, read by this thread afterwards. */
@@ -71,11 +71,11 @@ public final class TestRun {
         this.workload = Workloads.create(
                 options.workload(),
                 Clients.THREADS,
-                options.server().provesStaleness() && options.driver().knowsDial());
+                options.server().provesStaleness() && options.driver().supportsExtensions());
     }
 
     /**
-     * Runs a test and blocks until its verdict is there.
+     * Runs a test and blocks until it has a verdict.
      *
      * @param progress receives a line for each step
      * @throws IOException if the cluster could not be built or started, or files not be written
@@ -85,9 +85,10 @@ public final class TestRun {
     }
 
     /**
-     * The same.
+     * Runs a test with an extra step.
      *
-     * @param alongside runs after the faults, on their thread. Clients continue until it returns; all nodes must run then
+     * @param alongside runs on the nemesis thread after the faults, while the clients continue. It must leave all nodes
+     *     running
      */
     static Outcomes run(TestOptions options, Consumer<Cluster> alongside, Consumer<String> progress)
             throws IOException {
@@ -106,7 +107,7 @@ public final class TestRun {
             results.add(new CheckResult(
                     "hosts",
                     Verdict.VALID,
-                    "REDUCED: members shared this machine's loopback, cuts held bytes back and lost none",
+                    "REDUCED: members shared this machine's loopback, so partitions delayed bytes instead of dropping them",
                     List.of()));
         }
         results.add(Effects.check(recorder.history(), faults, observed.counters()));
@@ -117,12 +118,11 @@ public final class TestRun {
     }
 
     /**
-     * What is known once the cluster is gone.
+     * The observations that remain after the cluster is shut down.
      *
-     * @param originNanos when the clients began
-     * @param log of all changes, if it could be read
-     * @param lives the processes of each node
-     * @param promotions of the standby, if there is one
+     * @param originNanos when the clients started
+     * @param log the log of all changes, if it could be read
+     * @param lives the lifetimes of each node's processes
      */
     private record Observed(
             long originNanos,
@@ -154,7 +154,8 @@ public final class TestRun {
                 participants.settle();
                 FinalStates members =
                         new FinalStates(cluster, chronicle.isEmpty() ? Optional.empty() : Optional.of(chronicle));
-                // Before the log is read: a write whose client gave up can still take effect, and watches see it.
+                // End the watches before reading the log: a write that timed out can still take effect, and they would
+                // see it.
                 List<Seen> seen = participants.seen(
                         livenessProblems.isEmpty() ? members.awaitSameRevision() : members.newestRevision());
                 log = read(members);
@@ -171,7 +172,7 @@ public final class TestRun {
     private Leeway leeway(Cluster cluster) {
         return new Leeway(
                 cluster.compactions(),
-                cluster.kind().tellsBeforeAtOnce(),
+                cluster.kind().sendsPrevKvFromStart(),
                 options.clockDrift(),
                 faults.stream().map(TestRun::troubleBy).toList());
     }
@@ -195,7 +196,7 @@ public final class TestRun {
                 .map(FaultKind::label)
                 .toList();
         if (!leftOut.isEmpty()) {
-            progress.accept("  no time for " + String.join(", ", leftOut) + ": give it more by --time");
+            progress.accept("  no time for " + String.join(", ", leftOut) + ": raise --time");
         }
     }
 
@@ -216,7 +217,10 @@ public final class TestRun {
         Files.writeString(folder.resolve("report.html"), RunPage.of(outcomes));
     }
 
-    /** Records the history if the members compact theirs, or become copies of others; otherwise it is empty. */
+    /**
+     * Starts recording all changes if the members will compact their history or copy another site. Otherwise returns an
+     * empty chronicle.
+     */
     private Chronicle chronicle(Cluster cluster) {
         if (cluster.hasStandby()) {
             List<String> hosts =
@@ -228,7 +232,7 @@ public final class TestRun {
         return new Chronicle(nodes.stream().map(cluster::host).toList(), Cluster.CLIENT_PORT);
     }
 
-    /** Written to a file before it is judged, so that it can be judged again. */
+    /** Saves the participants' records, so that {@code kv jepsen check} can use them, and checks them. */
     private void judge(List<Seen> seen, EventLog log, Leeway leeway, Path folder) throws IOException {
         if (!seen.isEmpty()) {
             Seen.write(folder.resolve(HistoryFile.PARTICIPANTS), seen, leeway);
@@ -244,7 +248,7 @@ public final class TestRun {
     private void work(Cluster cluster, Plan plan, long originNanos) {
         WorkingTime time =
                 new WorkingTime(recorder, originNanos + options.time().toNanos());
-        BooleanSupplier goOn = () -> time.continuesAt(System.nanoTime());
+        BooleanSupplier keepGoing = () -> time.continuesAt(System.nanoTime());
         Nemesis nemesis = new Nemesis(
                 cluster,
                 plan,
@@ -259,7 +263,7 @@ public final class TestRun {
                 time.faultsEnded(System.nanoTime());
             }
         };
-        try (Clients clients = new Clients(options, cluster, workload, recorder, goOn)) {
+        try (Clients clients = new Clients(options, cluster, workload, recorder, keepGoing)) {
             List<Thread> threads = new ArrayList<>(clients.threads());
             threads.add(new Thread(faulting, "nemesis"));
             threads.forEach(thread ->
@@ -318,7 +322,7 @@ public final class TestRun {
         }
     }
 
-    /** The log of all changes; empty if it could not be read. */
+    /** Reads and compares the members' final states. Returns the log of all changes, if it could be read. */
     private Optional<EventLog> read(FinalStates states) {
         states.read();
         livenessProblems.addAll(states.problems());
@@ -341,12 +345,12 @@ public final class TestRun {
         results.add(new CheckResult(
                 "liveness",
                 livenessProblems.isEmpty() ? Verdict.VALID : Verdict.INVALID,
-                "writes by way of every node within " + Nemesis.RECOVERY.toSeconds() + " s",
+                "writes through every node within " + Nemesis.RECOVERY.toSeconds() + " s",
                 livenessProblems));
         results.add(ServiceChecker.check(faults));
         results.add(Statistics.check(history, faults, plan.steps().size()));
         if (!crashes.isEmpty()) {
-            results.add(new CheckResult("harness", Verdict.UNKNOWN, "its own threads", crashes));
+            results.add(new CheckResult("harness", Verdict.UNKNOWN, "the test's own threads", crashes));
         }
     }
 }

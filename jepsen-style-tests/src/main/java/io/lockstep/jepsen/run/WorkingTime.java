@@ -6,8 +6,9 @@ import java.time.Duration;
 /**
  * How long the clients of a run work: for the planned time, and until the faults are over.
  *
- * <p>On a busy machine a fault can begin before a new node has answered much, and end after the planned time. Such a run would prove
- * nothing. So the clients work overtime, until each action that they tried has succeeded once. All times are {@link System#nanoTime}.
+ * <p>On a busy machine a fault can begin before a new node has answered much, and end after the planned time. Such a
+ * run would prove nothing. So the clients work overtime, until each action that they tried has succeeded once. All
+ * times are {@link System#nanoTime}.
  */
 final class WorkingTime {
     static final Duration MAX_OVERTIME = Duration.ofSeconds(20);
@@ -15,7 +16,7 @@ final class WorkingTime {
     private final Recorder recorder;
     private final long plannedEndNanos;
 
-    private final Object lock = new Object(); // the nemesis thread against client threads
+    private final Object lock = new Object(); // between the nemesis thread and the client threads
     private boolean faultsLeft = true;
     private long overtimeEndNanos;
 
@@ -31,7 +32,7 @@ final class WorkingTime {
         }
     }
 
-    /** Whether a client takes another action. */
+    /** Returns whether a client should start another action. */
     boolean continuesAt(long nowNanos) {
         synchronized (lock) {
             if (faultsLeft || nowNanos - plannedEndNanos < 0) {

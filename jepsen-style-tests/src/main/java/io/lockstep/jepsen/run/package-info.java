@@ -1,6 +1,7 @@
 /**
- * One test from beginning to end: cluster up, clients and nemesis at work, everything undone, final reads, verdicts, files.
- * The caller's thread runs it and blocks; client threads and the nemesis thread live only inside.
+ * One test from beginning to end: it starts a cluster, runs clients and faults, heals the cluster, reads the final
+ * state, runs the checkers and writes the report. The caller's thread blocks meanwhile; the client threads and the
+ * nemesis thread end with the test.
  */
 @NullMarked
 package io.lockstep.jepsen.run;

@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * Writes that are acknowledged by all, by a quorum, or as accepted, each to a key of its own; and stale reads on every
- * member of what all have acknowledged last.
+ * Writes with {@code ack=all}, {@code quorum} or {@code accepted}, each to a new key. Stale reads on every member look
+ * for the latest key that all members have acknowledged.
  */
 public final class AckWorkload implements Workload {
     static final String NAME = "ack";
@@ -41,8 +41,9 @@ public final class AckWorkload implements Workload {
     }
 
     /**
-     * One thread on each node, which hardly reads. The others are soon held up by a leader that is cut off, which still accepts for
-     * less than a second: only then are accepted writes lost, and a run without a lost one says nothing.
+     * Returns whether a thread sends only {@code accepted} writes; each node has one such thread. Accepted writes are
+     * only lost in the second after the leader is partitioned, and by then the other threads are blocked. A run that
+     * loses none proves nothing.
      */
     private static boolean onlyAccepts(int thread) {
         return thread < ACCEPTING_THREADS;

@@ -20,9 +20,9 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Transactions that read some lists and append to some of these. A list is the text under one key, elements with spaces
- * between them; a transaction is a scan of all lists, or one that the server carries out if they are as they were read. Lists
- * that have grown long are left for new ones.
+ * Transactions that read some lists and append to some of them. A list is the value of one key, with spaces between its
+ * elements. A client scans all lists, and then appends on the condition that the lists are unchanged. When a list gets
+ * long, the clients move on to new lists.
  */
 public final class AppendWorkload extends ScanFirst {
     static final String NAME = "append";
@@ -138,7 +138,7 @@ public final class AppendWorkload extends ScanFirst {
                 .toList();
     }
 
-    /** For Elle's list-append. */
+    /** Returns the history in the format of Elle's list-append checker. */
     @Override
     public Map<String, String> edn(List<Operation> history) {
         Edn file = new Edn();

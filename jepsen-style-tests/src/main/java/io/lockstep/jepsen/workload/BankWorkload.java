@@ -16,8 +16,8 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 
 /**
- * Transfers between accounts, and audits: whatever state is read, however stale, the sum of all is the same. A value is the
- * balance and a number that makes it unique.
+ * Transfers between accounts, and audits that read all accounts. Every audit must find the same total, however stale
+ * its state is. A value consists of the balance and a number that makes the value unique.
  */
 public final class BankWorkload extends ScanFirst {
     static final String NAME = "bank";

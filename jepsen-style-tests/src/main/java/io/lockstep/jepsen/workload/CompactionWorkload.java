@@ -10,7 +10,7 @@ import io.lockstep.jepsen.history.Outcome;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/** Changes a few keys, reads them at old revisions, and now and then lets the store forget the oldest of these. */
+/** Changes a few keys, reads them at old revisions, and now and then compacts the oldest of those revisions. */
 public final class CompactionWorkload implements Workload {
     static final String NAME = "compaction";
     private static final String PREFIX = "c/";

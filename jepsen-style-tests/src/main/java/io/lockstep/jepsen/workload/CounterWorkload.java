@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 
-/** Clients that read a number and write back a higher one if it is still the same. Nothing that was added may be missing. */
+/** Clients read a number, and write back a higher one if it is unchanged. No increment may be lost. */
 public final class CounterWorkload extends ScanFirst {
     static final String NAME = "counter";
     private static final String PREFIX = "counter/";

@@ -7,16 +7,16 @@ import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A history as Jepsen's own checkers read it: a map for each beginning and each end, by time. */
+/** A history in EDN, the format of Jepsen's own checkers: one map for each invocation and each completion, by time. */
 final class Edn {
     private record Line(long nanos, String text) {}
 
     private final List<Line> lines = new ArrayList<>();
 
     /**
-     * @param function as {@code read}
-     * @param asked the value when it began
-     * @param answered the value when it ended, if that is OK
+     * @param function the operation's name, such as {@code read}
+     * @param asked the value in the invocation
+     * @param answered the value in the completion, if the outcome is OK
      */
     void add(Operation operation, String function, String asked, String answered, Outcome outcome) {
         lines.add(line(operation, operation.invokedNanos(), "invoke", function, asked));
@@ -36,12 +36,11 @@ final class Edn {
                         operation.process(), type, function, value, nanos));
     }
 
-    /** A text, or that there is none: nil stands for "not known" there. */
+    /** Quotes a value. An absent value becomes {@code :absent}, because Jepsen reads {@code nil} as "unknown". */
     static String value(@Nullable String text) {
         return text == null ? ":absent" : '"' + text.replace("\\", "\\\\").replace("\"", "\\\"") + '"';
     }
 
-    /** The whole file. */
     String text() {
         lines.sort(Comparator.comparingLong(Line::nanos));
         StringBuilder text = new StringBuilder();

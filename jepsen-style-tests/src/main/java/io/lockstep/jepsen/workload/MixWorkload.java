@@ -16,9 +16,9 @@ import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 
 /**
- * All of the API on the same keys: puts, deletes, transactions over two keys, reads of one key and of all, now, stale and of
- * old revisions; beside watches, leases and locks. Each half of the threads has keys of its own, and leaves them for new ones before they
- * cost the checkers too much.
+ * All kinds of operations on the same keys: puts, deletes, transactions on two keys, and reads and scans that are
+ * linearizable, stale or at old revisions. Watches, leases and locks run alongside. Each half of the threads has its
+ * own keys, and moves on to new keys before the history gets too expensive to check.
  */
 public final class MixWorkload implements Workload {
     public static final String NAME = "mix";
@@ -57,7 +57,7 @@ public final class MixWorkload implements Workload {
         return halves.stream().flatMap(half -> half.finalReads().stream()).toList();
     }
 
-    /** What these threads do, and know. */
+    /** The keys and the state that one half of the threads shares. */
     private static final class Half {
         private final int number;
         private final Map<String, String> lastSeen = new HashMap<>();
@@ -161,6 +161,6 @@ public final class MixWorkload implements Workload {
 
     @Override
     public boolean leavesToOthers(String key) {
-        return key.startsWith(BesideWorkload.OTHERS_PREFIX);
+        return key.startsWith(BackgroundWorkload.OTHERS_PREFIX);
     }
 }

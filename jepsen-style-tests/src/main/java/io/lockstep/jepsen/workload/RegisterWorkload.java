@@ -19,10 +19,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads, writes, swaps and deletes of single keys.
  *
- * <p>What makes a stale read visible is few clients on a key and values that are never written twice; what makes a history
- * expensive to judge is many operations and, above all, many with an unknown outcome. So groups of five threads share a
- * key, and leave it for a new one after 200 operations or five unknown ones. Three of the five, others for each key, only read: who
- * writes to a member that is cut off waits, and would not see what it says meanwhile.
+ * <p>A stale read is easiest to detect with few clients on a key and values that never repeat. A history is expensive
+ * to check if it has many operations, above all with unknown outcomes. So five threads share a key, and move on to a
+ * new key after 200 operations or five unknown outcomes. For each key, three of the five threads only read, because a
+ * writer blocks on a partitioned member and would miss that member's stale answers.
  */
 public final class RegisterWorkload implements Workload {
     static final String NAME = "register";
@@ -40,7 +40,7 @@ public final class RegisterWorkload implements Workload {
         }
     }
 
-    /** Five threads and their key. Its lock is between these threads. */
+    /** The state that five threads share, guarded by this object's lock. */
     private static final class Group {
         private final int number;
         private final boolean bounded;
@@ -63,7 +63,7 @@ public final class RegisterWorkload implements Workload {
                 lastSeen = null;
             }
             operations++;
-            // Neighbours have different nodes.
+            // Threads with adjacent numbers use different nodes.
             boolean reads = (thread + generation) % THREADS_PER_KEY < READERS_PER_KEY;
             return reads ? read(random.nextInt(100)) : change(random.nextInt(100));
         }
@@ -99,7 +99,7 @@ public final class RegisterWorkload implements Workload {
             switch (operation.outcome()) {
                 case UNKNOWN -> unknown++;
                 case OK -> learn(operation);
-                case FAIL -> operations--; // it costs the checkers nothing
+                case FAIL -> operations--; // a failed operation costs the checkers nothing
             }
         }
 
@@ -154,7 +154,7 @@ public final class RegisterWorkload implements Workload {
         return List.of(new RegisterChecker(BUDGET_PER_KEY).check(evidence.history(), evidence.originNanos()));
     }
 
-    /** For Knossos, which judges one register at a time: a delete writes that there is nothing. */
+    /** Returns the history for Knossos, with one file for each key. A delete becomes a write of {@code :absent}. */
     @Override
     public Map<String, String> edn(List<Operation> history) {
         Map<String, Edn> files = new TreeMap<>();

@@ -12,20 +12,20 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Each thread reads with a linearizable scan, and then builds a transaction upon what it has found: who writes back what others
- * have changed in between is refused. Each thread has its own place.
+ * A workload in which each thread makes a linearizable scan, and then builds a transaction on what it found. The
+ * transaction fails if another thread has changed those keys in between. Each thread has its own state.
  */
 abstract class ScanFirst implements Workload {
     private final List<Optional<Found>> byThread;
 
-    /** @param values by key, of those that are there */
+    /** @param values the values of the existing keys, by key */
     record Found(String prefix, Map<String, String> values) {}
 
     ScanFirst(int threads) {
         this.byThread = new ArrayList<>(Collections.nCopies(threads, Optional.empty()));
     }
 
-    /** What the thread has just read; empty if it did something else. */
+    /** Returns the result of the thread's last operation if that was a linearizable scan; otherwise empty. */
     final Optional<Found> found(int thread) {
         return byThread.get(thread);
     }
@@ -40,13 +40,13 @@ abstract class ScanFirst implements Workload {
                 read ? Optional.of(new Found(operation.action().key(), valuesOf(operation))) : Optional.empty());
     }
 
-    /** The older what was read, the surer is the refusal. */
+    /** A thread does not pause after its scan, or its transaction would almost always fail. */
     @Override
     public final boolean isUnderWay(int thread) {
         return found(thread).isPresent();
     }
 
-    /** Values by key, of those that are there. */
+    /** Returns the values that an operation has read, by key. */
     static Map<String, String> valuesOf(Operation operation) {
         Map<String, String> values = new TreeMap<>();
         operation.known().versions().forEach(version -> values.put(version.key(), version.value()));

@@ -10,13 +10,16 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 
-/** Each thread is a session, which writes its own keys, counting up, and reads them and those of the others. */
+/**
+ * Each thread is a session. It writes increasing numbers to its own keys, and reads both its own keys and those of the
+ * other threads.
+ */
 public final class SessionWorkload implements Workload {
     static final String NAME = "session";
     private static final int KEYS_EACH = 2;
 
     private final int threads;
-    /** How often each session has written; each by its own thread. */
+    /** The number of writes of each session. Each thread updates only its own element. */
     private final AtomicIntegerArray written;
 
     SessionWorkload(int threads) {

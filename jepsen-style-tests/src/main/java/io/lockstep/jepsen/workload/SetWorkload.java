@@ -12,8 +12,8 @@ import java.util.SplittableRandom;
 import java.util.TreeSet;
 
 /**
- * Adds elements, each a key of its own, and scans all of them: what finds acknowledged writes that are lost. A set is left
- * for a new one when it is full, so that scans stay cheap.
+ * Adds elements to a set, each as its own key, and scans the set to find lost writes. When a set is full, the clients
+ * move on to a new one, so that scans stay cheap.
  */
 public final class SetWorkload implements Workload {
     static final String NAME = "set";

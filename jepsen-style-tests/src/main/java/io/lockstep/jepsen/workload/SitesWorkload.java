@@ -10,8 +10,8 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 
 /**
- * Transactions over several keys and every kind of read, on two sites of which one follows the other. All answers are judged as if there
- * were one store: the revisions of both sites are the same.
+ * Transactions over several keys and every kind of read, on two sites of which one follows the other. All answers are
+ * judged as if there were one store: the revisions of both sites are the same.
  */
 public final class SitesWorkload implements Workload {
     public static final String NAME = "sites";
@@ -21,7 +21,9 @@ public final class SitesWorkload implements Workload {
     private static final int MOST_AT_ONCE = 4;
     private static final int REVISIONS_BACK = 20;
     private static final int WRITES_PERCENT = 45;
-    /** Of those whose site takes none: they notice when that changes. */
+    /**
+     * The share of writes for threads whose site rejects them. They keep trying, so they notice when that site leads.
+     */
     private static final int TRIES_PERCENT = 8;
 
     private static final List<Consistency> READS = List.of(
@@ -100,6 +102,6 @@ public final class SitesWorkload implements Workload {
 
     @Override
     public boolean leavesToOthers(String key) {
-        return key.startsWith(BesideWorkload.OTHERS_PREFIX);
+        return key.startsWith(BackgroundWorkload.OTHERS_PREFIX);
     }
 }

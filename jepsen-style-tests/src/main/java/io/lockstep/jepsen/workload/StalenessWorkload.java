@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * Writes all the time, and every kind of read that says how stale it is. The more often something is acknowledged, the
- * smaller a lie shows. What an answer says is judged by revisions alone, so a few keys are enough.
+ * Constant writes, and every kind of read that reports its staleness. The more frequent the writes, the smaller the
+ * errors in those reports that can be detected. The checks use only revisions, so a few keys are enough.
  */
 public final class StalenessWorkload implements Workload {
     static final String NAME = "staleness";
@@ -17,7 +17,7 @@ public final class StalenessWorkload implements Workload {
     private static final int REVISIONS_BACK = 20;
     private static final String PREFIX = "b/";
 
-    /** Client threads against each other. */
+    /** Guards the fields below, which all client threads share. */
     private final Object lock = new Object();
 
     private int values;

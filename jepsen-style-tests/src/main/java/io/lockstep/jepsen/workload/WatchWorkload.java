@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 
-/** Changes of all kinds for watches to be told of: puts, deletes, and transactions that put two keys at one revision. */
+/** Changes for watches to receive: puts, deletes, and transactions that put two keys at one revision. */
 public final class WatchWorkload implements Workload {
     public static final String NAME = "watch";
     public static final String PREFIX = "w/";
@@ -39,7 +39,9 @@ public final class WatchWorkload implements Workload {
         return percent < 88 ? new Action.Delete(key) : new Action.Read(key, Consistency.LINEARIZABLE);
     }
 
-    /** Now and then a long one: what a client does not take has to become too much for the server. */
+    /**
+     * Returns a new value. Some values are long, so that the events for a slow watcher overflow the server's buffer.
+     */
     private synchronized String nextValue() {
         String value = "v." + values++;
         return values % LONG_EVERY == 0 ? value + FILLING : value;

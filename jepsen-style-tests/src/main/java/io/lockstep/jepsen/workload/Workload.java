@@ -10,26 +10,30 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 
-/** A way of using the store, with a checker that knows what must come out. */
+/** A way of using the store, together with the checks of its results. */
 public interface Workload {
 
     String name();
 
-    /** What a client thread should do next; random choices come from the given source only. */
+    /** Returns a client thread's next action. All random choices must come from {@code random}. */
     Action next(int thread, SplittableRandom random);
 
     /** Called when an action has ended. By default the next action does not depend on it. */
     default void ended(int thread, Operation operation) {}
 
-    /** Whether a thread has begun something that others may overtake: then it continues without a pause. */
+    /**
+     * Returns whether a thread is between a read and a write that depends on it. If so, it continues without a pause.
+     */
     default boolean isUnderWay(int thread) {
         return false;
     }
 
-    /** Reads of all that was ever written: done on every node at the end. */
+    /** Returns reads of everything that was written. They are sent to every node at the end of the run. */
     List<Action> finalReads();
 
-    /** The verdicts on what is special to this workload. By default the checkers that judge all answers by revisions are enough. */
+    /**
+     * Runs this workload's own checkers. The general checkers, which judge all answers by their revisions, run anyway.
+     */
     default List<CheckResult> check(Evidence evidence) {
         return List.of();
     }
@@ -41,25 +45,27 @@ public interface Workload {
                 .toList();
     }
 
-    /** The history for Jepsen's own checkers, as far as these know its kind: the text of each file, by its name. */
+    /**
+     * Returns the history in the format of Jepsen's own checkers, if they support this workload, as texts by file name.
+     */
     default Map<String, String> edn(List<Operation> history) {
         return Map.of();
     }
 
-    /** Whether a key is changed by others than the clients. */
+    /** Returns whether a key is changed by participants, such as lock holders, and not by the client threads. */
     default boolean leavesToOthers(String key) {
         return false;
     }
 
     /**
-     * Whether the log of all changes must be recorded while they happen. It can't be read afterwards if history is compacted, or if
-     * a revision both puts and deletes keys.
+     * Whether the log of all changes must be recorded while they happen. It can't be read afterwards if history is
+     * compacted, or if a revision both puts and deletes keys.
      */
     default boolean needsChronicle() {
         return false;
     }
 
-    /** Whether each thread is a session, which sends each request to another member. */
+    /** Whether each thread is a session, which sends each request to a random member. */
     default boolean hasSessions() {
         return false;
     }

@@ -15,18 +15,18 @@ public final class Workloads {
             SessionWorkload.NAME,
             AckWorkload.NAME,
             WatchWorkload.NAME,
-            BesideWorkload.LEASE,
-            BesideWorkload.LOCK,
+            BackgroundWorkload.LEASE,
+            BackgroundWorkload.LOCK,
             CompactionWorkload.NAME,
             MixWorkload.NAME,
             SitesWorkload.NAME,
-            BesideWorkload.RECIPES,
-            BesideWorkload.MANAGED);
+            BackgroundWorkload.RECIPES,
+            BackgroundWorkload.MANAGED);
 
     private Workloads() {}
 
-    /** Whether the workload uses what only Lockstep has. */
-    public static boolean needsDial(String name) {
+    /** Returns whether the workload needs Lockstep's extensions to etcd's API. */
+    public static boolean needsExtensions(String name) {
         return switch (name) {
             case StalenessWorkload.NAME, SessionWorkload.NAME, AckWorkload.NAME, SitesWorkload.NAME -> true;
             default -> false;
@@ -38,45 +38,48 @@ public final class Workloads {
         return name.equals(SitesWorkload.NAME);
     }
 
-    /** Whether the workload is judged by how long something takes: nothing can be said of it if clocks are too wrong. */
-    public static boolean isAboutTime(String name) {
+    /** Returns whether the workload's checks depend on time, and so need clocks within the allowed drift. */
+    public static boolean dependsOnTime(String name) {
         return hasLeases(name) || name.equals(StalenessWorkload.NAME) || hasSites(name);
     }
 
-    /** Whether the workload has leases, which are only as long as the drift of a clock allows. */
+    /** Returns whether the workload uses leases. */
     private static boolean hasLeases(String name) {
         return switch (name) {
-            case BesideWorkload.LEASE,
-                    BesideWorkload.LOCK,
-                    BesideWorkload.RECIPES,
-                    BesideWorkload.MANAGED,
+            case BackgroundWorkload.LEASE,
+                    BackgroundWorkload.LOCK,
+                    BackgroundWorkload.RECIPES,
+                    BackgroundWorkload.MANAGED,
                     MixWorkload.NAME -> true;
             default -> false;
         };
     }
 
-    /** This driver, or the stubs where it can't do what the workload asks for. */
+    /** Returns this driver if it supports the workload, and otherwise the stubs. */
     public static Driver runsOn(String name, Driver driver) {
-        return canBeDoneBy(name, driver) ? driver : Driver.STUBS;
+        return worksWith(name, driver) ? driver : Driver.STUBS;
     }
 
-    /** Sessions have drivers of their own, and jetcd lacks what only Lockstep has, and answers of compactions. */
-    public static boolean canBeDoneBy(String name, Driver driver) {
+    /**
+     * Returns whether a driver supports a workload. Sessions bring their own drivers. jetcd lacks Lockstep's
+     * extensions, and does not return the revision of a compaction.
+     */
+    public static boolean worksWith(String name, Driver driver) {
         return switch (name) {
             case SessionWorkload.NAME, SitesWorkload.NAME -> driver == Driver.STUBS;
-            case StalenessWorkload.NAME, AckWorkload.NAME, CompactionWorkload.NAME -> driver.knowsDial();
+            case StalenessWorkload.NAME, AckWorkload.NAME, CompactionWorkload.NAME -> driver.supportsExtensions();
             default -> true;
         };
     }
 
-    /** Whether others take part beside the clients, who are judged by what they were told. */
+    /** Returns whether watches, leases, locks or recipes run alongside the client threads. */
     public static boolean hasParticipants(String name) {
         return hasLeases(name) || name.equals(WatchWorkload.NAME);
     }
 
     /**
      * @param threads how many client threads will ask
-     * @param bounded whether the server knows reads with a bound on their staleness
+     * @param bounded whether the server and the driver support reads with bounded staleness
      */
     public static Workload create(String name, int threads, boolean bounded) {
         return switch (name) {
@@ -89,8 +92,10 @@ public final class Workloads {
             case SessionWorkload.NAME -> new SessionWorkload(threads);
             case AckWorkload.NAME -> new AckWorkload();
             case WatchWorkload.NAME -> new WatchWorkload();
-            case BesideWorkload.LEASE, BesideWorkload.LOCK, BesideWorkload.RECIPES, BesideWorkload.MANAGED ->
-                new BesideWorkload(name);
+            case BackgroundWorkload.LEASE,
+                    BackgroundWorkload.LOCK,
+                    BackgroundWorkload.RECIPES,
+                    BackgroundWorkload.MANAGED -> new BackgroundWorkload(name);
             case CompactionWorkload.NAME -> new CompactionWorkload();
             case MixWorkload.NAME -> new MixWorkload();
             case SitesWorkload.NAME -> new SitesWorkload(threads);

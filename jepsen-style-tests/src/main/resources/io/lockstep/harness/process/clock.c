@@ -24,7 +24,7 @@
 #include <unistd.h>
 
 #define SECOND 1000000000LL
-/* Seconds since the start of the machine are less, those of the wall clock more. */
+/* Tells the clocks apart: the uptime in seconds is below this value, and the wall clock above it. */
 #define WALL_SECONDS 1000000000LL
 
 struct control {
@@ -43,11 +43,11 @@ static int (*next_clockwait)(pthread_cond_t *, pthread_mutex_t *, clockid_t, con
 /* A signal handler that reads the clock, as a profiler's does, can wait for this lock for ever. */
 static atomic_flag busy = ATOMIC_FLAG_INIT;
 static double rate = 1;
-static int64_t since; /* the rate's */
-static int64_t ahead; /* of the real clock, by then */
+static int64_t since; /* when the rate last changed */
+static int64_t ahead; /* how far the shown clock was ahead at that time */
 
 static void *next(const char *name) {
-    void *versioned = dlvsym(RTLD_NEXT, name, "GLIBC_2.3.2"); /* where an older one has the plain name */
+    void *versioned = dlvsym(RTLD_NEXT, name, "GLIBC_2.3.2"); /* the plain name may be an older version */
     return versioned ? versioned : dlsym(RTLD_NEXT, name);
 }
 
@@ -114,7 +114,7 @@ int clock_gettime(clockid_t clock, struct timespec *time) {
     return result;
 }
 
-/* A deadline of the shown clock on the real one. */
+/* Translates a deadline from the shown clock to the real one. */
 static struct timespec translated(const struct timespec *deadline) {
     if (deadline->tv_sec >= WALL_SECONDS) {
         struct timespec wall;
@@ -144,7 +144,7 @@ int pthread_cond_clockwait(
     return next_clockwait(condition, mutex, clock, &real);
 }
 
-/* What /proc/uptime would say. */
+/* Produces the content of /proc/uptime by the shown clock. */
 static int uptime(void) {
     struct timespec time;
     next_gettime(CLOCK_BOOTTIME, &time);

@@ -1,10 +1,9 @@
 /*
- * A disk that fails to synchronise, or takes long to, and crashes at exact points, for a process that is started with this
- * library preloaded.
+ * A preloaded library that makes a process's fsync calls fail or take long, or crashes the process at exact points.
  *
- * LOCKSTEP_TEST_SYNC names a file that the process and the test share: whether to fail, how long to wait, at which point to
- * die, for a rename also of which file, and how many requests were met by any of it. What was written before a request that fails is with the kernel, as on a
- * real disk.
+ * LOCKSTEP_TEST_SYNC names a control file that the process and the test share. It says whether to fail, how long to
+ * wait, and at which point and for which file to crash, and it counts the affected calls. Data that was written before
+ * a failed fsync stays in the page cache, as with a real disk.
  */
 #define _GNU_SOURCE
 #include <dlfcn.h>
@@ -20,16 +19,16 @@
 #include <time.h>
 #include <unistd.h>
 
-/* As Syncs.Point has them, from 1. */
+/* The crash points, in the order of Syncs.Point, from 1. */
 enum point { NOWHERE, BEFORE_SYNC, AFTER_SYNC, BEFORE_RENAME, AFTER_RENAME };
 
 struct control {
     volatile int64_t fails;
-    /* Negative: for as long as it stays so. */
+    /* A negative delay lasts until the test changes it. */
     volatile int64_t delay_millis;
     _Atomic int64_t met;
     volatile int64_t crash_at;
-    /* How the new name must end; empty: any. */
+    /* The suffix that the new name of a renamed file must have; empty for any. */
     char renamed_to[32];
 };
 

@@ -134,7 +134,7 @@ final class CertificateTest {
         store.run(new Action.Write("k", "1"));
         store.changes.add(new EventLog.Change(3, "k", null));
         store.revision = 3;
-        assertProblem("nobody asked for this");
+        assertProblem("no operation explains this change");
     }
 
     @Test
@@ -146,7 +146,7 @@ final class CertificateTest {
         store.run(new Action.Write("k", "2"));
         store.changes.add(new EventLog.Change(5, "k", null));
         store.revision = 5;
-        assertProblem("nobody asked for this: Change[revision=5");
+        assertProblem("no operation explains this change: Change[revision=5");
     }
 
     @Test
@@ -165,7 +165,7 @@ final class CertificateTest {
                         Outcome.OK,
                         swap.answer(),
                         null));
-        assertProblem("it took effect, but k held 1");
+        assertProblem("a transaction took effect, but k held 1");
     }
 
     @Test
@@ -175,7 +175,7 @@ final class CertificateTest {
         store.changes.remove(1);
         store.revision = 2;
         store.answer(1, new Answer(2, false, store.log().scanAt("k", 2)));
-        assertProblem("it was refused, but all was as expected");
+        assertProblem("a transaction failed although its conditions held");
     }
 
     @Test
@@ -307,6 +307,6 @@ final class CertificateTest {
         store.outcome(1, Outcome.FAIL);
         store.run(READ);
         store.run(new Action.Delete("k"), 1, 1, true);
-        assertProblem("nobody asked for this: Change[revision=3");
+        assertProblem("no operation explains this change: Change[revision=3");
     }
 }

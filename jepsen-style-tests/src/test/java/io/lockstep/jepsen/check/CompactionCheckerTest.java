@@ -47,29 +47,35 @@ final class CompactionCheckerTest {
         did(new Action.Compact(10), null);
         did(new Action.ReadAt("k", 8), COMPACTED);
         did(new Action.ReadAt("k", 9), null);
-        assertThat(check().problems()).singleElement().asString().startsWith("forgotten and still read");
+        assertThat(check().problems()).singleElement().asString().startsWith("read after its compaction");
     }
 
     @Test
     void check_refusalOfWhatNobodyCompacted_isInvalid() {
         did(new Action.Compact(10), null);
         did(new Action.ReadAt("k", 10), COMPACTED);
-        assertThat(check().problems()).singleElement().asString().startsWith("nobody asked to forget this");
+        assertThat(check().problems())
+                .singleElement()
+                .asString()
+                .startsWith("refused as compacted, without such a compaction");
     }
 
     @Test
     void check_knownRevisionCalledFuture_isInvalid() {
         did(new Action.ReadAt("k", 10), "OUT_OF_RANGE: etcdserver: mvcc: required revision is a future revision");
-        assertThat(check().problems()).singleElement().asString().startsWith("a revision that was there already");
+        assertThat(check().problems())
+                .singleElement()
+                .asString()
+                .startsWith("refused as a future revision, although it existed");
     }
 
     @Test
     void check_readsThatCameTooLate_areCountedAndMustBeThere() {
         did(new Action.Compact(10), null);
         did(new Action.ReadAt("k", 10), null);
-        assertThat(check().problems()).containsExactly("no read came too late");
+        assertThat(check().problems()).containsExactly("no read was refused as compacted");
         did(new Action.ReadAt("k", 9), COMPACTED);
-        String summary = "1 compactions, 2 reads of old revisions, 1 of them too late";
+        String summary = "1 compactions, 2 reads of old revisions, 1 of them refused as compacted";
         assertThat(check()).isEqualTo(new CheckResult("compaction", Verdict.VALID, summary, List.of()));
     }
 }

@@ -88,7 +88,7 @@ final class LostCheckerTest {
     @Test
     void whatNobodyWrote_isListed_isInvalid() {
         sites.listed(3, "k2").listed(4, "k4").kept(2, "k1").kept(FIRST, "k3");
-        assertThat(check().problems()).singleElement().asString().startsWith("listed as lost, and nobody");
+        assertThat(check().problems()).singleElement().asString().startsWith("listed as lost, but no client");
     }
 
     @Test
@@ -110,7 +110,7 @@ final class LostCheckerTest {
     void whatWasBefore_isListedWrongly_isInvalid() {
         sites.lost.add(new Promotion.Lost(3, "k2", created("k2", 3), created("k2", 1)));
         sites.kept(2, "k1").kept(FIRST, "k3");
-        assertThat(check().problems()).singleElement().asString().startsWith("before Lost");
+        assertThat(check().problems()).singleElement().asString().startsWith("wrong previous value in Lost");
     }
 
     @Test
@@ -123,7 +123,7 @@ final class LostCheckerTest {
     void oldPrimary_takesAWriteThoughItKnows_isInvalid() {
         ended = sites.now();
         sites.listed(3, "k2").listed(4, "k4").kept(2, "k1").kept(FIRST, "k3").write(A, 4, "k4");
-        assertThat(check().problems()).singleElement().asString().startsWith("the old primary took a write");
+        assertThat(check().problems()).singleElement().asString().startsWith("the old primary accepted a write");
     }
 
     @Test

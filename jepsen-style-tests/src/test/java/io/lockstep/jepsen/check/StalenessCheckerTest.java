@@ -124,7 +124,7 @@ class StalenessCheckerTest {
         Action lost = new Action.Read("k", Consistency.STALE);
         history.add(new Operation(3, 3, 1, lost, 10, 11, Outcome.UNKNOWN, null, "deadline"));
         assertThat(StalenessChecker.check(history, 0, false).summary())
-                .isEqualTo("nothing proven of 2 reads that may be stale");
+                .isEqualTo("no bound was reported for 2 reads that may be stale");
     }
 
     @Test

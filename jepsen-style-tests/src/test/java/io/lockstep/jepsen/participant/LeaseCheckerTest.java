@@ -112,7 +112,7 @@ class LeaseCheckerTest {
     @Test
     void check_keysGoneAtTwoRevisions_isInvalid() {
         gone(5, 6);
-        assertThat(check().problems()).singleElement().asString().contains("went at revisions [5, 6]");
+        assertThat(check().problems()).singleElement().asString().contains("were deleted at revisions [5, 6]");
     }
 
     @Test

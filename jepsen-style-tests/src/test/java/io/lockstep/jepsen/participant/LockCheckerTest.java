@@ -59,7 +59,7 @@ final class LockCheckerTest {
     @Test
     void check_acquiredBeforeTheRelease_isInvalid() {
         hold(5, 1, 1.5, 3);
-        assertThat(check().problems()).singleElement().asString().startsWith("got 0.500 s before");
+        assertThat(check().problems()).singleElement().asString().startsWith("acquired 0.500 s before");
     }
 
     @Test
@@ -68,7 +68,7 @@ final class LockCheckerTest {
         log.clear();
         hold(2, 0, 1, 9);
         hold(5, 1, 2.5, 3);
-        assertThat(check().problems()).singleElement().asString().startsWith("got 0.500 s before");
+        assertThat(check().problems()).singleElement().asString().startsWith("acquired 0.500 s before");
         assertThat(check(0.25).verdict()).isEqualTo(Verdict.VALID);
     }
 
@@ -79,7 +79,7 @@ final class LockCheckerTest {
         hold(2, 0, 1, 9, new LockHold.Write("2.0", LockHold.Outcome.DONE));
         hold(5, 1, 3.1, 4);
         assertThat(check().verdict()).as(check().toString()).isEqualTo(Verdict.VALID);
-        assertThat(check().summary()).contains("2 holds, 1 times two believed to hold one");
+        assertThat(check().summary()).contains("2 holds, 1 times with two clients that believed to hold the same lock");
     }
 
     @Test
@@ -124,7 +124,8 @@ final class LockCheckerTest {
         Collections.reverse(holds);
         assertThat(check().verdict()).as(check().toString()).isEqualTo(Verdict.VALID);
         assertThat(check().summary())
-                .isEqualTo("2 holds, 1 times two believed to hold one, 1 writes refused of who had lost it");
+                .isEqualTo(
+                        "2 holds, 1 times with two clients that believed to hold the same lock, 1 writes refused after a loss");
     }
 
     @Test

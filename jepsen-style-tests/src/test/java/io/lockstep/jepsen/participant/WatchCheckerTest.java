@@ -247,6 +247,6 @@ class WatchCheckerTest {
                         .problems())
                 .singleElement()
                 .asString()
-                .endsWith("after the notification that all up to 5 had been told");
+                .endsWith("after a progress notification for revision 5");
     }
 }

@@ -34,7 +34,7 @@ final class BarrierCheckerTest {
     void check_inBeforeTheOtherArrived_isInvalid() {
         through(0, 0, 5, 20, 32);
         through(1, 10, 11, 30, 31);
-        assertThat(problems()).singleElement().asString().startsWith("got in before all 2 had arrived: party 0");
+        assertThat(problems()).singleElement().asString().startsWith("entered before all 2 had arrived: party 0");
     }
 
     /** Party 1 comes again while party 0 is still on its way out. */
@@ -43,14 +43,14 @@ final class BarrierCheckerTest {
         through(0, 0, 12, 20, 60);
         through(1, 10, 11, 20, 31);
         through(1, 40, 41, 65, 66);
-        assertThat(problems()).singleElement().asString().startsWith("got in before all 2 had arrived: party 1");
+        assertThat(problems()).singleElement().asString().startsWith("entered before all 2 had arrived: party 1");
     }
 
     @Test
     void check_outWhileTheOtherIsInside_isInvalid() {
         through(0, 0, 12, 20, 25);
         through(1, 10, 11, 30, 31);
-        assertThat(problems()).singleElement().asString().startsWith("got out while another one was inside: party 0");
+        assertThat(problems()).singleElement().asString().startsWith("left while another party was inside: party 0");
     }
 
     @Test

@@ -55,7 +55,7 @@ final class QueueCheckerTest {
         take("a", "t0", 20, Fenced.REFUSED);
         take("a", "t1", 25, Fenced.DONE);
         take("b", "t2", 30, Fenced.DONE);
-        assertThat(problems()).singleElement().asString().startsWith("two have the same item");
+        assertThat(problems()).singleElement().asString().startsWith("two takers have the same item");
         assertThat(QueueChecker.check(added, taken, true, finished, 6).verdict())
                 .isEqualTo(Verdict.VALID);
     }

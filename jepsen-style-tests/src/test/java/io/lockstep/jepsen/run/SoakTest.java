@@ -29,6 +29,6 @@ final class SoakTest {
         Path results = Path.of("target", "soak");
         MatrixRun run = new MatrixRun(LockstepServer.onClassPath(List.of()), results, System.out::println);
         MatrixRun.Ran ran = run.run(cell);
-        assertThat(ran.asItMust()).as(ran.result().toString()).isTrue();
+        assertThat(ran.asExpected()).as(ran.result().toString()).isTrue();
     }
 }

@@ -12,11 +12,11 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Judges whether transactions on lists are strictly serializable, without a look at revisions.
+ * Checks that transactions on lists are strictly serializable, without using revisions.
  *
- * <p>A list shows its own history: each element was appended once, so a read tells which appends came before it and which did
- * not, and the longest read tells their order. From that follows which transaction must come before which; with the order of
- * time, an order of all of them exists exactly if there is no cycle. No search is needed: the time is linear.
+ * <p>A list shows its own history. Each element is appended once, so a read shows which appends came before it, and the
+ * longest read shows their order. That gives the dependencies between transactions. Together with the real-time order,
+ * they allow a serial order exactly if they have no cycle. No search is needed, so the check takes linear time.
  *
  * <p>Sources: Adya, "Weak consistency"; Kingsbury and Alvaro, "Elle: inferring isolation anomalies from experimental
  * observations".
@@ -29,7 +29,7 @@ public final class AppendChecker {
 
     private AppendChecker() {}
 
-    /** Problems begin with the name of the anomaly and a colon. */
+    /** Checks the transactions. Each reported problem begins with the name of its anomaly and a colon. */
     public static CheckResult check(List<Transaction> transactions) {
         return new AppendChecker().run(transactions);
     }
@@ -66,7 +66,9 @@ public final class AppendChecker {
         }
     }
 
-    /** What it found before its own appends; a read after these must show them. */
+    /**
+     * Records what a transaction read, without its own appends, and checks that its reads show its own earlier appends.
+     */
     private void noteReads(Transaction transaction) {
         Map<String, List<String>> own = new TreeMap<>();
         Map<String, List<String>> found = new TreeMap<>();

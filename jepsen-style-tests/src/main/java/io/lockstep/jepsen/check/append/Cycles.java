@@ -14,14 +14,15 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Finds cycles of dependencies and names them.
+ * Finds cycles of dependencies and names their anomalies.
  *
- * <p>Whether there is one is decided by Tarjan's search for strongly connected components, in linear time. What to call it is
- * found by walks from each transaction of a component back to itself, shortest first, that remember which kinds of edges
- * they took; that is bounded by time, and a cycle without a name is one all the same.
+ * <p>Tarjan's algorithm for strongly connected components decides in linear time whether there is a cycle. To name it,
+ * a breadth-first search walks from each transaction of a component back to itself, and tracks the kinds of edges that
+ * it takes. That search has a time limit, but always reports at least one cycle.
  *
- * <p>Names after Adya, as Elle uses them: G0 has only writes in it, G1c reads of what was written, G-single one read of what
- * was not yet written, G-nonadjacent several of these apart from each other, G2 any. "-realtime": it needs the clock.
+ * <p>The names are Adya's, as Elle uses them. G0 has only write-write edges, and G1c also write-read edges. G-single
+ * has one anti-dependency, G-nonadjacent several that are not adjacent, and G2 adjacent ones. The suffix "-realtime"
+ * means that the cycle includes a real-time edge.
  */
 final class Cycles {
     private static final long NAMING_NANOS = 3_000_000_000L;
@@ -33,7 +34,7 @@ final class Cycles {
         this.graph = graph;
     }
 
-    /** The shortest cycle that was found for each name. */
+    /** Returns the shortest cycle that was found for each anomaly, by the anomaly's name. */
     static Map<String, List<Edge>> find(Dependencies graph) {
         Cycles cycles = new Cycles(graph);
         long deadlineNanos = System.nanoTime() + NAMING_NANOS;
@@ -50,7 +51,7 @@ final class Cycles {
     /** The strongly connected components with more than one node. */
     private List<Set<Integer>> components() {
         int size = graph.size();
-        int[] found = new int[size]; // when, from 1; 0: not yet
+        int[] found = new int[size]; // the order of discovery, from 1; 0 if not visited yet
         int[] lowest = new int[size];
         boolean[] open = new boolean[size];
         int[] nextEdge = new int[size];
@@ -100,7 +101,7 @@ final class Cycles {
         return components;
     }
 
-    /** What a walk has taken so far: decides its name. */
+    /** The kinds of edges that a walk has taken so far, which determine the name of the anomaly. */
     private record Taken(
             int antiDependencies, boolean adjacent, boolean first, boolean last, boolean read, boolean time) {
         static final Taken NOTHING = new Taken(0, false, false, false, false, false);
@@ -130,7 +131,9 @@ final class Cycles {
 
     private record Step(Place before, Edge edge) {}
 
-    /** Breadth first over (node, what was taken), so that each name's first way back is its shortest. */
+    /**
+     * Searches breadth first over pairs of node and edge kinds, so the first cycle for each anomaly is its shortest.
+     */
     private void walk(int start, Set<Integer> component) {
         Place origin = new Place(start, Taken.NOTHING);
         Map<Place, Step> reached = new HashMap<>();
@@ -162,7 +165,10 @@ final class Cycles {
         return new ArrayList<>(way);
     }
 
-    /** A way that meets a transaction twice is two cycles, with other names. */
+    /**
+     * Keeps a cycle if it is the shortest for its name. A walk that visits a transaction twice is two cycles, and is
+     * ignored.
+     */
     private void keepShortest(String name, List<Edge> way) {
         int[] met = way.stream().mapToInt(Edge::to).distinct().toArray();
         if (met.length == way.size()) {

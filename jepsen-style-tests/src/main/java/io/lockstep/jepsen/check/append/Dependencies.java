@@ -9,21 +9,21 @@ import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** What must come before what: a graph whose nodes are the transactions that took effect. */
+/** The dependency graph. Its nodes are the transactions that took effect, and an edge means "must come before". */
 final class Dependencies {
-    /** Why one comes before the other. */
+    /** The reason why the first transaction of an edge must come before the second. */
     enum Kind {
-        /** It appended, then the other one did. */
+        /** The second transaction appended after the first one. */
         WW,
-        /** It appended what the other one read. */
+        /** The second transaction read what the first one appended. */
         WR,
-        /** It did not read yet what the other one appended. */
+        /** The first transaction read a list before the second one appended to it. */
         RW,
-        /** It had ended before the other one began. */
+        /** The first transaction ended before the second one began. */
         REAL_TIME
     }
 
-    /** @param words stand between the two transactions */
+    /** @param words the explanation that the report prints between the two transactions */
     record Edge(int from, int to, Kind kind, Supplier<String> words) {}
 
     private final List<Transaction> nodes;
@@ -50,7 +50,7 @@ final class Dependencies {
         return edges.get(number);
     }
 
-    /** Nothing happens if one of them did not take effect, or if they are the same. */
+    /** Adds an edge, unless one of the transactions did not take effect or both are the same. */
     void add(@Nullable Transaction from, @Nullable Transaction to, Kind kind, Supplier<String> words) {
         Integer source = from == null ? null : numbers.get(from);
         Integer target = to == null ? null : numbers.get(to);
@@ -62,8 +62,8 @@ final class Dependencies {
     private record Moment(long nanos, int node, boolean isReturn) {}
 
     /**
-     * Adds the order of time, without what follows from the rest of it: whoever begins comes after the transactions that
-     * have ended and that no other one, which has ended as well, came after.
+     * Adds the real-time edges, without those that follow by transitivity. A transaction that begins gets an edge from
+     * each ended transaction that no other ended transaction came after.
      */
     void addRealTime() {
         List<Moment> moments = new ArrayList<>();
@@ -74,7 +74,7 @@ final class Dependencies {
                 moments.add(new Moment(transaction.returnedNanos(), node, true));
             }
         }
-        // At equal times who begins comes first: what might be concurrent is taken as concurrent.
+        // At equal times, beginnings come before ends, so that doubtful cases count as concurrent.
         moments.sort(Comparator.comparingLong(Moment::nanos).thenComparing(Moment::isReturn));
         List<Integer> latest = new ArrayList<>();
         for (Moment moment : moments) {

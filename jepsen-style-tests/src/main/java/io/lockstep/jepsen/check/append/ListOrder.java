@@ -12,14 +12,14 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * One list: who appended what, and the order that the longest read shows. All other reads must be beginnings of that one.
- * What is wrong with the elements themselves is found here, by the names that Adya's work and Elle give it.
+ * The appends and reads of one list, and the order of elements that the longest read shows. Every other read must be a
+ * prefix of that one. This class finds the anomalies within one list, under the names that Adya and Elle use.
  */
 final class ListOrder {
     private final String name;
     private final Findings findings;
     private final Map<String, Transaction> writers = new HashMap<>();
-    /** The last element that each transaction appended: what comes before it was never there for others. */
+    /** The last element that each transaction appended. Other transactions must never see the states before it. */
     private final Map<Transaction, String> finals = new IdentityHashMap<>();
 
     private final List<Seen> reads = new ArrayList<>();
@@ -27,9 +27,10 @@ final class ListOrder {
     private final Map<String, Integer> places = new HashMap<>();
 
     /**
-     * What a transaction found in the list, without what it had appended itself.
+     * One read of the list.
      *
-     * @param whole with that
+     * @param elements what the transaction read, without its own appends
+     * @param whole what it read, with its own appends
      */
     record Seen(Transaction reader, List<String> elements, List<String> whole) {}
 
@@ -49,7 +50,9 @@ final class ListOrder {
         reads.add(seen);
     }
 
-    /** Call once all appends and reads are known. */
+    /**
+     * Derives the order of the elements, and checks the reads. Call it once, after all appends and reads are recorded.
+     */
     void arrange() {
         reads.removeIf(read -> !hasSoundElements(read));
         for (Seen read : reads) {
@@ -71,7 +74,7 @@ final class ListOrder {
         checkLostUpdates();
     }
 
-    /** False if an element is there twice: no order follows from that. */
+    /** Checks the elements of a read. Returns false if one occurs twice, because such a read implies no order. */
     private boolean hasSoundElements(Seen read) {
         Set<String> met = new HashSet<>();
         for (String element : read.whole()) {
@@ -130,12 +133,12 @@ final class ListOrder {
     }
 
     /**
-     * Tells what must come before what because of this list.
+     * Adds the dependencies that this list implies.
      *
-     * @param happened who took effect; what others appended may never have been there
+     * @param happened the transactions that are known to have taken effect
      */
     void dependencies(Set<Transaction> happened, Dependencies into) {
-        // An append that took effect and was never read came after everything that was.
+        // An append that took effect but was never read comes after all appends that were read.
         List<String> unread = new ArrayList<>();
         writers.forEach((element, writer) -> {
             if (!places.containsKey(element) && happened.contains(writer)) {
@@ -177,7 +180,7 @@ final class ListOrder {
         return place + 1 < order.size() ? List.of(order.get(place + 1)) : unread;
     }
 
-    /** Who appended something that was read: they took effect, whatever their clients know. */
+    /** Returns the transactions whose appends were read. They took effect, even if their outcome is unknown. */
     Set<Transaction> seenWriters() {
         Set<Transaction> seen = Collections.newSetFromMap(new IdentityHashMap<>());
         for (String element : order) {

@@ -4,26 +4,26 @@ import io.lockstep.jepsen.history.Outcome;
 import java.util.List;
 
 /**
- * A transaction on lists, as its client knows it.
+ * A transaction on lists, as its client saw it.
  *
- * @param returnedNanos of no meaning if the outcome is unknown
- * @param steps in their order; reads count only if the outcome is OK
- * @param label how to name it to a person
+ * @param returnedNanos meaningless if the outcome is unknown
+ * @param steps the steps in order; reads count only if the outcome is OK
+ * @param label the transaction's description in a report
  */
 public record Transaction(long invokedNanos, long returnedNanos, Outcome outcome, List<Step> steps, String label) {
     public Transaction {
         steps = List.copyOf(steps);
     }
 
-    /** What it did to one list. */
+    /** A transaction's read of one list, or its append to one. */
     public sealed interface Step {
         String list();
     }
 
-    /** @param element never appended to this list by anybody else */
+    /** @param element a value that is unique in this list */
     public record Append(String list, String element) implements Step {}
 
-    /** @param elements all of them, in order */
+    /** @param elements the whole list, in order */
     public record Read(String list, List<String> elements) implements Step {
         public Read {
             elements = List.copyOf(elements);

@@ -1,6 +1,7 @@
 /**
- * Judges transactions that read lists and append to them: what the reads show tells in which order the appends came, and an
- * order of all transactions exists exactly if what must come before what has no cycle. Pure functions of values; any thread.
+ * The checker for transactions that read lists and append to them. The reads reveal the order of the appends, and so
+ * the dependencies between transactions. A serial order exists exactly if these have no cycle. All functions are pure,
+ * so any thread may call them.
  */
 @NullMarked
 package io.lockstep.jepsen.check.append;

@@ -5,9 +5,9 @@ import io.lockstep.jepsen.recipe.Fenced;
 /**
  * One run of a worker's handler.
  *
- * @param value of the item
- * @param number which attempt the item said it was, from 1
- * @param name that no other run has
- * @param finished the outcome of finishing the item, which leaves the name in the log; {@code REFUSED} also if it never tried
+ * @param value the item's value
+ * @param number the attempt number that the item reported, from 1
+ * @param name a unique name for this run
+ * @param finished the outcome of finishing the item; also {@code REFUSED} if the handler never tried
  */
 record Attempt(String value, int number, String name, Fenced finished) {}

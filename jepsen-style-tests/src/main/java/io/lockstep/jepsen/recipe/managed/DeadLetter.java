@@ -1,8 +1,8 @@
 package io.lockstep.jepsen.recipe.managed;
 
 /**
- * An item that was among the dead letters in the end.
+ * An item that was in the dead letter queue at the end of the run.
  *
- * @param attempts how often it says it was tried
+ * @param attempts the number of attempts that the item reports
  */
 record DeadLetter(String value, int attempts) {}

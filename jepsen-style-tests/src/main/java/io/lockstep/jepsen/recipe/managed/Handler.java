@@ -15,7 +15,10 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Does the {@link Job} of each item for a worker. Finishing an item leaves a key, in the same transaction. Any thread. */
+/**
+ * A worker's handler, which performs the {@link Job} of each item. Finishing an item also writes a key, in the same
+ * transaction. Thread safe.
+ */
 final class Handler implements QueueWorker.Handler {
     static final String QUEUE = "jobs";
     static final int ATTEMPTS = 3;
@@ -25,13 +28,14 @@ final class Handler implements QueueWorker.Handler {
 
     private final Workplace place;
     private final AtomicInteger runs = new AtomicInteger();
-    private final List<Attempt> attempts = new CopyOnWriteArrayList<>(); // the worker's threads to the owner
+    private final List<Attempt> attempts =
+            new CopyOnWriteArrayList<>(); // written by the worker's threads, read by the owner
 
     Handler(Workplace place) {
         this.place = place;
     }
 
-    /** @param delay after a failed attempt */
+    /** @param delay the pause after a failed attempt */
     QueueWorker worker(Duration delay) {
         WorkerOptions options =
                 WorkerOptions.DEFAULT.threads(THREADS).attempts(ATTEMPTS).delays(delay, delay);

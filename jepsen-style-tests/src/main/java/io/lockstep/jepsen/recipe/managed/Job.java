@@ -2,13 +2,13 @@ package io.lockstep.jepsen.recipe.managed;
 
 import java.util.SplittableRandom;
 
-/** What the handler does with an item. An item's value begins with it. */
+/** What the handler does with an item. Each item's value begins with the name of its job. */
 enum Job {
-    /** It finishes the item. */
+    /** The handler finishes the item. */
     EASY,
-    /** It throws at the first attempt. */
+    /** The handler throws at the first attempt. */
     FLAKY,
-    /** It always throws, so the item must become a dead letter. */
+    /** The handler always throws, so the item must become a dead letter. */
     HOPELESS;
 
     static Job pick(SplittableRandom random) {
@@ -28,7 +28,7 @@ enum Job {
         return this + "-" + name;
     }
 
-    /** @param attempt the first is 1 */
+    /** @param attempt counted from 1 */
     boolean failsAt(int attempt) {
         return this == HOPELESS || (this == FLAKY && attempt == 1);
     }

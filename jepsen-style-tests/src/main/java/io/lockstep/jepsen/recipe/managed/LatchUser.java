@@ -16,8 +16,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * Runs a latch, and makes fenced writes while it leads. After a while it resigns, or its client is cut off for longer than its
- * lease lives. When the faults are over, it continues until it has led once more. One thread.
+ * Runs a leader latch on its own thread, and makes fenced writes while it leads. After a while it resigns, or its
+ * client is partitioned for longer than the lease's TTL. After the faults, it continues until it has led once more.
  */
 final class LatchUser implements Runnable {
     private static final String NAME = "latch";
@@ -25,7 +25,7 @@ final class LatchUser implements Runnable {
     private static final int ONE_IN_SO_MANY_POLLS_WRITES = 10;
     private static final int MAX_TERM_MILLIS = 2_000;
     private static final int EVERY_SO_MANY_TERMS_IS_CUT_OFF = 3;
-    /** Some cuts end before a call's timeout, and some after it. */
+    /** The random extra length of a partition, so that some partitions outlast a call's timeout and some do not. */
     private static final int MAX_EXTRA_CUT_MILLIS = 2_000;
 
     private static final Duration MIN_CUT = Workplace.TTL.plusMillis(1_500);
@@ -33,9 +33,9 @@ final class LatchUser implements Runnable {
     private final Workplace place;
     private final Uplink uplink;
     private final LeaderLatch latch;
-    private final List<Hold> terms = new CopyOnWriteArrayList<>(); // this thread to the owner
+    private final List<Hold> terms = new CopyOnWriteArrayList<>(); // written by this thread, read by the owner
 
-    private volatile boolean ledAgain; // this thread to the owner
+    private volatile boolean ledAgain; // written by this thread, read by the owner
 
     LatchUser(Workplace place, Uplink uplink) {
         this.place = place;
@@ -51,7 +51,7 @@ final class LatchUser implements Runnable {
         return terms;
     }
 
-    /** Whether it has led, and written as the leader, since the faults ended. */
+    /** Returns whether this user has led, and written as the leader, since the faults ended. */
     boolean ledAgain() {
         return ledAgain;
     }
@@ -63,7 +63,7 @@ final class LatchUser implements Runnable {
                 Pause.millis(POLL_MILLIS);
                 Compare leads = latch.leads();
                 if (stillLeads(leads)) {
-                    boolean isHealed = !place.goOn().getAsBoolean();
+                    boolean isHealed = !place.keepGoing().getAsBoolean();
                     Hold term = lead(leads, isHealed ? 0 : place.random().nextInt(MAX_TERM_MILLIS));
                     terms.add(term);
                     ledAgain = isHealed && term.marks().get(0).outcome() == Fenced.DONE;
@@ -72,13 +72,19 @@ final class LatchUser implements Runnable {
         }
     }
 
-    /** The latch may lose a term and win the next one between two polls; the condition tells them apart. */
+    /**
+     * Returns whether the same term continues. The latch may lose a term and win the next between two polls, but each
+     * term has its own fencing condition.
+     */
     private boolean stillLeads(Compare leads) {
         return latch.isLeader()
                 && Txn.when(latch.leads()).toRequest().equals(Txn.when(leads).toRequest());
     }
 
-    /** Never waits for a write, so that it notices each moment in which the latch claims to lead. */
+    /**
+     * Runs one term as the leader. It never blocks on a write, so it notices every moment at which the latch claims to
+     * lead.
+     */
     private Hold lead(Compare leads, int millis) {
         long acquiredNanos = System.nanoTime();
         long heldNanos = acquiredNanos - 1;
@@ -90,7 +96,7 @@ final class LatchUser implements Runnable {
             boolean isAnswered = marks.get(marks.size() - 1).isDone();
             boolean isOver =
                     nowNanos - acquiredNanos > Duration.ofMillis(millis).toNanos();
-            if (isOver && getsCutOff && place.goOn().getAsBoolean()) {
+            if (isOver && getsCutOff && place.keepGoing().getAsBoolean()) {
                 uplink.cutFor(MIN_CUT.plusMillis(place.random().nextInt(MAX_EXTRA_CUT_MILLIS)));
                 getsCutOff = false;
             } else if (isOver && isAnswered && !uplink.isCut()) {

@@ -19,7 +19,7 @@ import java.util.function.LongUnaryOperator;
 /**
  * What all {@link ManagedUsers} did in a run.
  *
- * @param prefix of all their keys
+ * @param prefix the prefix of all their keys
  */
 public record ManagedHistory(
         String prefix, OfMutex mutex, OfLatch latch, OfUpdate update, OfQueue queue, OfClients clients) {
@@ -29,7 +29,7 @@ public record ManagedHistory(
     /** @param silent the latches that never led after the faults, although all others stopped */
     record OfLatch(List<Hold> terms, List<String> silent) {}
 
-    /** The same calls: by their names, and by their amounts. */
+    /** The calls of {@code update}, listed twice: with their unique names, and with their amounts. */
     record OfUpdate(List<Added> calls, List<Addition> additions) {}
 
     /** @param emptied whether the queue was seen to be empty in the end; only then were the dead letters read */
@@ -38,11 +38,11 @@ public record ManagedHistory(
     /**
      * @param cuts how often a client was cut off for longer than its lease lives
      * @param breaks how many connections broke before an answer
-     * @param surprises what a recipe did that is no failure of a call
+     * @param surprises unexpected exceptions, and users that did not stop
      */
     record OfClients(int cuts, int breaks, List<String> surprises) {}
 
-    /** @param shortest how soon a lease may end by its owner's clock, for a TTL; both in nanoseconds */
+    /** @param shortest maps a TTL to the shortest time that such a lease may last, both in nanoseconds */
     public List<CheckResult> check(EventLog log, LongUnaryOperator shortest) {
         long ttlNanos = Workplace.TTL.toNanos();
         long driftNanos = ttlNanos - shortest.applyAsLong(ttlNanos);
@@ -77,7 +77,7 @@ public record ManagedHistory(
                 "clients", String.format("cut off %d times, %d connections broken", clients.cuts(), clients.breaks()));
     }
 
-    /** Each value that a key was given, in order. */
+    /** Returns each value that was written to a key, in order. */
     private List<String> written(EventLog log, String key) {
         return log.changes().stream()
                 .filter(change -> change.key().equals(prefix + key) && change.after() != null)
@@ -85,7 +85,7 @@ public record ManagedHistory(
                 .toList();
     }
 
-    /** One checker judges several recipes. */
+    /** Prefixes a result with the recipe's name, because one checker serves several recipes. */
     private static CheckResult of(String recipe, CheckResult result) {
         return new CheckResult(
                 recipe + " " + result.checker(),

@@ -20,8 +20,9 @@ import java.util.SplittableRandom;
 import java.util.function.Function;
 
 /**
- * Instances of an application that uses a mutex, a latch, a worker, {@code update} and {@code commitOnce}. Each has its own
- * client and {@link Uplink}. One knows all members; each of the others knows a single one, so the faults of that member hit it too.
+ * Instances of an application that uses a mutex, a latch, a worker, {@code update} and {@code commitOnce}. Each
+ * instance has its own client and {@link Uplink}. One client knows all members. Each other client knows a single
+ * member, so that member's faults hit the client too.
  */
 public final class ManagedUsers implements AutoCloseable {
     private static final int POLL_MILLIS = 100;
@@ -43,7 +44,7 @@ public final class ManagedUsers implements AutoCloseable {
 
     private boolean emptied;
 
-    /** @param prefix of all keys */
+    /** @param prefix the prefix of all keys */
     public ManagedUsers(List<InetSocketAddress> members, String prefix, long seed) {
         this.prefix = prefix;
         this.random = new SplittableRandom(seed);
@@ -64,7 +65,7 @@ public final class ManagedUsers implements AutoCloseable {
         Keyspace keys = client.keys().withPrefix(prefix);
         Function<String, Workplace> place =
                 job -> new Workplace(client, keys, prefix, instance + job, crew::isWorking, random.split());
-        // Two threads share an object, and the third has another one for the same name.
+        // Two threads share one Mutex object, and the third has its own object for the same mutex.
         Mutex shared = keys.mutex(MutexUser.NAME);
         start(mutexUsers, new MutexUser(place.apply("thread0"), shared));
         start(mutexUsers, new MutexUser(place.apply("thread1"), shared));
@@ -83,7 +84,10 @@ public final class ManagedUsers implements AutoCloseable {
         crew.start(user);
     }
 
-    /** All members can be reached again: ends the work, reads the numbers, and lets the workers empty the queue. */
+    /**
+     * Stops the users, reads the final numbers, and lets the workers empty the queue. Call it after all faults are
+     * undone.
+     */
     public void settle(long deadlineNanos) {
         uplinks.forEach(Uplink::heal);
         if (!crew.join(deadlineNanos)) {
@@ -98,7 +102,7 @@ public final class ManagedUsers implements AutoCloseable {
         workers.forEach(QueueWorker::close);
     }
 
-    /** Returns whether the queue is empty, and its dead letters are read. */
+    /** Reads the dead letters if the queue is empty. Returns whether that has succeeded. */
     private boolean readIfEmpty(Keyspace keys) {
         WorkQueue queue = keys.queue(Handler.QUEUE);
         try {
@@ -108,12 +112,12 @@ public final class ManagedUsers implements AutoCloseable {
         }
     }
 
-    /** Only an item that is taken says how often it was tried. All come back when the lease ends. */
+    /** Takes each dead letter, because only a taken item reports its attempts. The items return when the lease ends. */
     private boolean readDeadLetters(Keyspace keys, WorkQueue dead) {
         deadLetters.clear();
         try (Lease lease = keys.openLease(READERS_TTL)) {
             for (long left = dead.length(); left > 0; left--) {
-                Optional<WorkQueue.Item> item = dead.take(lease, Workplace.PATIENCE);
+                Optional<WorkQueue.Item> item = dead.take(lease, Workplace.TIMEOUT);
                 if (item.isEmpty()) {
                     return false;
                 }
@@ -125,7 +129,7 @@ public final class ManagedUsers implements AutoCloseable {
         }
     }
 
-    /** What they did, once they have settled. */
+    /** Returns what the users did. Call it after {@link #settle}. */
     public ManagedHistory history() {
         List<String> silent = latchUsers.stream()
                 .filter(user -> !user.ledAgain())

@@ -15,7 +15,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** Increments a number under a mutex, with a read and a fenced write. Only the mutex keeps increments from being lost. One thread. */
+/**
+ * Increments a number under a mutex, with a read and a fenced write, on its own thread. Only the mutex prevents lost
+ * increments.
+ */
 final class MutexUser implements Runnable {
     static final String NAME = "mutex";
 
@@ -25,7 +28,8 @@ final class MutexUser implements Runnable {
 
     private final Workplace place;
     private final Mutex mutex;
-    private final List<Hold> holds = new CopyOnWriteArrayList<>(); // this thread to the owner, like the next one
+    private final List<Hold> holds =
+            new CopyOnWriteArrayList<>(); // both lists: written by this thread, read by the owner
     private final List<Addition> increments = new CopyOnWriteArrayList<>();
 
     /** @param mutex may be shared with other users */
@@ -58,7 +62,7 @@ final class MutexUser implements Runnable {
 
     private boolean tryLock() {
         try {
-            return mutex.tryLock(Workplace.PATIENCE);
+            return mutex.tryLock(Workplace.TIMEOUT);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("interrupted", e);
@@ -69,7 +73,7 @@ final class MutexUser implements Runnable {
         try {
             mutex.unlock();
         } catch (LockLost unlockedAllTheSame) {
-            // The hold has ended with the last moment at which it was found held.
+            // The lock was already lost. The hold's record ends at the last moment when it was known to be valid.
         }
     }
 
@@ -108,7 +112,7 @@ final class MutexUser implements Runnable {
         }
     }
 
-    /** The last read, when nobody increments any more, shows the sum. */
+    /** Records a read of the number. After the last increment, a read must show the sum of all. */
     void read() {
         increments.add(Addition.of(0, this::number));
     }

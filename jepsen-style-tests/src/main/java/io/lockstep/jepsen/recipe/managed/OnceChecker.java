@@ -8,11 +8,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Judges calls that must be applied exactly once if they are acknowledged, never if they fail, and otherwise at most once. */
+/**
+ * Checks calls that must be applied exactly once if they are acknowledged, never if they fail, and otherwise at most
+ * once.
+ */
 final class OnceChecker {
     private OnceChecker() {}
 
-    /** @param applied the name of a call for each time that the log shows it */
+    /** @param applied the names of the calls in the log, once for each time that a call was applied */
     static CheckResult check(String name, List<Added> calls, List<String> applied) {
         Findings findings = new Findings();
         Map<String, Integer> times = new HashMap<>();

@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * Adds items to a queue as a step of {@code commitOnce}. Another step leaves the item's name in the log. Some transactions have
- * a condition that is false. One thread.
+ * Adds items to a queue with {@code commitOnce}, on its own thread. Each transaction also writes the item's name to a
+ * key, so that the log shows it. Some transactions have a condition that is false.
  */
 final class Producer implements Runnable {
     static final String PRODUCED = "produced";
@@ -23,7 +23,7 @@ final class Producer implements Runnable {
 
     private final Workplace place;
     private final WorkQueue queue;
-    private final List<Added> added = new CopyOnWriteArrayList<>(); // this thread to the owner
+    private final List<Added> added = new CopyOnWriteArrayList<>(); // written by this thread, read by the owner
 
     Producer(Workplace place) {
         this.place = place;

@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** Adds to a number with {@code update}. The value also names the call, so the log shows how often each was applied. One thread. */
+/**
+ * Adds to a number with {@code update}, on its own thread. Each value also names its call, so the log shows how often
+ * each call was applied.
+ */
 final class UpdateUser implements Runnable {
     static final String KEY = "updated";
 
@@ -16,7 +19,7 @@ final class UpdateUser implements Runnable {
 
     private final Workplace place;
     private final List<Addition> additions =
-            new CopyOnWriteArrayList<>(); // this thread to the owner, like the next one
+            new CopyOnWriteArrayList<>(); // both lists: written by this thread, read by the owner
     private final List<Added> calls = new CopyOnWriteArrayList<>();
 
     UpdateUser(Workplace place) {
@@ -47,7 +50,7 @@ final class UpdateUser implements Runnable {
         return numberIn(place.keys().update(KEY, before -> Optional.of((numberIn(before) + amount) + " " + call)));
     }
 
-    /** The last read, when nobody adds any more, shows the sum. */
+    /** Records a read of the number. After the last addition, a read must show the sum of all. */
     void read() {
         additions.add(Addition.of(0, () -> numberIn(place.keys().get(KEY))));
     }
@@ -57,7 +60,7 @@ final class UpdateUser implements Runnable {
                 .orElse(0L);
     }
 
-    /** The call that wrote a value. */
+    /** Returns the name of the call that wrote this value. */
     static String callIn(String value) {
         return value.substring(value.indexOf(' ') + 1);
     }

@@ -13,9 +13,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Judges workers that empty a queue in the end. Each item ends exactly once: it is finished, which the log shows, or it is a dead
- * letter after exactly its attempts. No attempt is made twice. A handler may miss an attempt, since one also counts if the lease
- * ended before the item reached the handler.
+ * Checks workers that empty a queue by the end of the run. Each item must end exactly once: either the log shows it as
+ * finished, or it is a dead letter after exactly the allowed attempts. No attempt may run twice. A handler may miss an
+ * attempt, because an attempt also counts if the lease ended before the item reached the handler.
  */
 final class WorkerChecker {
     private static final String NAME = "worker";
@@ -87,7 +87,7 @@ final class WorkerChecker {
         }
     }
 
-    /** Returns how many of them reached a handler at each attempt. */
+    /** Checks the dead letters, and returns how many of them reached a handler in every attempt. */
     private long checkDeadLetters() {
         Map<String, Long> runs =
                 queue.attempts().stream().collect(Collectors.groupingBy(Attempt::value, Collectors.counting()));

@@ -5,16 +5,19 @@ import io.lockstep.jepsen.history.Consistency;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/** A little traffic beside those who hold leases or locks, or use recipes: what they do is judged by itself. */
-public final class BesideWorkload implements Workload {
+/**
+ * Light background traffic for the workloads whose real work is done by participants: holders of leases or locks, and
+ * users of recipes. The participants have their own checkers.
+ */
+public final class BackgroundWorkload implements Workload {
     public static final String LEASE = "lease";
     public static final String LOCK = "lock";
     public static final String RECIPES = "recipes";
     public static final String MANAGED = "managed";
-    /** Keys that only holders of leases or locks, and users of recipes, change. */
+    /** The prefix of the keys that only participants change. */
     public static final String OTHERS_PREFIX = "l/";
 
-    /** Where the Java client notes that an update or a transaction has happened. */
+    /** The prefix of the keys in which the Java client records that an update or a transaction has happened. */
     private static final String MARKS_PREFIX = Character.toString(Character.MAX_CODE_POINT) + "lockstep-once/";
 
     private static final String KEY = "k";
@@ -23,7 +26,7 @@ public final class BesideWorkload implements Workload {
     private final String name;
     private int values; // guarded by this: client threads
 
-    BesideWorkload(String name) {
+    BackgroundWorkload(String name) {
         this.name = name;
     }
 
