@@ -38,16 +38,11 @@ import java.util.zip.ZipOutputStream;
 final class StoredSample {
     static final long LEASE = 77;
     private static final long A_HUNDRED_YEARS = 100L * 365 * 24 * 3600;
-    /** See {@code NodeLevels}. Deleting the key makes the cluster use the release's feature level, and takes no revision. */
-    private static final String NEWEST_LEVEL_PROPERTY = "lockstep.test.newest-level-key";
-
-    private static final String NEWEST_LEVEL_KEY = "newest";
 
     private StoredSample() {}
 
     /** Writes a sample into the file that the argument names. */
     public static void main(String... arguments) throws IOException {
-        System.setProperty(NEWEST_LEVEL_PROPERTY, NEWEST_LEVEL_KEY);
         Path folder = Files.createTempDirectory("stored-sample");
         Path data = folder.resolve("data");
         try (KvNode node = start(data)) {
@@ -92,10 +87,6 @@ final class StoredSample {
                         .setPhysical(true)
                         .build());
         users(AuthGrpc.newBlockingStub(channel));
-        var unused4 = KVGrpc.newBlockingStub(channel)
-                .deleteRange(DeleteRangeRequest.newBuilder()
-                        .setKey(bytes(NEWEST_LEVEL_KEY))
-                        .build());
     }
 
     private static void users(AuthGrpc.AuthBlockingStub auth) {

@@ -1,5 +1,7 @@
 package io.lockstep.harness.cluster;
 
+import io.lockstep.harness.agent.Agent;
+import io.lockstep.harness.agent.SelfStops;
 import io.lockstep.harness.disk.Disk;
 import io.lockstep.harness.disk.FolderDisk;
 import io.lockstep.harness.disk.LoopDisk;
@@ -67,7 +69,9 @@ public final class Equipment {
     Map<String, String> environment(String member) throws IOException {
         Map<String, String> environment = new HashMap<>();
         if (gear.contains(Gear.STEP_STOPS)) {
-            environment.put("JDK_JAVA_OPTIONS", "-D" + StepStops.PROPERTY + "=" + StepStops.fileOf(run.path(), member));
+            environment.put(
+                    "JDK_JAVA_OPTIONS",
+                    Agent.option(run.path()) + " -D" + SelfStops.PROPERTY + "=" + StepStops.fileOf(run.path(), member));
         }
         List<Preload> libraries = new ArrayList<>();
         if (clocks != null) {

@@ -21,8 +21,6 @@ import java.util.stream.Stream;
  * faults calls this class.
  */
 final class StepStops {
-    /** As the server knows it. */
-    static final String PROPERTY = "lockstep.test.stop-at";
 
     /**
      * The steps at which a member stops, in turn. Those after which a wrong staleness bound could be published come

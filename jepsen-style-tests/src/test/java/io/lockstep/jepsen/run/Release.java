@@ -19,7 +19,7 @@ enum Release {
     V0_1_0("0.1.0", "03def75", 1, "has format 4, this software reads format 2"),
     V0_2_0("0.2.0", "75af710", 2, "uses feature level 3; this software reads up to format 3");
 
-    /** Names a key whose deletion needs the newest feature level of the node that gets it: see {@code NodeLevels}. 0.1.0 ignores it. */
+    /** See {@link NewestLevelKey}. Release 0.2.0 has the same switch built in, and 0.1.0 ignores it. */
     static final String NEWEST_KEY_PROPERTY = "lockstep.test.newest-level-key";
     /** It never exists, so that no checker wonders. */
     static final String NEWEST_KEY = "newest";

@@ -55,11 +55,8 @@ final class ClientSide {
                 replication.writes,
                 replication.leases,
                 replication.gate,
-                replication.stops.map(on -> on.around(views)).orElse(views),
-                replication
-                        .stops
-                        .<Staleness>map(on -> on.around(replication.probe))
-                        .orElse(replication.probe),
+                replication.decorators.wrap(views, Decorator::views),
+                replication.decorators.<Staleness>wrap(replication.probe, Decorator::staleness),
                 storage.watches,
                 new GroupStatus(storage, replication),
                 background.upkeep,

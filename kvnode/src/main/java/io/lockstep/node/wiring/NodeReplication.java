@@ -10,6 +10,7 @@ import io.lockstep.node.loops.EventLoops;
 import io.lockstep.node.metrics.GroupMetrics;
 import io.lockstep.node.mvcc.ReadView;
 import io.lockstep.node.propose.AppliedElsewhere;
+import io.lockstep.node.propose.Levels;
 import io.lockstep.node.propose.Proposer;
 import io.lockstep.node.propose.ProposerLimits;
 import io.lockstep.node.propose.Replication;
@@ -30,7 +31,6 @@ import io.lockstep.node.site.source.FollowedSite;
 import io.lockstep.proto.site.SiteRecord;
 import java.io.IOException;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * The second part of a node to start: the write path, the read gate, lease expiry, and the Raft group below them.
@@ -46,7 +46,7 @@ final class NodeReplication {
     final AppliedElsewhere elsewhere;
     final NodeWrites writes;
 
-    final Optional<StepStops> stops = StepStops.configured();
+    final Decorator.All decorators = Decorator.All.onClassPath();
     final ReadGate gate;
     final BoundProbe probe;
 
@@ -70,11 +70,11 @@ final class NodeReplication {
         link = new GroupLink(memberId);
         proposer = parts.opened(newProposer(config, storage));
 
-        StalenessBound bound = stops.map(on -> on.bound(config.maxClockDrift()))
-                .orElseGet(() -> new StalenessBound(config.maxClockDrift()));
+        double drift = config.maxClockDrift();
+        StalenessBound bound = decorators.wrap(new StalenessBound(drift), (each, plain) -> each.bound(plain, drift));
         ReadLimits limits = ReadLimits.of(config.electionTimeout());
         CommittedIndex committed = new CommittedIndex(link, limits);
-        RoundQuestion question = stops.map(on -> on.around(committed)).orElse(committed);
+        RoundQuestion question = decorators.<RoundQuestion>wrap(committed, Decorator::question);
         SourceRevision source = new SourceRevision(site, storage.state::revision, limits.sourcePatience());
         gate = parts.opened(new ReadGate(new ReadGate.Questions(question, source), answers::here, limits, bound));
         ThisSite.Setup siteSetup = new ThisSite.Setup(
@@ -111,7 +111,7 @@ final class NodeReplication {
                 storage.bootId,
                 ProposerLimits.defaults(config.electionTimeout()),
                 link,
-                new NodeLevels(storage::level),
+                decorators.<Levels>wrap(storage::level, Decorator::levels),
                 storage.answers::here);
     }
 

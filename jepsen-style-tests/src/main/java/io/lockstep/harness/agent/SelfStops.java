@@ -1,4 +1,4 @@
-package io.lockstep.node.wiring;
+package io.lockstep.harness.agent;
 
 import io.lockstep.node.mvcc.ReadView;
 import io.lockstep.node.read.Position;
@@ -6,13 +6,13 @@ import io.lockstep.node.read.RoundQuestion;
 import io.lockstep.node.read.Staleness;
 import io.lockstep.node.read.StalenessBound;
 import io.lockstep.node.rpc.Views;
+import io.lockstep.node.wiring.Decorator;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -20,7 +20,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * For fault tests only: sends this process a SIGSTOP between two steps of a read, or of the round that refreshes the
+ * Runs inside a node, and sends its process a SIGSTOP between two steps of a read, or of the round that refreshes the
  * staleness bound. The test must resume the process, and checks that every reported bound holds wherever the pause was.
  *
  * <p>All threads resume at once, and the one that was between the two steps would usually proceed first. So that thread
@@ -30,10 +30,10 @@ import org.slf4j.LoggerFactory;
  * process stops in turn at each step in its comma-separated list. Without the property, reads do not pass through this
  * class. Any thread may call.
  */
-final class StepStops {
-    static final String PROPERTY = "lockstep.test.stop-at";
+public final class SelfStops implements Decorator {
+    public static final String PROPERTY = "lockstep.test.stop-at";
 
-    private static final Logger LOG = LoggerFactory.getLogger(StepStops.class);
+    private static final Logger LOG = LoggerFactory.getLogger(SelfStops.class);
     private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
     /** A step loses its turn if no thread reaches it within this time. */
     private static final long TURN_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -63,7 +63,8 @@ final class StepStops {
         VIEW
     }
 
-    private final Path file;
+    /** Empty if stops are not enabled. */
+    private final String file = System.getProperty(PROPERTY, "");
 
     /** This object's lock guards the fields below: readers and Raft threads use them. */
     private List<Step> steps = List.of();
@@ -73,15 +74,11 @@ final class StepStops {
     private long nextLookNanos = System.nanoTime();
     private long nextStopNanos = System.nanoTime();
 
-    private StepStops(Path file) {
-        this.file = file;
-    }
-
-    static Optional<StepStops> configured() {
-        return Optional.ofNullable(System.getProperty(PROPERTY)).map(file -> new StepStops(Path.of(file)));
-    }
-
-    RoundQuestion around(RoundQuestion question) {
+    @Override
+    public RoundQuestion question(RoundQuestion question) {
+        if (file.isEmpty()) {
+            return question;
+        }
         return () -> {
             pass(Step.MARKED);
             CompletableFuture<Position> answer = question.ask().whenComplete((index, failure) -> pass(Step.ANSWERED));
@@ -90,7 +87,11 @@ final class StepStops {
         };
     }
 
-    StalenessBound bound(double maxClockDrift) {
+    @Override
+    public StalenessBound bound(StalenessBound bound, double maxClockDrift) {
+        if (file.isEmpty()) {
+            return bound;
+        }
         return new StalenessBound(maxClockDrift) {
             @Override
             public void prove(Mark begun) {
@@ -106,7 +107,11 @@ final class StepStops {
         };
     }
 
-    Staleness around(Staleness staleness) {
+    @Override
+    public Staleness staleness(Staleness staleness) {
+        if (file.isEmpty()) {
+            return staleness;
+        }
         return new Staleness() {
             @Override
             public Proof newest() {
@@ -122,7 +127,11 @@ final class StepStops {
         };
     }
 
-    Views around(Views views) {
+    @Override
+    public Views views(Views views) {
+        if (file.isEmpty()) {
+            return views;
+        }
         return () -> {
             ReadView newest = views.acquire();
             pass(Step.VIEW);
@@ -179,7 +188,7 @@ final class StepStops {
 
     private List<Step> wanted() {
         try {
-            return Arrays.stream(Files.readString(file).strip().split(","))
+            return Arrays.stream(Files.readString(Path.of(file)).strip().split(","))
                     .map(name -> Step.valueOf(name.strip().toUpperCase(Locale.ROOT)))
                     .toList();
         } catch (IOException notThere) {
