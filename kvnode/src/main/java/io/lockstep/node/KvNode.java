@@ -31,8 +31,8 @@ public final class KvNode implements AutoCloseable {
     }
 
     /**
-     * Starts a node and returns once its ports are open. It may not know a leader yet. A node that replaces a lost member
-     * waits until the cluster has accepted it, or the thread is interrupted.
+     * Starts a node and returns once its ports are open. It may not know a leader yet. A node that replaces a lost
+     * member waits until the cluster has accepted it, or the thread is interrupted.
      *
      * @param fatal notified once if the node later can't continue; may run on any thread, and must not block
      * @throws ConfigException if a setting is wrong

@@ -35,7 +35,9 @@ public final class DataDirectory implements AutoCloseable {
     /** Exists while a state that {@code identity.ClusterOfOne} has built is replacing the old one. */
     public static final String NEXT = "NEXT";
 
-    /** All that a directory may contain whose permissions this class changes. */
+    /**
+     * The names that a node creates. This class changes the permissions of a directory only if it has no other entries.
+     */
     private static final Pattern OWN_NAME = Pattern.compile(
             "(LOCK|FORMAT|JOIN|RESTORED|RESTORING|FORCED|NEXT|EMBEDDED|raft|state|backup|answers|native|fixtures|lost\\+found)(\\.tmp)?");
 
@@ -78,7 +80,7 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
-    /** Creates a data directory that other users can't read, or closes an existing one to them. */
+    /** Creates a data directory that other users can't read, or removes their access to an existing one. */
     public static void create(Path path) throws IOException {
         if (!Files.isDirectory(path)) {
             Files.createDirectories(
@@ -189,7 +191,7 @@ public final class DataDirectory implements AutoCloseable {
         return new String(text.array(), 0, text.position(), StandardCharsets.US_ASCII).strip();
     }
 
-    /** Where the complete state is while a decided change of {@link #NEXT} is unfinished; empty if there is no such change. */
+    /** The path of the new state while it is replacing the old one (see {@link #NEXT}); empty at all other times. */
     public static Optional<Path> decidedState(Path directory) {
         Path next = directory.resolve(NEXT);
         if (!Files.exists(next)) {

@@ -28,9 +28,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * All that a stopped member's data directory holds: a copy of its state, to which its whole log has been applied. The
- * directory itself is only read, so this works on a disk that is full or read-only. Public for
- * {@code kv snapshot save --data-dir}. Only the thread that opens it may use it.
+ * The data of a stopped member: a copy of its state, to which its whole log has been applied. The directory itself is
+ * only read, so this works on a disk that is full or read-only. Only the thread that opens it may use it.
  */
 public final class StoppedMember implements AutoCloseable {
     private final Path scratch;
@@ -68,7 +67,7 @@ public final class StoppedMember implements AutoCloseable {
         }
     }
 
-    /** The same for a caller that holds the directory's lock. The scratch directory is deleted in the end. */
+    /** Like {@link #read}, for a caller that holds the directory's lock. {@link #close} deletes {@code scratch}. */
     public static StoppedMember replay(Path directory, Path scratch) throws IOException {
         StoppedMember member = null;
         try {
@@ -93,7 +92,7 @@ public final class StoppedMember implements AutoCloseable {
         }
     }
 
-    /** The data is worth saving even if the file that names its member is lost or damaged. */
+    /** Returns 0 if the file with the member id is lost or damaged, because the data is still worth saving. */
     private static long ownerOf(Path directory) throws IOException {
         try {
             return Identity.owner(directory).map(Identity.Owner::memberId).orElse(0L);
@@ -102,7 +101,7 @@ public final class StoppedMember implements AutoCloseable {
         }
     }
 
-    /** Returns false if there was a log, and it is missing. */
+    /** Applies the log to the copy of the state. Returns false if the member once had a log that is now missing. */
     private boolean apply(Path directory) throws IOException {
         StoppedLog log = new StoppedLog(directory, new GroupState(state));
         long covered = log.installSnapshot(clusterId);
@@ -130,7 +129,7 @@ public final class StoppedMember implements AutoCloseable {
         return clusterId;
     }
 
-    /** 0 if it is unknown. */
+    /** The member id, or 0 if it is unknown. */
     public long memberId() {
         return memberId;
     }
@@ -143,7 +142,7 @@ public final class StoppedMember implements AutoCloseable {
 
     /** Writes the files of the state's database into an empty directory. */
     public void copyInto(Path database) throws IOException {
-        Files.delete(database); // RocksDB wants to create it
+        Files.delete(database); // RocksDB requires that the directory does not exist yet
         state.freeze(database);
     }
 

@@ -11,8 +11,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * A data directory while a restore fills it. The file {@code RESTORING} is written first and deleted last, so that a node does not take
- * what an interrupted restore has left for an empty directory, and the next restore knows that it may delete it.
+ * A data directory while a restore fills it. The file {@code RESTORING} is written first and deleted last, so that a
+ * node refuses to start on the remains of an interrupted restore, and the next restore knows that it may delete them.
  */
 public final class UnfinishedRestore implements Closeable {
     private static final String MARK = "RESTORING";
@@ -82,7 +82,10 @@ public final class UnfinishedRestore implements Closeable {
         isFinished = true;
     }
 
-    /** Unless the restore is finished, deletes what it wrote. A directory that was there stays, since it may be a link or a mount point. */
+    /**
+     * Unless the restore is finished, deletes what it wrote. A directory that existed before the restore is kept, since
+     * it may be a link or a mount point.
+     */
     @Override
     public void close() throws IOException {
         try (lock) {

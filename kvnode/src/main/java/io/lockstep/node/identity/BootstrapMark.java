@@ -7,8 +7,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * The file by which a founder knows that this release has bootstrapped its cluster. Such a cluster has no older release
- * to go back to, so it uses timelines from the start. The file holds the member id and the revision at that time.
+ * A file that records that this member bootstrapped its cluster with release 0.3.0 or later. Such a cluster has no
+ * older release to go back to, so it uses timelines from the start. The file holds the member id and the revision at
+ * that time.
  */
 public final class BootstrapMark {
     private static final String FILE = "BOOTSTRAPPED";

@@ -29,15 +29,15 @@ import org.slf4j.LoggerFactory;
  * one whose peer address has changed. Raft's log names the members by their addresses, so both need a new log. The
  * cluster id stays.
  *
- * <p><b>A crash half-way.</b> The new state is built next to the old one, from the old state and the whole log. One
- * rename, to {@code NEXT}, decides. Before it, nothing has changed. After it, each start {@linkplain #resume resumes}
- * the work until {@code NEXT} is gone.
+ * <p><b>Crash safety.</b> The new state is built next to the old one, from the old state and the whole log. One rename,
+ * to {@code NEXT}, commits the change. Before it, nothing has changed. After it, each start {@linkplain #resume
+ * resumes} the work until {@code NEXT} is gone.
  *
  * <p><b>Members that return.</b> A forced member gets a new id, so nothing that is addressed to the old member reaches
  * it. All former members count as removed, so they stop when they contact any member of the cluster.
  *
- * <p><b>A flag that stays in the settings</b> would remove the new members at the next restart. So a forced start leaves
- * the file {@code FORCED}, with which the flag has no effect. A start without the flag deletes the file.
+ * <p><b>A flag that stays in the settings</b> would remove the new members at the next restart. So a forced start
+ * leaves the file {@code FORCED}, with which the flag has no effect. A start without the flag deletes the file.
  */
 final class ClusterOfOne {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterOfOne.class);
@@ -53,7 +53,9 @@ final class ClusterOfOne {
         this.directory = config.dataDirectory();
     }
 
-    /** Completes a change that was decided, and discards one that was not. Every step may be repeated. */
+    /**
+     * Completes a change that was committed before a crash, and discards one that was not. Every step may be repeated.
+     */
     void resume() throws IOException {
         DurableFiles.delete(directory.resolve(WORK));
         Optional<Path> decided = DataDirectory.decidedState(directory);
@@ -78,7 +80,10 @@ final class ClusterOfOne {
         DurableFiles.delete(directory.resolve(WORK));
     }
 
-    /** Returns the new identity; empty if the settings do not ask for one, or have had their effect. */
+    /**
+     * Applies {@code --force-new-cluster} and returns the new identity. Empty if the flag is not set or was already
+     * applied.
+     */
     Optional<NodeIdentity> forceIfAsked() throws IOException, RaftStartException {
         Path mark = directory.resolve(FORCED);
         if (!config.recovery().forceNewCluster()) {
@@ -108,7 +113,7 @@ final class ClusterOfOne {
         return Optional.of(finish());
     }
 
-    /** A forced member tells the others that they were removed, which would stop a cluster that works. */
+    /** Refuses to force a cluster that still works: the forced member would tell the others that they were removed. */
     private void requireNoMajority(StoppedMember old) throws RaftStartException {
         List<PeerAddress> others = old.members().stream()
                 .filter(member -> !NodeIdentity.isAt(member, config.advertisePeerUrl()))
@@ -132,7 +137,7 @@ final class ClusterOfOne {
                         + "\" must be a host name or an address that other members can reach"));
     }
 
-    /** The advertised peer URL; empty if nobody can be reached there, as with 0.0.0.0. */
+    /** The advertised peer URL, or empty if others can't connect to it, as with 0.0.0.0. */
     private Optional<String> advertised() {
         try {
             NodeIdentity.address(config.advertisePeerUrl(), 0);
@@ -142,7 +147,10 @@ final class ClusterOfOne {
         }
     }
 
-    /** Returns the new identity; empty unless this member is alone, and its settings give another peer address. */
+    /**
+     * Moves a single-member cluster to the peer address in its settings, and returns the new identity. Empty if nothing
+     * moved.
+     */
     Optional<NodeIdentity> moveIfAsked(NodeIdentity stored) throws IOException, RaftStartException {
         Optional<String> url = advertised();
         if (url.isEmpty() || !hasMoved(stored.firstMembers(), stored) || isDefaultNextTo(stored.address())) {
@@ -154,7 +162,7 @@ final class ClusterOfOne {
                 return Optional.empty();
             }
             if (!old.hasLog()) {
-                return Optional.empty(); // the start is refused, and says why
+                return Optional.empty(); // a later check refuses the start and reports the missing log
             }
             MemberRecord self = old.members().get(0).toBuilder()
                     .clearPeerUrls()

@@ -24,8 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Who this node is. That is what its data directory says; the settings count only while it is empty (see
- * {@link FirstIdentity}).
+ * The cluster and the member that this node belongs to. They come from the data directory; the settings are used only
+ * while it is empty (see {@link FirstIdentity}).
  *
  * @param address the peer address at which the cluster knows this member
  * @param firstMembers the member list with which an empty state is initialised
@@ -80,7 +80,7 @@ public record NodeIdentity(long clusterId, long memberId, PeerAddress address, L
                 .filter(member -> member.getMemberId() == memberId)
                 .findFirst()
                 .map(NodeIdentity::address)
-                // A removed member gets here, and is then told so.
+                // A removed member has no address any more. Its peers tell it that it was removed.
                 .orElseGet(
                         () -> new PeerAddress("removed.invalid", 1, owner.get().incarnation()));
         return new NodeIdentity(owner.get().clusterId(), memberId, address, state.members());
@@ -126,9 +126,9 @@ public record NodeIdentity(long clusterId, long memberId, PeerAddress address, L
     }
 
     /**
-     * Warns of settings that say something else than the directory.
+     * Logs a warning if the settings contradict the data directory.
      *
-     * @throws ConfigException if they are those of another member of this cluster
+     * @throws ConfigException if the settings belong to another member of this cluster
      */
     private NodeIdentity comparedWith(NodeConfig config) {
         HostPort advertised = config.advertisePeerUrl();

@@ -17,8 +17,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The file that says that a member's first state was not empty, and where it came from: a backup, or the member's own
- * earlier log. A log that begins with such a state can't rebuild it.
+ * A file that records that a member started from existing data, and where that came from: a backup, or the member's own
+ * earlier log. The new log alone can't rebuild such a state.
  */
 public final class RestoreMark {
     private static final String FILE = "RESTORED";

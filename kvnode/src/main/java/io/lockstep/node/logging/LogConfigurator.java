@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.bridge.SLF4JBridgeHandler;
 
 /**
- * Decides where events are logged: on the console, or with {@code -Dlockstep.log.file} in files that rotate.
+ * Sends the log to the console, or to rotating files if {@code -Dlockstep.log.file} is set.
  *
  * <p>Logback is configured in code, because parsing a configuration file takes a tenth of the CPU time of a node's
  * startup. If there is such a file, on the class path or named by {@code -Dlogback.configurationFile}, it is used

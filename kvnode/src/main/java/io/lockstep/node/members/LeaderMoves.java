@@ -15,7 +15,7 @@ public final class LeaderMoves {
     private record Move(long target, long deadlineNanos, CompletableFuture<Void> done) {}
 
     private final RaftGroup group;
-    /** Guarded by itself: callers add requests, the clock ends them. */
+    /** Transfers in progress. Guarded by itself: callers add them, and the clock thread ends them. */
     private final List<Move> waiting = new ArrayList<>();
 
     public LeaderMoves(RaftGroup group) {

@@ -38,7 +38,7 @@ public final class MemberLag {
     /** This member's applied index over time, oldest first. Guarded by itself: the clock writes, scrapes read. */
     private final Deque<Sample> samples = new ArrayDeque<>();
 
-    /** Clock thread only. */
+    /** When the members were last polled. Used only by the clock thread. */
     private long askedNanos = System.nanoTime() - ASK_NANOS;
 
     private record Sample(long index, long nanos) {}

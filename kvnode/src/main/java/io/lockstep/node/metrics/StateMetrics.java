@@ -38,7 +38,10 @@ public final class StateMetrics {
                 .register(registry);
     }
 
-    /** The count comes from the sums that the state keeps in memory. It includes a copy that is under way, since leaving that out takes a scan. */
+    /**
+     * Registers the number of keys, from the sums that the state keeps in memory. It includes the keys of an unfinished
+     * copy of another site, because excluding them would take a scan.
+     */
     public static void registerKeys(LiveMetrics metrics, Views views) {
         metrics.gaugeNamedTotal("etcd_debugging_mvcc_keys_total", "Keys at the newest revision.", () -> {
             try (ReadView view = views.acquire()) {

@@ -18,7 +18,7 @@ public final class WatchMetrics {
                 () -> hub.stats().watchers());
         metrics.gauge(
                 "lockstep_watchers_behind",
-                "Watchers that are behind and read history, or wait for their client to take what it was sent.",
+                "Watchers that are catching up from history, or wait for a slow client.",
                 () -> hub.stats().unsynced());
         metrics.counter(
                 "lockstep_watch_events_total",
@@ -26,7 +26,7 @@ public final class WatchMetrics {
                 () -> hub.stats().eventCount());
         metrics.counter(
                 "lockstep_watch_fell_behind_total",
-                "How often a watcher fell behind because its client took nothing.",
+                "How often a watcher fell behind because its client stopped reading.",
                 () -> hub.stats().slowCount());
     }
 }

@@ -14,7 +14,7 @@ public final class WritePathMetrics {
         metrics.gauge("etcd_server_proposals_pending", "Writes that wait for their result.", proposer::pendingCalls);
         metrics.gauge(
                 "lockstep_proposals_pending_limit",
-                "Writes that may wait for their result: fewer while results take long.",
+                "The limit of writes that may wait for their result. It drops while writes are slow.",
                 proposer::pendingLimit);
         metrics.counter(
                 "etcd_server_proposals_failed_total",
@@ -46,7 +46,7 @@ public final class WritePathMetrics {
                 elsewhere::waiting);
         metrics.gauge(
                 "lockstep_writes_awaiting_members_bytes",
-                "Memory of the answers to those writes.",
+                "Memory held by the answers to writes that wait for all members.",
                 elsewhere::waitingBytes);
         metrics.counter(
                 "lockstep_writes_not_awaited_total",

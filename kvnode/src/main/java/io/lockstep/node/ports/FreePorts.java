@@ -83,7 +83,7 @@ public final class FreePorts {
         }
     }
 
-    /** Removes the socket that a stopped node left behind, and nothing else. */
+    /** Binds a Unix socket. An existing file is deleted first only if it is a socket on which nobody listens. */
     private static Closeable bind(UnixDomainSocketAddress address) throws IOException {
         Path file = address.getPath();
         if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {

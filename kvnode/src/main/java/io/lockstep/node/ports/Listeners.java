@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 
 /** The addresses on which a node listens, and what each of them serves. */
 public record Listeners(NodeConfig config) {
-    /** @param whom it serves, for messages */
+    /** @param whom names the users of this address in error messages */
     record Listener(String setting, String whom, HostPort url) {
         SocketAddress address() {
             return url.isUnixSocket() ? UnixDomainSocketAddress.of(url.host()) : resolved();
@@ -31,7 +31,7 @@ public record Listeners(NodeConfig config) {
             return address;
         }
 
-        /** Whether other machines can reach it. */
+        /** Whether other machines can reach this address. */
         boolean isRemote() {
             return !url.isUnixSocket() && !resolved().getAddress().isLoopbackAddress();
         }
@@ -59,7 +59,7 @@ public record Listeners(NodeConfig config) {
         return of("listen-peer-urls", "the other members", urls);
     }
 
-    /** All that use the client port's certificate if they have TLS. */
+    /** The listeners that use the client port's certificate for TLS. */
     List<Listener> ofClientPort() {
         return Stream.of(clients(), http(), metrics()).flatMap(List::stream).toList();
     }

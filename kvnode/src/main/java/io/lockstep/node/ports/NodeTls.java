@@ -21,12 +21,15 @@ import java.util.stream.Stream;
 
 /** The TLS of both ports, with the certificates that were given or those that the node generates. */
 public record NodeTls(NodeConfig config) {
-    /** Below the data directory, as in etcd. */
+    /** The folder of generated certificates in the data directory, named as in etcd. */
     static final String GENERATED = "fixtures";
 
     private static final List<String> LOOPBACK = List.of("localhost", "127.0.0.1", "::1");
 
-    /** Checks the limits, and generates the certificates that are due. The data directory is locked. */
+    /**
+     * Validates the TLS settings, and generates certificates that are missing or expiring. The caller has locked the
+     * data directory.
+     */
     public void prepare() throws IOException {
         var unused = protocols();
         Optional<AutoCertificate> client = clientAuto();
@@ -43,7 +46,7 @@ public record NodeTls(NodeConfig config) {
             throws IOException {
         Stream<String> named = Stream.concat(listeners.stream().map(Listener::url), advertised.stream())
                 .filter(url -> !url.isAnyAddress())
-                // Clients expect the file's name, without what looks like a port.
+                // For a Unix socket, clients verify the socket's file name, without any ":port" at its end.
                 .map(url -> url.isUnixSocket() ? url.host().replaceAll(".*/|:\\d+$", "") : url.host());
         List<String> hosts = Stream.concat(named, LOOPBACK.stream())
                 .filter(host -> host.matches("[\\w.:%-]+"))
@@ -64,7 +67,7 @@ public record NodeTls(NodeConfig config) {
     }
 
     public Optional<PeerTls> peer() {
-        // Files without a CA would mean that nobody is checked, which only --peer-auto-tls may ask for.
+        // A CA is required here: without one no peer is verified, and only --peer-auto-tls allows that.
         Optional<PemFiles> given = config.peerTls()
                 .map(files -> new PemFiles(
                         files.certificate(),

@@ -14,8 +14,8 @@ import java.util.List;
 
 /**
  * The first step of a change from http to https: a member has peer certificates and still listens on an http:// URL. It
- * then talks to its peers with or without TLS. Only a member that its cluster knows by an http:// URL may do so; for any
- * other, these settings are a mistake that would leave the port open.
+ * then talks to its peers with or without TLS. Only a member that its cluster knows by an http:// URL may do so; for
+ * any other, these settings are a mistake that would leave the port open.
  */
 public final class PeerTlsChange {
     private PeerTlsChange() {}

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** What a node says at each start about ports that protect less than their settings suggest. */
+/** The warnings that a node logs at each start if a port is less protected than its settings suggest. */
 public final class PortWarnings {
     private PortWarnings() {}
 
@@ -88,7 +88,7 @@ public final class PortWarnings {
         if (ofClients.isEmpty() || ofPeers.isEmpty() || byName) {
             return Optional.empty();
         }
-        // With a second certificate for connecting, members can't be told from clients by what theirs are good for.
+        // If members connect with a separate client certificate, key usage no longer distinguishes them from clients.
         String who = config.ports().tls().peerOutgoing().isPresent()
                 ? "every client"
                 : "a client whose certificate is not limited to clients (extended key usage)";

@@ -21,7 +21,7 @@ import picocli.CommandLine.Model.OptionSpec;
  * @param warnings lines for the log
  */
 record ImageData(Map<String, String> environment, List<String> warnings) {
-    /** Set by the image: its default data directory. */
+    /** The variable in which the image names its default data directory. */
     static final String VARIABLE = "KV_IMAGE_DATA_DIR";
 
     private static final String OVERRIDE = "LOCKSTEP_DATA_DIR";
@@ -32,7 +32,7 @@ record ImageData(Map<String, String> environment, List<String> warnings) {
         if (image.isEmpty() || !environment.getOrDefault(OVERRIDE, "").isEmpty() || !holdsMember(image)) {
             return unchanged;
         }
-        // Null if a flag names the directory. Flags have always counted.
+        // Null if a flag names the directory. A flag overrode the old images' variable too, so nothing changes then.
         String chosen = SettingSources.of(arguments, environment, Settings.names())
                 .defaultValue(
                         OptionSpec.builder("--" + Settings.DATA_DIR.name()).build());

@@ -35,7 +35,7 @@ import picocli.CommandLine.Mixin;
         description = "Runs one node in the foreground.",
         footer = {
             "",
-            "Each setting can also stand in the environment (--data-dir: LOCKSTEP_DATA_DIR) or in the file of"
+            "Each setting can also be given in the environment (--data-dir: LOCKSTEP_DATA_DIR) or in the file of"
                     + " --config-file.",
             "",
             "Examples:",
@@ -58,7 +58,7 @@ public class NodeProcess implements Callable<Integer> {
     /** The launcher {@code bin/etcd} sets this variable to "etcd". */
     private static final String ENTRY_POINT = "KV_ENTRY_POINT";
 
-    /** etcd's program is also these two proxies. */
+    /** Subcommands of {@code etcd} that start a proxy instead of a server. Lockstep refuses them. */
     private static final Set<String> PROXIES = Set.of("gateway", "grpc-proxy");
 
     private final Map<String, String> environment;
@@ -106,7 +106,9 @@ public class NodeProcess implements Callable<Integer> {
         return sources.arguments().toArray(String[]::new);
     }
 
-    /** Installers read the first line of {@code etcd --version}. */
+    /**
+     * Installers parse the first line of {@code etcd --version}, so etcd's version comes first when we replace etcd.
+     */
     private String[] version() {
         String etcd = "etcd Version: " + ApiLevel.SERVER_VERSION;
         String own = "Lockstep Version: " + Version.TEXT;

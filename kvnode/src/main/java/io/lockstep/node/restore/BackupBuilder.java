@@ -75,7 +75,7 @@ public final class BackupBuilder implements AutoCloseable {
         state.grant(lease, ttlSeconds);
     }
 
-    /** Writes the complete backup. Called last, and once. */
+    /** Writes the complete backup. Call it once, after all keys and leases have been added. */
     public void writeTo(OutputStream out) throws IOException {
         Path checkpoint = folder.resolve("backup");
         BackupManifest.Builder manifest = BackupManifest.newBuilder()

@@ -30,7 +30,7 @@ import picocli.CommandLine.ParentCommand;
 @Command(
         name = "snapshot",
         mixinStandardHelpOptions = true,
-        description = "Looks at a backup, or begins a new cluster with it.",
+        description = "Inspects a backup, or restores a new cluster from it.",
         subcommands = {BackupCommands.Status.class, BackupCommands.Restored.class})
 public class BackupCommands {
     private static final int FAILED = 1;
@@ -44,7 +44,7 @@ public class BackupCommands {
         return run(ReadListener.NONE, arguments);
     }
 
-    /** The same for {@code kv}, which shows the progress. */
+    /** Like {@link #run(String...)}, and reports the progress to {@code display}. */
     public static int run(ReadListener display, String... arguments) {
         BackupCommands command = new BackupCommands();
         command.display = display;
@@ -89,7 +89,7 @@ public class BackupCommands {
             name = "status",
             mixinStandardHelpOptions = true,
             description =
-                    "Reads all of a backup, or of etcd's snapshot file or data directory, and says what it is: hash, revision, keys, size.")
+                    "Verifies a backup, or etcd's snapshot file or data directory, and prints its hash, revision, key count and size.")
     static final class Status implements Callable<Integer> {
         private static final List<String> HEADINGS = List.of("HASH", "REVISION", "TOTAL KEYS", "TOTAL SIZE");
 
@@ -172,8 +172,8 @@ public class BackupCommands {
             mixinStandardHelpOptions = true,
             sortOptions = false,
             description =
-                    "Makes a backup the beginning of one member of a new cluster, in a data directory that is absent"
-                            + " or empty. Restore each founder from the same file and with the same options, then start"
+                    "Restores a backup as one member of a new cluster, into a data directory that is absent"
+                            + " or empty. Restore each member from the same file and with the same options, then start"
                             + " them. Reads the same variables and settings file as a node.")
     static final class Restored implements Callable<Integer> {
         @ParentCommand
@@ -196,24 +196,24 @@ public class BackupCommands {
                 names = "--bump-revision",
                 paramLabel = "N",
                 defaultValue = "0",
-                description = "Skip so many revisions: more than clients saw after the backup.")
+                description = "Raise the revision by N. Choose more than the number of writes since the backup.")
         private long bump;
 
         @Option(
                 names = "--mark-compacted",
-                description = "Tell watches from before that they missed something; belongs to --bump-revision.")
+                description = "Mark the skipped revisions as compacted, so that clients list their keys again. Use with --bump-revision.")
         private boolean markCompacted;
 
         @Option(
                 names = "--skip-hash-check",
-                description = "Take a file whose SHA-256 does not match, or a database of etcd without its log.")
+                description = "Accept a file whose SHA-256 does not match, or a database of etcd without its log.")
         private boolean skipDigest;
 
         @Option(
                 names = "--follow",
                 paramLabel = "HOST:PORT",
                 split = ",",
-                description = "Follow the cluster whose clients use these addresses, from the backup's revision on. The"
+                description = "Start as a standby of the cluster at these client addresses, from the backup's revision on. The"
                         + " backup must be of that cluster, or of another one that follows it.")
         private List<String> source = List.of();
 

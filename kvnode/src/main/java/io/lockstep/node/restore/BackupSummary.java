@@ -14,7 +14,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** What {@code kv snapshot status} says about anything that can be restored. */
+/** The figures that {@code kv snapshot status} prints for a backup, or for etcd's data. */
 record BackupSummary(int hash, long revision, long keys, long sizeBytes) {
     static BackupSummary of(Path path, ReadListener listener) throws IOException {
         if (!EtcdStore.isAt(path)) {
@@ -40,7 +40,9 @@ record BackupSummary(int hash, long revision, long keys, long sizeBytes) {
         return backup;
     }
 
-    /** Only executing the log tells its revision, so the data is converted in the temporary folder. */
+    /**
+     * etcd's revision is known only after its log has been applied, so this converts the data in the temporary folder.
+     */
     private static BackupSummary withLog(EtcdStore store, ReadListener listener) throws IOException {
         Path scratch = Files.createTempDirectory("kv-status");
         try {

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 /**
  * The data of an etcd, converted into the files that a backup of it would hold.
  *
- * @param digest the same for the same data, even from another member's directory
+ * @param digest a hash of the data, which is equal for all members of the etcd that hold the same data
  */
 record EtcdImport(Path files, BackupManifest manifest, byte[] digest) {
     /** @param scratch an absent or empty directory with space for the data; the caller deletes it */

@@ -123,7 +123,7 @@ public record Restoration(
         return converted.manifest();
     }
 
-    /** Makes the state that of a founder of the new cluster. */
+    /** Unpacks the state, and gives it the id and the member list of the new cluster. */
     private void found(byte[] digest, RestoredState.Unpacking unpacking) throws IOException {
         List<String> sourceUrls = source.stream().map(HostPort::url).toList();
         String origin = HexFormat.of().formatHex(digest) + "+" + bumpRevisions

@@ -11,7 +11,7 @@ final class LeadershipEvents implements RaftListener {
     private final ReadGate gate;
     /** The number of leader changes. Incremented by the apply thread, read by metrics scrapes. */
     private final AtomicLong changes = new AtomicLong();
-    /** Apply thread only. */
+    /** The last leader that was counted. Used only by the apply thread. */
     private long lastLeader;
     /** Why this member is stalled, or empty. Written by the watchdog, read by probes and scrapes of metrics. */
     private volatile String stall = "";

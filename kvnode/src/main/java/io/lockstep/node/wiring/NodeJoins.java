@@ -24,8 +24,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Answers nodes that ask to join. A node is accepted only if a member was added under its address, and only with the
- * data directory that asked first. The log decides which one was first. If the operator allows it, a member that has
- * lost its disk is first replaced by a new one: see {@link Replacement}.
+ * data directory that asked first. The Raft log decides which request was first. If the operator allows it, a member
+ * that has lost its disk is first replaced by a new one: see {@link Replacement}.
  */
 final class NodeJoins {
     private static final Logger LOG = LoggerFactory.getLogger(NodeJoins.class);
@@ -41,7 +41,7 @@ final class NodeJoins {
     private final NodeStorage storage;
     private final NodeReplication replication;
     private final boolean replacesLost;
-    /** Guarded by itself: the threads that complete the wait for the leader call it. */
+    /** Guarded by itself, because requests continue on whichever thread ends their wait for the leader. */
     private final Replacement replacement;
 
     NodeJoins(NodeConfig config, NodeStorage storage, NodeReplication replication) {
@@ -74,7 +74,7 @@ final class NodeJoins {
         if (!replacesLost || !request.getReplace()) {
             return Optional.empty();
         }
-        // Every member stops at a member list with an invalid address, so this throws before it can get there.
+        // Validate the address now: an invalid one in the member list would stop every member.
         NodeIdentity.address(HostPort.parse("peer-urls", request.getPeerUrl()), 0);
         try (ReadView view = storage.view()) {
             Replacement.Sight sight = new Replacement.Sight(

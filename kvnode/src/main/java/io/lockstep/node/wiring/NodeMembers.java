@@ -49,7 +49,7 @@ final class NodeMembers implements Members, MemberKeeper.Cluster {
     private final Proposer proposer;
     private final int maxLearners;
     private final SecureRandom random = new SecureRandom();
-    /** Guarded by itself: callers add, the clock removes. */
+    /** Calls that wait for a member change. Guarded by itself: callers add them, and the clock thread removes them. */
     private final List<Wait> waiting = new ArrayList<>();
 
     NodeMembers(NodeStorage storage, NodeReplication replication, int maxLearners) {
@@ -215,7 +215,7 @@ final class NodeMembers implements Members, MemberKeeper.Cluster {
     void register(LiveMetrics metrics) {
         metrics.gauge(
                 "lockstep_members_voting",
-                "Members that vote or are to.",
+                "Members that vote, or will vote once they have caught up.",
                 () -> MemberRules.voters(list()).count());
         metrics.gauge(
                 "lockstep_members_learning",
@@ -225,7 +225,7 @@ final class NodeMembers implements Members, MemberKeeper.Cluster {
                         .count());
         metrics.gauge(
                 "lockstep_members_changing",
-                "Members that join and do not vote yet, or leave.",
+                "Members that are joining or leaving.",
                 () -> list().stream()
                         .filter(member -> member.getStage() != MemberRecord.Stage.SETTLED)
                         .count());

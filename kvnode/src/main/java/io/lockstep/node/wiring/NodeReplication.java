@@ -150,7 +150,7 @@ final class NodeReplication {
                 leases.renewals()::onTick);
     }
 
-    /** The leader that may expire leases and compact history. A standby has none: it follows its source in both. */
+    /** The leader that may expire leases and compact history. A standby has none, because its source does both. */
     private Replication.Leadership leadershipOfAllSites() {
         return site.record().getRole() == SiteRecord.Role.LEADS ? link.leadership() : Replication.Leadership.NONE;
     }

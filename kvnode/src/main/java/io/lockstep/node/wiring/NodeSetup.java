@@ -10,7 +10,7 @@ import java.util.function.Consumer;
  *
  * @param fatal notified once if the node can't continue
  * @param logLevel changes the level of the process's log
- * @param cut the members that a test has cut off
+ * @param cut the members that a test has cut this node off from
  * @param parts collects everything that is opened, so that the node can close it
  */
 record NodeSetup(

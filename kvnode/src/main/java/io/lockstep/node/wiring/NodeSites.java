@@ -192,7 +192,7 @@ final class NodeSites implements Sites {
                 () -> follower.status().getCopies());
         metrics.counter(
                 "lockstep_site_received_bytes_total",
-                "Received from other sites.",
+                "Bytes received from other sites.",
                 () -> follower.status().getReceivedBytes());
     }
 }

@@ -28,7 +28,7 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Connects the node's own upkeep with the state, the log and the disk. */
+/** Connects the check of disk space and automatic compaction with the state, the log and the disk. */
 final class NodeUpkeep implements Space, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeUpkeep.class);
     /** The capacity of the task queue. It is ample, because at most one task of each kind is queued. */
@@ -42,7 +42,10 @@ final class NodeUpkeep implements Space, AutoCloseable {
     private final SpaceGuard space;
     private final long minFreeBytes;
     private final Optional<AutoCompaction> compaction;
-    /** Guarded by this: the compaction of files that is in progress, or the last one. */
+    /**
+     * The running or last compaction of RocksDB's files. Guarded by this, because any thread that serves clients may
+     * start one.
+     */
     private CompletableFuture<Void> compacting = CompletableFuture.completedFuture(null);
 
     NodeUpkeep(Upkeep settings, NodeStorage storage, NodeReplication replication) throws IOException {
@@ -73,10 +76,10 @@ final class NodeUpkeep implements Space, AutoCloseable {
     }
 
     void register(LiveMetrics metrics) {
-        metrics.gauge("lockstep_disk_free_bytes", "What is free on the disk of the data directory.", space::freeBytes);
+        metrics.gauge("lockstep_disk_free_bytes", "Free space on the disk of the data directory.", space::freeBytes);
         metrics.gauge(
                 "lockstep_disk_min_free_bytes",
-                "Writes are refused, on all members, while less is free on the disk; 0: no bound.",
+                "All members refuse writes while this member's disk has less free space than this; 0 means no limit.",
                 () -> minFreeBytes);
     }
 

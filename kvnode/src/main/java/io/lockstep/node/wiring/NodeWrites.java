@@ -33,12 +33,15 @@ record NodeWrites(long memberId, Proposer proposer, AppliedElsewhere elsewhere, 
         return guarded(command, deadlineNanos, () -> proposer.proposeAccepted(command, deadlineNanos));
     }
 
-    /** Renews leases. A client that holds a lock relies on the answer as on that of a write. */
+    /** Renews leases. Renewals are fenced like writes, because a client that holds a lock relies on the answer. */
     CompletableFuture<CommandResult> renew(Command.Builder command, long deadlineNanos) {
         return lead.write(deadlineNanos, () -> proposer.propose(command, deadlineNanos));
     }
 
-    /** The fence holds back only changes of keys, so that an operator can still change sites, members and users. */
+    /**
+     * A site that may have been replaced holds back only changes of keys, so that an operator can still change sites,
+     * members and users.
+     */
     private <T> CompletableFuture<T> guarded(
             Command.Builder command, long deadlineNanos, Supplier<CompletableFuture<T>> work) {
         return CommandKind.of(command).changesKeys()

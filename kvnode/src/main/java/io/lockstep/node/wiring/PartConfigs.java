@@ -36,7 +36,7 @@ import java.util.stream.Stream;
 
 /** Translates the settings of the node into the configuration of each part. */
 final class PartConfigs {
-    /** By how much a log entry may be larger than the largest request in it. */
+    /** A log entry may exceed the largest allowed request by this many bytes. */
     private static final int ENTRY_OVERHEAD_BYTES = 1 << 20;
 
     private PartConfigs() {}
