@@ -24,11 +24,11 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
-/** Who may import whom: the table of docs/architecture.md, and what keeps replicated code deterministic (I12). */
+/** Who may import whom: the table of docs/internals/packages.md, and what keeps replicated code deterministic (I12). */
 class ImportRulesTest {
     private static final String BASE = "io.lockstep.node";
 
-    private static final Path PAGE = Path.of("../docs/architecture.md");
+    private static final Path PAGE = Path.of("../docs/internals/packages.md");
     private static final String TABLE_HEAD = "| package | job |";
     private static final Pattern NAME = Pattern.compile("`([^`]+)`");
 
@@ -53,13 +53,14 @@ class ImportRulesTest {
         }
     }
 
-    /** All packages but the root, which may import everything, and embedded, which stands on top of it. */
+    /** All packages but the root, and wiring and embedded, which have rules of their own. */
     private static List<Row> rows() throws IOException {
         return Files.readAllLines(PAGE).stream()
                 .dropWhile(line -> !line.startsWith(TABLE_HEAD))
                 .skip(2)
                 .takeWhile(line -> line.startsWith("|"))
-                .filter(line -> !line.startsWith("| root") && !line.startsWith("| `embedded`"))
+                .filter(line ->
+                        Stream.of("| root", "| `wiring`", "| `embedded`").noneMatch(line::startsWith))
                 .map(Row::parse)
                 .toList();
     }
@@ -91,7 +92,8 @@ class ImportRulesTest {
 
     @Test
     void everyPackage_isInTheTable() throws IOException {
-        String[] known = Stream.concat(rows().stream().flatMap(row -> row.packages().stream()), Stream.of("embedded"))
+        String[] known = Stream.concat(
+                        rows().stream().flatMap(row -> row.packages().stream()), Stream.of("wiring", "embedded"))
                 .map(name -> BASE + "." + name)
                 .toArray(String[]::new);
         classes()
@@ -110,6 +112,17 @@ class ImportRulesTest {
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage(BASE + ".embedded..")
+                .check(classes);
+    }
+
+    @Test
+    void wiring_knowsNothingOfTheApi() {
+        noClasses()
+                .that()
+                .resideInAPackage(BASE + ".wiring")
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage(BASE)
                 .check(classes);
     }
 

@@ -171,10 +171,9 @@ public class BackupCommands {
             name = "restore",
             mixinStandardHelpOptions = true,
             sortOptions = false,
-            description =
-                    "Restores a backup as one member of a new cluster, into a data directory that is absent"
-                            + " or empty. Restore each member from the same file and with the same options, then start"
-                            + " them. Reads the same variables and settings file as a node.")
+            description = "Restores a backup as one member of a new cluster, into a data directory that is absent"
+                    + " or empty. Restore each member from the same file and with the same options, then start"
+                    + " them. Reads the same variables and settings file as a node.")
     static final class Restored implements Callable<Integer> {
         @ParentCommand
         private @Nullable BackupCommands parent;
@@ -201,7 +200,8 @@ public class BackupCommands {
 
         @Option(
                 names = "--mark-compacted",
-                description = "Mark the skipped revisions as compacted, so that clients list their keys again. Use with --bump-revision.")
+                description =
+                        "Mark the skipped revisions as compacted, so that clients list their keys again. Use with --bump-revision.")
         private boolean markCompacted;
 
         @Option(
@@ -213,8 +213,9 @@ public class BackupCommands {
                 names = "--follow",
                 paramLabel = "HOST:PORT",
                 split = ",",
-                description = "Start as a standby of the cluster at these client addresses, from the backup's revision on. The"
-                        + " backup must be of that cluster, or of another one that follows it.")
+                description =
+                        "Start as a standby of the cluster at these client addresses, from the backup's revision on. The"
+                                + " backup must be of that cluster, or of another one that follows it.")
         private List<String> source = List.of();
 
         @Override

@@ -2,8 +2,8 @@ package io.lockstep.node.wiring;
 
 import io.lockstep.node.propose.Levels;
 import io.lockstep.node.read.RoundQuestion;
+import io.lockstep.node.read.Staleness;
 import io.lockstep.node.read.StalenessBound;
-import io.lockstep.node.rpc.Staleness;
 import io.lockstep.node.rpc.Views;
 import java.util.List;
 import java.util.ServiceLoader;

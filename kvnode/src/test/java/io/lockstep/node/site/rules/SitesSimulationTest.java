@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Two to four sites under random sequences of what operators and machines do, also at the wrong site and with force.
- * The invariants T1 to T5 are listed in docs/architecture.md. {@code -Dsites.seeds=100000} runs more seeds.
+ * The invariants T1 to T5 are listed in docs/internals/invariants.md. {@code -Dsites.seeds=100000} runs more seeds.
  */
 class SitesSimulationTest {
     private static final int SEEDS = Integer.getInteger("sites.seeds", 600);
