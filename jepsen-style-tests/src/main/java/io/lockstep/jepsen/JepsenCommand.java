@@ -123,8 +123,7 @@ public final class JepsenCommand implements Runnable {
                     int valueBytes,
             @Option(
                             names = "--away",
-                            description =
-                                    "Partitions one node for half of the load, so that it has to catch up from a snapshot.")
+                            description = "Partitions one node for half of the load, so that it needs a snapshot.")
                     boolean away,
             @Mixin ServerOptions servers) {
         CommandLine bulk = subcommand("bulk");

@@ -21,8 +21,7 @@ final class ServerOptions {
     @Option(
             names = "--server-path",
             paramLabel = "FILE",
-            description =
-                    "Lockstep's launcher or etcd's binary (default: this installation; for etcd, $ETCD_BIN or the PATH).")
+            description = "Lockstep's launcher (default: this one), or etcd's binary (default: $ETCD_BIN or PATH).")
     @Nullable
     Path serverPath;
 

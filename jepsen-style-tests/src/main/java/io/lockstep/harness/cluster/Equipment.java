@@ -65,7 +65,7 @@ public final class Equipment {
         return disk;
     }
 
-    /** What a member needs in its environment. */
+    /** Returns the environment variables that a member needs for its gear. */
     Map<String, String> environment(String member) throws IOException {
         Map<String, String> environment = new HashMap<>();
         if (gear.contains(Gear.STEP_STOPS)) {

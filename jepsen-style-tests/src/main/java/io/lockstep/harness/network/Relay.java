@@ -60,7 +60,7 @@ public final class Relay implements AutoCloseable {
                 Socket accepted = door.accept();
                 inBackground(() -> connect(accepted));
             } catch (IOException e) {
-                Pause.millis(1); // closed, or this process has no file descriptor left
+                Pause.millis(1); // the relay was closed, or this process has no file descriptor left
             }
         }
     }

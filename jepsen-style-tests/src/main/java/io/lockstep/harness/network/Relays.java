@@ -101,11 +101,11 @@ public final class Relays implements Hosts {
                 try {
                     return sockets.contains(Files.readSymbolicLink(file).toString());
                 } catch (IOException e) {
-                    return false; // closed meanwhile
+                    return false; // the descriptor was closed meanwhile
                 }
             });
         } catch (IOException e) {
-            return false; // ended meanwhile
+            return false; // the process has ended meanwhile
         }
     }
 

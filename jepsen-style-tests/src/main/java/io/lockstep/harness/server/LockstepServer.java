@@ -45,7 +45,7 @@ public record LockstepServer(List<String> program, List<String> extraFlags, Stri
         program.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         program.addAll(List.of(
                 "-Xmx256m",
-                "-XX:MetaspaceSize=128m", // with less, the first full collection comes during the start
+                "-XX:MetaspaceSize=128m", // a smaller value causes a full GC during the start
                 "-XX:+UseSerialGC",
                 "-XX:TieredStopAtLevel=1",
                 "-XX:+UseTransparentHugePages",

@@ -16,7 +16,7 @@ public final class CounterChecker {
     /** An operation on the counter. */
     public sealed interface Use {}
 
-    /** @param amount not negative */
+    /** An addition to the counter. The amount is never negative. */
     public record Add(long amount) implements Use {}
 
     /** A read of the number. */

@@ -108,7 +108,7 @@ public final class RegisterChecker {
         }
         if (action instanceof Action.CompareAndSet swap) {
             if (known && !operation.known().succeeded()) {
-                // The failure branch reads the key, which says more than that the comparison did not hold.
+                // The failure branch has read the key, and its value says more than the failed comparison does.
                 String found = valueOf(operation.known());
                 return Objects.equals(found, swap.expected())
                         ? new Register.Swap(swap.expected(), swap.value(), false)

@@ -69,7 +69,7 @@ public final class SessionChecker {
         return checker.findings.result(
                 NAME,
                 String.format(
-                        "%d sessions, %d reads, %d of them the first after the session's own write, %d on another member than before",
+                        "%d sessions, %d reads, %d of them after an own write, %d after a change of member",
                         sessions.size(), checker.reads, checker.afterOwnWrite, checker.elsewhere));
     }
 

@@ -132,7 +132,7 @@ final class Damage implements Fault {
                                 .isPresent();
             });
             if (part == Part.ALL && !stuck.isEmpty()) {
-                refused.add(node); // no running member knows it, so it waits
+                refused.add(node); // no running member knows the emptied node, so it waits forever
             } else {
                 problems.append(stuck);
             }
@@ -229,7 +229,7 @@ final class Damage implements Fault {
                 if (hash(node, revision.get()) == sound) {
                     return true;
                 }
-                // One of them may just have compacted more history than the other.
+                // Retry, because the hashes also differ while one node has compacted further than the other.
                 if (differences.incrementAndGet() < MAX_DIFFERENCES) {
                     return false;
                 }

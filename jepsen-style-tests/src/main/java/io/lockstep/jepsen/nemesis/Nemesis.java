@@ -109,8 +109,8 @@ public final class Nemesis {
     }
 
     /**
-     * A run proves nothing unless a client writes during one fault. On a busy machine the election alone can take its
-     * planned time.
+     * Prolongs a fault until a client's write succeeds. A run needs one such write to prove anything, and on a busy
+     * machine the election alone can outlast the planned fault.
      */
     private void awaitClientWrite(long beganNanos) {
         hasAwaitedClient = true;

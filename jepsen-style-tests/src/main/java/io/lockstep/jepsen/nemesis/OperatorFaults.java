@@ -65,7 +65,8 @@ final class OperatorFaults {
                     for (int node : nodes) {
                         cluster.empty(node);
                         cluster.start(node, AS_NEW);
-                        cluster.leaves(node, System.nanoTime()); // no member yet, so no write waits for it
+                        cluster.leaves(
+                                node, System.nanoTime()); // the node is not a member yet, so no write waits for it
                     }
                     return problems;
                 },

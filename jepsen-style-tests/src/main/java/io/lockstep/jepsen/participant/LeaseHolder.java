@@ -52,7 +52,7 @@ final class LeaseHolder implements Runnable {
     private final SplittableRandom random;
     private final List<LeaseLife> lives = new ArrayList<>(); // written by this thread, read after it has ended
 
-    /** @param isGone whether a deletion of the key was seen */
+    /** @param isGone returns whether a watch has seen the deletion of a key */
     LeaseHolder(
             boolean faithful,
             String prefix,

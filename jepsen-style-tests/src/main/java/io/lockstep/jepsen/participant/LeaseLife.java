@@ -52,7 +52,7 @@ record LeaseLife(
                         : String.format(Locale.ROOT, ", revoked at %.3f s", (revokeSentNanos - beganNanos()) / 1e9));
     }
 
-    /** @param goneNanos when its keys were seen to be gone; null: never */
+    /** @param goneNanos when a watch saw the deletion of the lease's keys; null if none did */
     List<Stretch> picture(@Nullable Long goneNanos) {
         List<Stretch> all = new ArrayList<>();
         for (Renewal renewal : renewals) {

@@ -55,7 +55,7 @@ final class LockChecker {
         return checker.findings.result(
                 NAME,
                 String.format(
-                        "%d holds, %d times with two clients that believed to hold the same lock, %d writes refused after a loss",
+                        "%d holds, %d overlaps of two holders, %d writes refused after a loss",
                         holds.size(), checker.overlaps, checker.refused));
     }
 

@@ -117,12 +117,11 @@ final class RunPage {
                 "The role and the term that each node reported, polled four times a second. A node counts as down"
                         + " until its first answer. A partitioned node still answers clients.");
         charts.staleness()
-                .ifPresent(
-                        svg -> page.figure(
-                                "Staleness of reads",
-                                svg,
-                                "The stalest answer in each half second: the bound that the member reported (proven), and the"
-                                        + " staleness that the clients measured (true). The true line must never be above the proven one."));
+                .ifPresent(svg -> page.figure(
+                        "Staleness of reads",
+                        svg,
+                        "The stalest answer in each half second: the member's bound (proven), and what"
+                                + " the clients measured (true). The true line must never be above the proven one."));
     }
 
     private void tables() {

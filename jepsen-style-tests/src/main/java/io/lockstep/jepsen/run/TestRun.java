@@ -107,7 +107,7 @@ public final class TestRun {
             results.add(new CheckResult(
                     "hosts",
                     Verdict.VALID,
-                    "REDUCED: members shared this machine's loopback, so partitions delayed bytes instead of dropping them",
+                    "REDUCED: members shared the loopback, so partitions delayed bytes and dropped none",
                     List.of()));
         }
         results.add(Effects.check(recorder.history(), faults, observed.counters()));

@@ -27,7 +27,7 @@ final class CertificateTest {
         }
     }
 
-    /** Nothing is searched: what takes longer than in proportion would not end here. */
+    /** The checker must take linear time; anything slower would not finish this history. */
     @Test
     void certificate_ofAMillionOperations_isJudged() {
         HistoryFixture honest = HistoryFixture.random(1, 1_000_000);

@@ -14,7 +14,7 @@ final class CompactionCheckerTest {
     private static final String COMPACTED = "OUT_OF_RANGE: etcdserver: mvcc: required revision has been compacted";
     private final List<Operation> history = new ArrayList<>();
 
-    /** One after the other. */
+    /** The recorded operations never overlap in time. */
     private void did(Action action, String error) {
         long nanos = 100L * history.size();
         history.add(new Operation(

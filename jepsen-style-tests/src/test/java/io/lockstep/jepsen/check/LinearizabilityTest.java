@@ -25,7 +25,7 @@ final class LinearizabilityTest {
                     .isEqualTo(expected ? Verdict.VALID : Verdict.INVALID);
             legal += expected ? 1 : 0;
         }
-        // Both verdicts are met often, or the comparison would show little.
+        // Both verdicts must occur often, or the comparison would show little.
         assertThat(legal).isBetween(HISTORIES / 5, HISTORIES * 4 / 5);
     }
 

@@ -10,7 +10,7 @@ import io.lockstep.jepsen.history.Promotion;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** a acknowledges revisions 2 and 3, b has only the first of them and is promoted. */
+/** Site a acknowledges revisions 2 and 3. Site b has only revision 2 when it is promoted. */
 final class LostCheckerTest {
     private static final long FIRST = 2 + TwoSites.SKIPPED + 1;
 

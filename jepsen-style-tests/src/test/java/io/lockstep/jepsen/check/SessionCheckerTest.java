@@ -47,8 +47,7 @@ class SessionCheckerTest {
         read(2, "1.1", 5);
         read(1, "1.1", 8);
         assertThat(check().verdict()).isEqualTo(Verdict.VALID);
-        assertThat(check().summary())
-                .startsWith("2 sessions, 4 reads, 1 of them the first after the session's own write, 2 on");
+        assertThat(check().summary()).startsWith("2 sessions, 4 reads, 1 of them after an own write, 2 after");
     }
 
     @Test

@@ -60,7 +60,7 @@ final class ErrorsTest {
         }
     }
 
-    /** The server takes the request and dies: the connection breaks, and nobody knows. */
+    /** The server receives the request and dies. The connection breaks, so the outcome is unknown. */
     @Test
     void write_onAConnectionThatBreaks_isUnknown() throws Exception {
         CountDownLatch arrived = new CountDownLatch(1);

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Whether a mistake is found takes minutes each; that it can still be planted is seen with every build. */
+/** Finding a planted bug takes minutes, so every build checks only that each patch still applies and compiles. */
 @Tag("full")
 final class PatchedClassesTest {
     private static final Path PROJECT = Path.of("").toAbsolutePath().getParent();

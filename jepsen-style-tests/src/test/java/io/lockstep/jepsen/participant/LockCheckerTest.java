@@ -72,14 +72,14 @@ final class LockCheckerTest {
         assertThat(check(0.25).verdict()).isEqualTo(Verdict.VALID);
     }
 
-    /** The first one sleeps: its lease ends at 3 s, though it gives the lock back at 9 s only. */
+    /** The first holder sleeps: its lease ends at 3 s, but it releases the lock only at 9 s. */
     @Test
     void check_acquiredOnceTheLeaseCanHaveEnded_isCountedAndValid() {
         holds.clear();
         hold(2, 0, 1, 9, new LockHold.Write("2.0", LockHold.Outcome.DONE));
         hold(5, 1, 3.1, 4);
         assertThat(check().verdict()).as(check().toString()).isEqualTo(Verdict.VALID);
-        assertThat(check().summary()).contains("2 holds, 1 times with two clients that believed to hold the same lock");
+        assertThat(check().summary()).contains("2 holds, 1 overlaps of two holders");
     }
 
     @Test
@@ -123,16 +123,14 @@ final class LockCheckerTest {
         logged("5.1");
         Collections.reverse(holds);
         assertThat(check().verdict()).as(check().toString()).isEqualTo(Verdict.VALID);
-        assertThat(check().summary())
-                .isEqualTo(
-                        "2 holds, 1 times with two clients that believed to hold the same lock, 1 writes refused after a loss");
+        assertThat(check().summary()).isEqualTo("2 holds, 1 overlaps of two holders, 1 writes refused after a loss");
     }
 
     @Test
     void check_twoHoldersWithOneToken_isInvalid() {
         hold(2, 1, 2, 3);
         assertThat(check().problems()).singleElement().asString().startsWith("two holders with one token");
-        assertThat(check().summary()).contains(" 0 times ");
+        assertThat(check().summary()).contains(" 0 overlaps ");
     }
 
     @Test

@@ -96,7 +96,7 @@ class WatchCheckerTest {
         assertThat(check(List.of(record)).verdict()).isEqualTo(Verdict.VALID);
     }
 
-    /** A write that nobody waited for came late. */
+    /** A write took effect after its client had stopped waiting. */
     @Test
     void check_changeBehindWhatItWasGivenTimeFor_mayBeLeftOut() {
         List<Told> told = List.of(created(1, 2), FIRST, SECOND);
@@ -133,7 +133,7 @@ class WatchCheckerTest {
                 .isEqualTo(Verdict.INVALID);
     }
 
-    /** A change of revision 3 is told at time 10, without what was before. */
+    /** The watch receives a change of revision 3 at time 10, without the previous value. */
     private static Verdict checkWithoutBefore(long compacted, long sentNanos) {
         Told.Events without = new Told.Events(3, 10, List.of(seen(BOTH_A, null), seen(BOTH_B, null)));
         WatchRecord record = new WatchRecord("w", ALL, 0, List.of(created(3, 3), without));

@@ -11,7 +11,7 @@ final class AdditionCheckerTest {
     private final List<Addition> additions = new ArrayList<>();
     private long nanos;
 
-    /** One after the other. */
+    /** The recorded calls never overlap in time. */
     private void call(long amount, Outcome outcome, long total) {
         additions.add(new Addition(amount, nanos, nanos + 5, outcome, total));
         nanos += 10;

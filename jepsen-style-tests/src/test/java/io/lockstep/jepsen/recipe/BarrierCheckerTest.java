@@ -63,7 +63,7 @@ final class BarrierCheckerTest {
         assertThat(BarrierChecker.check(visits, 2, 1).problems()).isEmpty();
     }
 
-    /** Whoever gave up counts until its lease has ended. */
+    /** A party that gave up still counts until its lease has ended. */
     @Test
     void check_inWithOneWhoGaveUp_isValidWhileItsLeaseMayLast() {
         visits.add(new Visit(0, 0, NEVER, 0, NEVER, NEVER, 15));

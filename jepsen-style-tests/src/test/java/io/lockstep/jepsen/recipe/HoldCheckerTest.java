@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Times are in seconds, and of capacity 3 a writer takes everything. */
+/** Times are in seconds. The capacity is 3, and a writer takes all of it. */
 final class HoldCheckerTest {
     private static final long SECOND = 1_000_000_000;
     private static final int WRITER = 3;

@@ -44,7 +44,7 @@ final class RecipeHistoryTest {
                 .containsExactly("recipes");
     }
 
-    /** A run leaves it as JSON, to be judged again. */
+    /** A run saves this history as JSON, so that it can be checked again. */
     @Test
     void json_readAgain_isTheSame() {
         Gson gson = new Gson();

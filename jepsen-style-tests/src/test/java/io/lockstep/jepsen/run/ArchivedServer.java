@@ -18,8 +18,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Our server with an archive of its classes. The tests with real faults start some eighty nodes, and each needs a third less of the
- * processor with it. One node is started to make the archive.
+ * A Lockstep server with a class data sharing archive. The tests with real faults start about eighty nodes, and the
+ * archive saves a third of each one's CPU time. One extra node is started to create the archive.
  */
 final class ArchivedServer {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -30,8 +30,8 @@ final class ArchivedServer {
     private ArchivedServer() {}
 
     /**
-     * Without an archive if there can be none: the JVM takes one for jars only, and the modules are folders in an IDE and after
-     * {@code mvn test}.
+     * Returns the server, without an archive if none can be made. The JVM archives only jars, and the modules are
+     * folders in an IDE and after {@code mvn test}.
      */
     static LockstepServer in(Path folder) {
         String jars = Stream.of(LockstepServer.classPath().split(File.pathSeparator))
@@ -52,7 +52,7 @@ final class ArchivedServer {
         }
     }
 
-    /** Runs a node alone until it has taken a write, and stops it in good order: that is when the JVM writes the archive. */
+    /** Runs a node alone until it has taken a write, and stops it cleanly, which is when the JVM writes the archive. */
     private static void rehearse(ServerKind server) throws IOException {
         ThreadLocalRandom random = ThreadLocalRandom.current();
         String host = "127.17." + random.nextInt(256) + "." + (1 + random.nextInt(254));

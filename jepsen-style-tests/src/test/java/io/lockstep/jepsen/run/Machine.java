@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Assumptions;
 
 /** What the machine must be able to do for tests with real faults. */
 public final class Machine {
-    /** Found out once, by the first test that asks: it takes seconds. */
+    /** Probed only once, by the first test that asks, because probing takes seconds. */
     private static final class Probed {
         static final List<Capability> CAPABILITIES = Capability.probe();
     }

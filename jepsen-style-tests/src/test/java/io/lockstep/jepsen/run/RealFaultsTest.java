@@ -23,9 +23,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Real processes, real faults: the smoke matrix on Lockstep, and a real etcd in the same harness as a control. About five
- * minutes of runs, of which some go on at a time: each has hosts and disks of its own, and mostly waits. Seeds are fixed, so that a
- * failure can be looked for again with the command that it prints.
+ * Runs the smoke matrix on Lockstep, and the control tests on a real etcd. That is about five minutes of runs. Several
+ * run at once, since each has its own hosts and disks and mostly waits. The seeds are fixed, so the command that a
+ * failure prints repeats it.
  */
 @Tag("cluster")
 @Tag("full")
@@ -71,7 +71,7 @@ final class RealFaultsTest {
         return Archived.SERVER;
     }
 
-    /** Made once, by the first who needs it. */
+    /** Created by the first test that needs it. */
     private static final class Archived {
         static final LockstepServer SERVER = ArchivedServer.in(RESULTS);
     }

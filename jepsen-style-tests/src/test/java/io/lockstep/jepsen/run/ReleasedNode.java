@@ -29,7 +29,7 @@ final class ReleasedNode implements AutoCloseable {
             throws Exception {
         Thread thread = Thread.currentThread();
         ClassLoader before = thread.getContextClassLoader();
-        // Its libraries look there for their services, and its threads inherit it.
+        // The node's libraries find their services through the context class loader, which its threads inherit.
         thread.setContextClassLoader(classes);
         try {
             Object config = classes.loadClass("io.lockstep.node.config.NodeConfig")

@@ -72,7 +72,7 @@ final class ReleasedPrograms implements AutoCloseable {
         return call(withItsClient, method, arguments);
     }
 
-    /** The same with today's client. */
+    /** Calls a static method of such a program with today's client. */
     Object callWithTodaysClient(String method, Object... arguments) {
         return call(withTodaysClient, method, arguments);
     }
@@ -94,7 +94,7 @@ final class ReleasedPrograms implements AutoCloseable {
         String[] parts = name.split("\\.", -1);
         Thread thread = Thread.currentThread();
         ClassLoader before = thread.getContextClassLoader();
-        // The client's libraries look there for their services.
+        // The client's libraries find their services through the context class loader.
         thread.setContextClassLoader(classes);
         try {
             Method method = Stream.of(classes.loadClass("released." + parts[0]).getMethods())

@@ -15,7 +15,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Real processes under partitions and kills, in every build. Relays need no root and no other program, so nothing can skip it. */
+/**
+ * Real processes under partitions and kills, in every build. Relays need no root and no other program, so this test is
+ * never skipped.
+ */
 @Tag("cluster")
 @Timeout(400)
 final class ShortFaultRunTest {

@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** The files are read by programs that are not here: they must look like those of Jepsen. */
+/** Jepsen's checkers do not run here, so these tests check that the files have the format that they read. */
 final class EdnTest {
 
     private static Operation operation(int index, Action action, Outcome outcome, boolean succeeded, Version... found) {

@@ -31,7 +31,7 @@ final class AppendCheckerTest {
                     .isEqualTo(expected ? Verdict.VALID : Verdict.INVALID);
             legal += expected ? 1 : 0;
         }
-        // Both verdicts are met often, or the comparison would show little.
+        // Both verdicts must occur often, or the comparison would show little.
         assertThat(legal).isBetween(HISTORIES / 5, HISTORIES * 4 / 5);
     }
 

@@ -70,7 +70,7 @@ final class ManagedHistoryTest {
                 new ManagedHistory.OfClients(cuts, 0, surprises));
     }
 
-    /** The checkers that do not find it valid. */
+    /** Returns the checkers that do not find the history valid. */
     private List<String> objectors() {
         return history().check(new EventLog(log, log.size() + 1), ttl -> ttl).stream()
                 .filter(result -> result.verdict() != Verdict.VALID)
@@ -143,7 +143,7 @@ final class ManagedHistoryTest {
         assertThat(objectors()).containsExactly("clients");
     }
 
-    /** A run leaves it as JSON, to be judged again. */
+    /** A run saves this history as JSON, so that it can be checked again. */
     @Test
     void json_readAgain_isTheSame() {
         Gson gson = new Gson();
