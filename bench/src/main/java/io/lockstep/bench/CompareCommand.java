@@ -121,8 +121,7 @@ final class CompareCommand implements Callable<Integer> {
             names = "--dir",
             defaultValue = ServerOptions.FOLDER,
             paramLabel = "FOLDER",
-            description = "Folder for the servers' data, on the disk that you want to measure."
-                    + " Default: ${DEFAULT-VALUE}.")
+            description = "Folder (default: ${DEFAULT-VALUE}) for the servers' data, on the disk that you want to" + " measure.")
     Path folder = Path.of(ServerOptions.FOLDER);
 
     @Mixin

@@ -33,7 +33,7 @@ final class ServerOptions {
             names = "--dir",
             defaultValue = FOLDER,
             paramLabel = "FOLDER",
-            description = "Folder for the servers' data. Default: ${DEFAULT-VALUE}.")
+            description = "Folder (default: ${DEFAULT-VALUE}) for the servers' data.")
     Path folder = Path.of(FOLDER);
 
     ServerSystem system(CommandSpec command) {

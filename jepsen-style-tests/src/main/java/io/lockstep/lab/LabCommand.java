@@ -23,11 +23,11 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         footer = {
             "",
-            "Takes about 40 seconds longer than --seconds. As root, each member is a process in its own network",
-            "namespace; otherwise all members run in one process.",
+            "Takes about 40 seconds longer than --seconds. As root, each member is a process"
+            + " in its own network namespace; otherwise all members run in one process.",
             "",
             "Examples:",
-            "  kv lab                                 a minute of faults; the page is target/lab/lab.html",
+            "  kv lab      a minute of faults; the page is target/lab/lab.html",
             "  kv lab --out report.html --seconds 30 --seed 7"
         })
 public final class LabCommand implements Callable<Integer> {

@@ -13,8 +13,8 @@ import picocli.CommandLine.Option;
             "",
             "Examples:",
             "  kv example bank",
-            "  kv example bank --accounts 3 --customers 20       many conflicts over few accounts",
-            "  kv example bank --seconds 60                      leaves time to run \"kv kill leader\""
+            "  kv example bank --accounts 3 --customers 20       many conflicts",
+            "  kv example bank --seconds 60                      time for \"kv kill leader\""
         })
 final class BankCommand extends Show {
     @Option(

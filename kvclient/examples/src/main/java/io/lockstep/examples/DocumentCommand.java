@@ -15,9 +15,9 @@ import picocli.CommandLine.Option;
             "",
             "Examples:",
             "  kv example document",
-            "  kv example document --way blind              editors overwrite each other's words",
+            "  kv example document --way blind              editors overwrite each other",
             "  kv example document --editors 8 --paragraphs 1",
-            "  kv example document --seconds 60             leaves time to run \"kv kill leader\""
+            "  kv example document --seconds 60             time for \"kv kill leader\""
         })
 final class DocumentCommand extends Show {
     private static final int SHOWN_WORDS = 12;

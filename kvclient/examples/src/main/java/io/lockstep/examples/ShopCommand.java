@@ -18,9 +18,9 @@ import picocli.CommandLine.Option;
         footer = {
             "",
             "Examples:",
-            "  kv example shop                        first with transactions, then with blind writes",
-            "  kv example shop --way blind            only with blind writes",
-            "  kv example shop --way sites            needs two sites: \"kv up\", then \"kv up --site b\"",
+            "  kv example shop                        transactions, then blind writes",
+            "  kv example shop --way blind            only blind writes",
+            "  kv example shop --way sites            after \"kv up\" and \"kv up --site b\"",
             "  kv example shop --way sites --lose \"kv down --site b\"",
             "  kv example shop --buyers 50 --stock 1000 --seconds 20"
         })
@@ -73,8 +73,7 @@ final class ShopCommand extends Show {
             names = "--standby",
             paramLabel = "HOST:PORT[,...]",
             defaultValue = "127.0.0.1:12379,127.0.0.1:12479,127.0.0.1:12579",
-            description = "With --way sites: client addresses of the standby. Default: the local site b, or"
-                    + " 127.0.0.1:12379, :12479 and :12579.")
+            description = "With --way sites: client addresses of the standby. Default: the local site b, or ports" + " 12379, 12479 and 12579 of 127.0.0.1.")
     String standby = "";
 
     @Option(
