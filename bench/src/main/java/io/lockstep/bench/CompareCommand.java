@@ -121,7 +121,8 @@ final class CompareCommand implements Callable<Integer> {
             names = "--dir",
             defaultValue = ServerOptions.FOLDER,
             paramLabel = "FOLDER",
-            description = "Folder (default: ${DEFAULT-VALUE}) for the servers' data, on the disk that you want to" + " measure.")
+            description = "Folder (default: ${DEFAULT-VALUE}) for the servers' data, on the disk that you want to"
+                    + " measure.")
     Path folder = Path.of(ServerOptions.FOLDER);
 
     @Mixin

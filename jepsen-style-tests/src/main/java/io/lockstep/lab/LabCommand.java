@@ -24,7 +24,7 @@ import picocli.CommandLine.Spec;
         footer = {
             "",
             "Takes about 40 seconds longer than --seconds. As root, each member is a process"
-            + " in its own network namespace; otherwise all members run in one process.",
+                    + " in its own network namespace; otherwise all members run in one process.",
             "",
             "Examples:",
             "  kv lab      a minute of faults; the page is target/lab/lab.html",

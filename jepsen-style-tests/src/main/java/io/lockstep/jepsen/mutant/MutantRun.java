@@ -3,6 +3,7 @@ package io.lockstep.jepsen.mutant;
 import io.lockstep.harness.process.KeptFiles;
 import io.lockstep.harness.server.ClassArchive;
 import io.lockstep.harness.server.LockstepServer;
+import io.lockstep.harness.server.PatchedClasses;
 import io.lockstep.jepsen.check.CheckResult;
 import io.lockstep.jepsen.check.Quantiles;
 import io.lockstep.jepsen.check.Verdict;

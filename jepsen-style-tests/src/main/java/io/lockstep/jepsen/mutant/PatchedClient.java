@@ -1,6 +1,7 @@
 package io.lockstep.jepsen.mutant;
 
 import io.lockstep.harness.server.LockstepServer;
+import io.lockstep.harness.server.PatchedClasses;
 import io.lockstep.jepsen.JepsenCommand;
 import java.io.File;
 import java.io.IOException;

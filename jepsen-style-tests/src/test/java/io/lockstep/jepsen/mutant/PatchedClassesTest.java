@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.lockstep.harness.server.LockstepServer;
+import io.lockstep.harness.server.PatchedClasses;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -73,7 +73,8 @@ final class ShopCommand extends Show {
             names = "--standby",
             paramLabel = "HOST:PORT[,...]",
             defaultValue = "127.0.0.1:12379,127.0.0.1:12479,127.0.0.1:12579",
-            description = "With --way sites: client addresses of the standby. Default: the local site b, or ports" + " 12379, 12479 and 12579 of 127.0.0.1.")
+            description = "With --way sites: client addresses of the standby. Default: the local site b, or ports"
+                    + " 12379, 12479 and 12579 of 127.0.0.1.")
     String standby = "";
 
     @Option(

@@ -1,4 +1,4 @@
-package io.lockstep.jepsen.mutant;
+package io.lockstep.harness.server;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
