@@ -27,7 +27,7 @@ import picocli.CommandLine.Model.OptionSpec;
  * starts.
  */
 public final class Commands {
-    static final List<Topic> TOPICS = List.of(
+    public static final List<Topic> TOPICS = List.of(
             topic(
                     "Keys",
                     command("get", "keys.GetCommand"),
@@ -143,14 +143,14 @@ public final class Commands {
     private static final List<Row> ROWS = rows();
 
     /** A heading of the help, and the rows below it. */
-    record Topic(String title, List<Row> rows) {
+    public record Topic(String title, List<Row> rows) {
         /** Those with a name of one word. */
-        List<Row> commands() {
+        public List<Row> commands() {
             return rows.stream().filter(row -> !row.isMember()).toList();
         }
     }
 
-    enum Kind {
+    public enum Kind {
         /** A class of this module, created with the console. */
         COMMAND,
         /** The same, but it uses the server's libraries. */
@@ -168,12 +168,12 @@ public final class Commands {
      * @param name what is typed after {@code kv}: one word, or two for a command of a group
      * @param summary its line in the help; empty: the description in its class
      */
-    record Row(String name, Kind kind, String type, String summary) {
+    public record Row(String name, Kind kind, String type, String summary) {
         boolean isGroup() {
             return kind == Kind.GROUP;
         }
 
-        boolean isDelegated() {
+        public boolean isDelegated() {
             return kind == Kind.DELEGATED;
         }
 
@@ -326,7 +326,7 @@ public final class Commands {
     }
 
     /** The line that describes it in the help. */
-    static String summary(Row row, Console console) {
+    public static String summary(Row row, Console console) {
         if (row.isGroup()) {
             return row.summary() + ": " + String.join(", ", words(members(row))) + ".";
         }
@@ -346,7 +346,7 @@ public final class Commands {
     }
 
     /** @param others gives the commands that are not in this module */
-    static CommandLine tree(Console console, Function<Row, CommandLine> others) {
+    public static CommandLine tree(Console console, Function<Row, CommandLine> others) {
         return addAll(new CommandLine(new Kv()), all(), console, others);
     }
 

@@ -19,11 +19,11 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 
 /** Runs the commands of other modules. Their classes are found by name, so that other commands load no server. */
-final class Delegate {
+public final class Delegate {
     private Delegate() {}
 
     /** Whether its class is on the class path, which for most commands has the client alone. */
-    static boolean isHere(Commands.Row command) {
+    public static boolean isHere(Commands.Row command) {
         return Delegate.class.getClassLoader().getResource(command.type().replace('.', '/') + ".class") != null;
     }
 
@@ -115,7 +115,7 @@ final class Delegate {
                 .map(name -> password.map(secret -> name + ":" + secret).orElse(name));
     }
 
-    static CommandLine line(Commands.Row command, Console console) {
+    public static CommandLine line(Commands.Row command, Console console) {
         try {
             Object delegate =
                     Class.forName(command.type()).getDeclaredConstructor().newInstance();

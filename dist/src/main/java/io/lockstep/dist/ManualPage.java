@@ -1,4 +1,4 @@
-package io.lockstep.cli;
+package io.lockstep.dist;
 
 import io.lockstep.cli.usage.HelpSections;
 import java.util.ArrayList;
@@ -14,7 +14,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
-/** One page in man's language, roff. */
+/** Builds one manual page in roff. */
 final class ManualPage {
     private static final Pattern OPTION = Pattern.compile("(?<![^ ])(?:\\\\-){1,2}[a-zA-Z](?:[a-z]|\\\\-)*");
 
@@ -46,7 +46,7 @@ final class ManualPage {
                 .line(escaped(text));
     }
 
-    /** @param besides names of options that stand elsewhere */
+    /** @param besides the names of options to leave out, because the page describes them elsewhere */
     ManualPage command(CommandLine command, Set<String> besides) {
         CommandSpec spec = command.getCommandSpec();
         paragraph(String.join(" ", spec.usageMessage().description()));
@@ -68,7 +68,7 @@ final class ManualPage {
         return this;
     }
 
-    /** @param rows as the help has them: mark, short name, comma, long name with its value, a line of the description */
+    /** @param rows picocli's help rows, with the columns: required mark, short name, comma, long name, description */
     private void item(Text[][] rows) {
         List<String> text = new ArrayList<>();
         for (Text[] row : rows) {
@@ -77,7 +77,7 @@ final class ManualPage {
         item((rows[0][1].toString() + rows[0][2] + " " + rows[0][3]).strip(), String.join(" ", text));
     }
 
-    /** Indented lines are examples, and stay as they are. */
+    /** Adds a command's footer. Indented lines are examples, and are not reflowed. */
     ManualPage footer(String... lines) {
         boolean exact = false;
         for (String line : lines) {
@@ -98,7 +98,7 @@ final class ManualPage {
         return this;
     }
 
-    /** A hyphen would become a typographic one, which nobody can paste; a line that begins with a dot would be a request. */
+    /** Escapes hyphens, which man would make typographic, and a leading dot, which would start a roff request. */
     private static String escaped(String text) {
         String plain =
                 text.strip().isEmpty() ? "\\ " : text.replace("\\", "\\e").replace("-", "\\-");

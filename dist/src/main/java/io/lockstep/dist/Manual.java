@@ -1,5 +1,7 @@
-package io.lockstep.cli;
+package io.lockstep.dist;
 
+import io.lockstep.cli.Commands;
+import io.lockstep.cli.Delegate;
 import io.lockstep.cli.command.Console;
 import io.lockstep.cli.usage.Misuse;
 import io.lockstep.node.process.NodeProcess;
@@ -18,10 +20,7 @@ import picocli.AutoComplete;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 
-/**
- * Writes what is installed for shells and readers, from the commands themselves: a manual page for {@code kv} and for each of
- * its commands, and the script that completes them. Run by the build; no command.
- */
+/** Generates the manual pages of {@code kv} and its completion script from the commands' annotations. */
 public final class Manual {
     private Manual() {}
 
@@ -38,7 +37,7 @@ public final class Manual {
         Files.writeString(completions.resolve("kv.bash"), AutoComplete.bash("kv", kv));
     }
 
-    /** A command of another module. */
+    /** Returns a command that belongs to another module. */
     private static CommandLine other(Commands.Row command, Console console) {
         return switch (command.name()) {
             case "node" -> new CommandLine(new NodeProcess());
@@ -102,7 +101,7 @@ public final class Manual {
         return (name + " [OPTIONS] " + Misuse.parameters(command.getCommandSpec())).strip();
     }
 
-    /** Those that all of several commands have: they are described once. */
+    /** Returns the options that all commands of a group share. The page describes them once. */
     private static Set<String> commonOptions(Collection<CommandLine> commands) {
         Set<String> common = null;
         for (CommandLine command : commands) {

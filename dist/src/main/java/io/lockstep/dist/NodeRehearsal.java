@@ -1,30 +1,32 @@
-package io.lockstep.cli;
+package io.lockstep.dist;
 
 import io.lockstep.node.embedded.EmbeddedCluster;
 import io.lockstep.node.process.NodeProcess;
+import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Has this JVM live a node's everyday life for a while, so that it can store what it learned: the classes that a node needs,
- * and with JDK 25 also which methods are worth compiling, and how they are used. Run after a build; no command.
+ * Runs a typical workload on a cluster, so that the JVM can archive the classes that a node loads and, from JDK 25 on,
+ * the profiles of its hot methods.
  *
- * <p>Three members run in this JVM, one of which crashes and comes back: it learns what leaders and followers do. The clients
- * are a process of their own, since a node does not do what they do.
+ * <p>Three members run in this JVM, and the leader is killed and restarted once. The clients run in another process, to
+ * keep their code out of the archive.
  */
 public final class NodeRehearsal {
-    /** So many show the JVM which methods count; for the classes alone the first argument says fewer. */
+    /** Enough puts to profile the hot methods. The first argument lowers the number if only classes are archived. */
     private static final int PUTS_BEFORE_THE_CRASH = 40_000;
 
     private static final int PUTS_AFTER_THE_CRASH = 1_000;
 
-    /** The build's machine may be busy. */
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    /** The timeout is generous, since the build machine may be busy. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private NodeRehearsal() {}
 
@@ -39,13 +41,13 @@ public final class NodeRehearsal {
             int leader = cluster.awaitLeader();
             cluster.kill(leader);
             cluster.restart(leader);
-            cluster.awaitReady(PATIENCE);
+            cluster.awaitReady(TIMEOUT);
             done &= use(cluster, PUTS_AFTER_THE_CRASH);
         }
         System.exit(done ? 0 : 1);
     }
 
-    /** As {@code kv node} does, which then finds a file where its directory is to be: it must not stay. */
+    /** Parses settings as {@code kv node} does. The data directory is a file, so that the start fails afterwards. */
     private static void readSettings() throws IOException {
         Path file = Files.createTempFile("kv-rehearsal", "");
         PrintStream errors = System.err;
@@ -58,23 +60,32 @@ public final class NodeRehearsal {
         }
     }
 
-    /** @return whether all went well */
+    /** Runs the clients, and returns whether all their calls succeeded. */
     private static boolean use(EmbeddedCluster cluster, int puts) throws IOException, InterruptedException {
         Process clients = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-XX:TieredStopAtLevel=1",
                         "-XX:+UseSerialGC",
                         "-cp",
-                        System.getProperty("java.class.path"),
+                        System.getProperty("java.class.path") + File.pathSeparator + ownFolder(),
                         RehearsalClients.class.getName(),
                         Integer.toString(puts),
                         String.join(",", cluster.endpoints()))
                 .inheritIO()
                 .start();
         try {
-            return clients.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS) && clients.exitValue() == 0;
+            return clients.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS) && clients.exitValue() == 0;
         } finally {
             clients.destroyForcibly();
         }
+    }
+
+    /** The folder of the build's classes, which is not on this JVM's class path. */
+    private static Path ownFolder() {
+        return Path.of(URI.create(NodeRehearsal.class
+                .getProtectionDomain()
+                .getCodeSource()
+                .getLocation()
+                .toString()));
     }
 }

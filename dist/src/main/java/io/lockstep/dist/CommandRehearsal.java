@@ -1,4 +1,4 @@
-package io.lockstep.cli;
+package io.lockstep.dist;
 
 import io.grpc.Server;
 import io.grpc.netty.NettyServerBuilder;
@@ -10,6 +10,7 @@ import io.lockstep.api.RangeRequest;
 import io.lockstep.api.RangeResponse;
 import io.lockstep.api.ResponseHeader;
 import io.lockstep.api.mvcc.KeyValue;
+import io.lockstep.cli.Kv;
 import io.lockstep.cli.command.ClusterFile;
 import io.lockstep.cli.command.Console;
 import io.lockstep.cli.command.StandardStreams;
@@ -26,11 +27,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
-/**
- * Runs the commands of every day once, against a server that answers from memory, so that the JVM can archive the classes
- * that they load. Run by the launcher after a build; no command.
- */
-public final class Rehearsal {
+/** Runs the most common commands once against a fake server, so that the JVM can archive the classes that they load. */
+public final class CommandRehearsal {
     private static final KeyValue KEY_VALUE = KeyValue.newBuilder()
             .setKey(Bytes.of("greeting"))
             .setValue(Bytes.of("hello"))
@@ -41,11 +39,11 @@ public final class Rehearsal {
     private static final ResponseHeader HEADER =
             ResponseHeader.newBuilder().setRevision(2).setRaftTerm(1).build();
 
-    private Rehearsal() {}
+    private CommandRehearsal() {}
 
     public static void main(String[] arguments) throws IOException {
         Server server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
-                .addService(new Stage())
+                .addService(new FakeServer())
                 .build()
                 .start();
         Path folder = Files.createTempDirectory("kv-rehearsal");
@@ -76,7 +74,7 @@ public final class Rehearsal {
         }
     }
 
-    private static final class Stage extends KVGrpc.KVImplBase {
+    private static final class FakeServer extends KVGrpc.KVImplBase {
         @Override
         public void range(RangeRequest request, StreamObserver<RangeResponse> answer) {
             answer.onNext(RangeResponse.newBuilder()

@@ -1,4 +1,4 @@
-package io.lockstep.cli;
+package io.lockstep.dist;
 
 import com.google.protobuf.ByteString;
 import io.lockstep.api.DeleteRangeRequest;
@@ -29,16 +29,16 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/** What clients ask of a member every day, mostly puts: {@link NodeRehearsal} runs them in a process of their own. */
+/** The workload of {@link NodeRehearsal}: mostly puts, and some of every other common call. */
 final class RehearsalClients {
     private static final int AT_A_TIME = 20;
     private static final int KEYS = 1_000;
     private static final Duration TTL = Duration.ofSeconds(10);
 
-    /** A machine that builds may be busy with more than this: then fewer puts have to do. */
+    /** On a busy build machine the rehearsal stops after this time, even if puts are left. */
     private static final Duration MAX_TIME = Duration.ofSeconds(30);
 
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
     private static final ByteString PREFIX = Bytes.of("rehearsal/");
     private static final ByteString VALUE = ByteString.copyFrom(new byte[128]);
 
@@ -46,7 +46,7 @@ final class RehearsalClients {
     private final String member;
     private final Puts puts;
 
-    /** How many the clients of all members still have to make. */
+    /** The number of puts that are left, shared by the clients of all members. */
     private record Puts(AtomicInteger left, long endNanos) {
         boolean another() {
             return areLeft() && left.getAndDecrement() > 0;
@@ -58,12 +58,12 @@ final class RehearsalClients {
     }
 
     private RehearsalClients(String member, Puts puts) {
-        this.client = KvClient.builder().endpoints(member).timeout(PATIENCE).build();
+        this.client = KvClient.builder().endpoints(member).timeout(TIMEOUT).build();
         this.member = member;
         this.puts = puts;
     }
 
-    /** Takes a number of puts, and the members' URLs separated by commas. Ends with 0 if every call was answered. */
+    /** Takes a number of puts and the members' comma-separated URLs. Exits with 0 if every call succeeded. */
     public static void main(String[] arguments) throws InterruptedException {
         Puts puts = new Puts(new AtomicInteger(Integer.parseInt(arguments[0])), System.nanoTime() + MAX_TIME.toNanos());
         ExecutorService threads = Executors.newCachedThreadPool();
@@ -105,7 +105,7 @@ final class RehearsalClients {
                 read(key(number));
                 change(key(number));
                 if (number % 100 == 0) {
-                    lookAfter();
+                    monitor();
                 }
                 number++;
             } while (puts.areLeft());
@@ -134,8 +134,8 @@ final class RehearsalClients {
         Waiting.on(client.leases().revoke(lease));
     }
 
-    /** As those who watch over a cluster do. */
-    private void lookAfter() throws IOException {
+    /** Makes the calls of a monitoring system. */
+    private void monitor() throws IOException {
         Waiting.on(client.cluster().members(Consistency.linearizable()));
         Waiting.on(client.maintenance().status(client.endpoints().get(0)));
         for (String page : List.of("/health", "/metrics")) {
@@ -149,7 +149,7 @@ final class RehearsalClients {
         return PREFIX.concat(Bytes.of(Integer.toString(number % KEYS)));
     }
 
-    /** Only the server's side of a watch matters. */
+    /** Ignores events, since only the server's side of the watch is rehearsed. */
     private static final class Silent implements WatchListener {
         @Override
         public void onAnswer(WatchResponse answer) {}

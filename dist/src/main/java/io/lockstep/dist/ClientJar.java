@@ -1,4 +1,4 @@
-package io.lockstep.cli;
+package io.lockstep.dist;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -17,16 +17,16 @@ import java.util.zip.ZipFile;
 import java.util.zip.ZipOutputStream;
 
 /**
- * Puts the client's jars into one. Looking for service files opens every jar of a class path and reads its whole
- * directory: 30 of them cost a command 40 ms more than one. Run by the launcher after a build; no command.
+ * Merges the client's jars into one. A search for service files opens every jar on the class path, so 30 jars would add
+ * 40 ms to each command. {@code assemble} runs this file from source, so it may use only the JDK.
  */
 public final class ClientJar {
     private static final String SERVICES = "META-INF/services/";
-    /** Where JLine finds its ways to a terminal. */
+    /** JLine lists its terminal providers in this folder. */
     private static final String TERMINALS = "META-INF/jline/";
 
     private final Set<String> seen = new HashSet<>();
-    /** Lines of all jars by service: each jar names its own providers. */
+    /** The merged content of each service file, since each jar lists its own providers. */
     private final Map<String, StringBuilder> services = new TreeMap<>();
 
     private ClientJar() {}
@@ -35,7 +35,7 @@ public final class ClientJar {
     public static void main(String[] arguments) throws IOException {
         ClientJar jar = new ClientJar();
         try (ZipOutputStream out = new ZipOutputStream(Files.newOutputStream(Path.of(arguments[0])))) {
-            // Nearly all classes come from the archive of classes: reading the rest fast counts for more than size.
+            // The jar is not compressed: reading it quickly matters more than its size.
             out.setLevel(Deflater.NO_COMPRESSION);
             for (String part : Arrays.asList(arguments).subList(1, arguments.length)) {
                 try (ZipFile in = new ZipFile(part)) {
@@ -61,7 +61,7 @@ public final class ClientJar {
         }
     }
 
-    /** Manifests, signatures, Maven's files and classes for newer JVMs speak of the jar that they were in. */
+    /** Manifests, signatures, Maven's files and classes for newer JVMs are valid only in their original jar. */
     private static boolean isNeeded(ZipEntry entry) {
         String name = entry.getName();
         return !entry.isDirectory()

@@ -1,4 +1,4 @@
-package io.lockstep.cli;
+package io.lockstep.dist;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
