@@ -5,14 +5,14 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Which command is meant. Options may stand before the command, as etcdctl's users write them ({@code kv --endpoints x get
- * k}); they belong to the command, so they are moved behind its name.
+ * A command line, split into the command's name and the rest. As with etcdctl, options may come before the name: {@code
+ * kv --endpoints x get k}.
  *
- * @param command its words, {@code [endpoint, status]}; empty if there is none
- * @param rest everything else, in its order
+ * @param command the words of the name, such as {@code [endpoint, status]}; empty if there is no command
+ * @param rest all other arguments, in their order
  */
 record Arguments(List<String> command, List<String> rest) {
-    /** The options of the connection that take a value. */
+    /** The connection options that take a value. */
     private static final Set<String> WITH_VALUE = Set.of(
             "--endpoints",
             "--site",
@@ -57,7 +57,7 @@ record Arguments(List<String> command, List<String> rest) {
         return new Arguments(command, rest);
     }
 
-    /** For a command that needs no server. Scripts give the same options to every call of etcdctl. */
+    /** Drops the connection options, for a command that needs no server. Scripts pass them to every call. */
     Arguments withoutConnection() {
         List<String> kept = new ArrayList<>();
         boolean isValue = false;

@@ -41,7 +41,7 @@ public final class Commands {
                     command("import", "keys.ImportKeysCommand")),
             topic(
                     "Leases, locks and elections",
-                    group("lease", "Leases"),
+                    group("lease", "Manages leases"),
                     command("lease grant", "lease.LeaseCommand$Grant"),
                     command("lease revoke", "lease.LeaseCommand$Revoke"),
                     command("lease timetolive", "lease.LeaseCommand$TimeToLive"),
@@ -58,34 +58,34 @@ public final class Commands {
                     command("kill", "local.KillCommand"),
                     command("start", "local.StartCommand")),
             topic(
-                    "Running a cluster",
+                    "Operating a cluster",
                     delegated(
                             "node",
                             "io.lockstep.node.Main",
-                            "Runs one node in the foreground: kv node --help lists its settings."),
-                    group("member", "The cluster's members"),
+                            "Runs one node in the foreground. \"kv node --help\" lists its settings."),
+                    group("member", "Manages the cluster's members"),
                     command("member add", "admin.MemberCommand$Add"),
                     command("member remove", "admin.MemberCommand$Remove"),
                     command("member update", "admin.MemberCommand$Update"),
                     command("member promote", "admin.MemberCommand$Promote"),
                     command("member list", "admin.MemberListCommand"),
-                    group("endpoint", "Each server by itself"),
+                    group("endpoint", "Queries each server individually"),
                     command("endpoint status", "admin.EndpointCommand$Status"),
                     command("endpoint health", "admin.EndpointCommand$Health"),
                     command("endpoint hashkv", "admin.EndpointCommand$HashKv"),
                     command("lag", "admin.LagCommand"),
                     command("move-leader", "admin.MoveLeaderCommand"),
-                    group("alarm", "Alarms of members"),
+                    group("alarm", "Manages the members' alarms"),
                     command("alarm list", "admin.AlarmCommand$Raised"),
                     command("alarm disarm", "admin.AlarmCommand$Disarm"),
                     command("compact", "admin.CompactCommand"),
                     command("defrag", "admin.EndpointCommand$Defrag"),
-                    group("snapshot", "Backups"),
+                    group("snapshot", "Manages backups"),
                     command("snapshot save", "snapshot.SnapshotSaveCommand"),
                     delegated("snapshot status", "io.lockstep.node.restore.BackupCommands", ""),
                     delegated("snapshot restore", "io.lockstep.node.restore.BackupCommands", ""),
                     withServer("snapshot import", "snapshot.SnapshotImportCommand"),
-                    group("site", "Clusters that follow each other"),
+                    group("site", "Manages standby clusters"),
                     command("site status", "site.SiteStatusCommand"),
                     command("site follow", "site.SiteFollowCommand"),
                     command("site switch", "site.SiteSwitchCommand"),
@@ -95,11 +95,11 @@ public final class Commands {
                     command("site lost", "site.SiteLostCommand"),
                     command("site replay", "site.SiteReplayCommand"),
                     command("site forget", "site.SiteForgetCommand"),
-                    group("upgrade", "The last step of an upgrade"),
+                    group("upgrade", "Completes an upgrade"),
                     command("upgrade finish", "admin.UpgradeFinishCommand")),
             topic(
                     "Users and certificates",
-                    group("user", "Users"),
+                    group("user", "Manages users"),
                     command("user add", "auth.UserCommand$Add"),
                     command("user delete", "auth.UserCommand$Delete"),
                     command("user get", "auth.UserCommand$Get"),
@@ -107,55 +107,62 @@ public final class Commands {
                     command("user passwd", "auth.UserCommand$Passwd"),
                     command("user grant-role", "auth.UserCommand$GrantRole"),
                     command("user revoke-role", "auth.UserCommand$RevokeRole"),
-                    group("role", "Roles"),
+                    group("role", "Manages roles"),
                     command("role add", "auth.RoleCommand$Add"),
                     command("role delete", "auth.RoleCommand$Delete"),
                     command("role get", "auth.RoleCommand$Get"),
                     command("role list", "auth.RoleCommand$All"),
                     command("role grant-permission", "auth.RoleCommand$GrantPermission"),
                     command("role revoke-permission", "auth.RoleCommand$RevokePermission"),
-                    group("auth", "Whether calls need a user"),
+                    group("auth", "Manages authentication"),
                     command("auth enable", "auth.AuthCommand$Enable"),
                     command("auth disable", "auth.AuthCommand$Disable"),
                     command("auth status", "auth.AuthCommand$Status"),
                     withServer("certs", "certs.CertsCommand")),
             topic(
-                    "Trying and measuring",
+                    "Examples, tests and benchmarks",
                     delegated(
                             "example",
                             "io.lockstep.examples.ExampleCommand",
-                            "Small programs on the running cluster: shop, bank, leaderboard."),
+                            "Runs an example application: shop, bank, leaderboard or document."),
                     delegated(
                             "lab",
                             "io.lockstep.lab.LabCommand",
-                            "Shows replication against synchronisation: a cluster under faults, drawn on one page."),
-                    group("check", "Whether the cluster bears a load"),
+                            "Compares consistency levels on a cluster under faults, and draws the result on one page."),
+                    group("check", "Checks the cluster's performance"),
                     command("check perf", "admin.CheckPerfCommand"),
-                    delegated("bench", "io.lockstep.bench.BenchCommand", "Load on any etcd v3 server, with latencies."),
-                    delegated("jepsen", "io.lockstep.jepsen.JepsenCommand", "Tests under faults: test, probe, check.")),
+                    delegated(
+                            "bench",
+                            "io.lockstep.bench.BenchCommand",
+                            "Measures the throughput and latency of any etcd v3 server."),
+                    delegated(
+                            "jepsen",
+                            "io.lockstep.jepsen.JepsenCommand",
+                            "Tests a cluster under injected faults: test, matrix, bulk, control, mutants, check,"
+                                    + " probe.")),
             topic(
                     "This program",
                     command("shell", "shell.ShellCommand"),
                     command("completion", "CompletionCommand"),
                     command("version", "VersionCommand"),
-                    new Row("help", Kind.HELP, "", "All about one command: kv help get.")));
+                    new Row("help", Kind.HELP, "", "Describes one command, as in \"kv help get\".")));
 
     private static final List<Row> ROWS = rows();
 
     /** A heading of the help, and the rows below it. */
     public record Topic(String title, List<Row> rows) {
-        /** Those with a name of one word. */
+        /** Returns the top-level commands and groups of this topic. */
         public List<Row> commands() {
             return rows.stream().filter(row -> !row.isMember()).toList();
         }
     }
 
     public enum Kind {
-        /** A class of this module, created with the console. */
+        /** A class of this module, whose constructor takes the {@link Console}. */
         COMMAND,
-        /** The same, but it uses the server's libraries. */
+        /** Like {@link #COMMAND}, but the class needs the server's libraries. */
         WITH_SERVER,
-        /** A word that needs a second one. */
+        /** The first word of several commands, such as {@code lease}. */
         GROUP,
         /** A class of another module, see {@link Delegate}. */
         DELEGATED,
@@ -166,7 +173,7 @@ public final class Commands {
      * One command.
      *
      * @param name what is typed after {@code kv}: one word, or two for a command of a group
-     * @param summary its line in the help; empty: the description in its class
+     * @param summary the command's line in the help; if empty, the description in its class is used
      */
     public record Row(String name, Kind kind, String type, String summary) {
         boolean isGroup() {
@@ -177,7 +184,7 @@ public final class Commands {
             return kind == Kind.DELEGATED;
         }
 
-        /** Whether it needs libraries that a shell does not have. */
+        /** Whether the command needs libraries that are not on the class path of {@code kv shell}. */
         boolean needsServer() {
             return kind == Kind.WITH_SERVER || kind == Kind.DELEGATED;
         }
@@ -186,7 +193,7 @@ public final class Commands {
             return name.indexOf(' ') >= 0;
         }
 
-        /** The last word of its name. */
+        /** Returns the last word of the command's name. */
         private String word() {
             return name.substring(name.indexOf(' ') + 1);
         }
@@ -198,7 +205,7 @@ public final class Commands {
         return new Topic(title, List.of(rows));
     }
 
-    /** A loop, since a stream would cost each command's start. */
+    /** Uses a loop, because a stream would slow down the start of every command. */
     private static List<Row> rows() {
         List<Row> rows = new ArrayList<>();
         for (Topic topic : TOPICS) {
@@ -223,7 +230,7 @@ public final class Commands {
         return new Row(name, Kind.GROUP, "", summary);
     }
 
-    /** Those with a name of one word, in the order of the help. */
+    /** Returns the top-level commands and groups, in the order of the help. */
     static List<Row> all() {
         return ROWS.stream().filter(row -> !row.isMember()).toList();
     }
@@ -253,7 +260,7 @@ public final class Commands {
         return null;
     }
 
-    /** The command that these words name, or the group if there is only its name. Further words do not count. */
+    /** Returns the command that the first words name, or the group if only its name is given. */
     public static Row named(List<String> words) {
         String name = words.get(0).equals("compaction") ? "compact" : words.get(0); // etcdctl's name
         Row row = row(name);
@@ -276,7 +283,7 @@ public final class Commands {
         return member;
     }
 
-    /** The command, ready to run. */
+    /** Creates the command and its parser. */
     public static CommandLine line(Row row, Console console) {
         if (row.isGroup()) {
             throw CommandFailed.usage(
@@ -325,7 +332,7 @@ public final class Commands {
         }
     }
 
-    /** The line that describes it in the help. */
+    /** Returns the command's line in {@code kv help}. */
     public static String summary(Row row, Console console) {
         if (row.isGroup()) {
             return row.summary() + ": " + String.join(", ", words(members(row))) + ".";
@@ -340,12 +347,12 @@ public final class Commands {
                 : row.summary();
     }
 
-    /** All commands, for completion. Those that are not in this module have a name only. */
+    /** Returns the tree of all commands, for completion. Commands of other modules have no options in it. */
     public static CommandLine tree(Console console) {
         return tree(console, row -> new CommandLine(CommandSpec.create()));
     }
 
-    /** @param others gives the commands that are not in this module */
+    /** @param others creates the commands that belong to other modules */
     public static CommandLine tree(Console console, Function<Row, CommandLine> others) {
         return addAll(new CommandLine(new Kv()), all(), console, others);
     }

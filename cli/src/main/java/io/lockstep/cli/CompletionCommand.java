@@ -9,7 +9,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "completion",
-        description = "Prints a script that completes commands and options.",
+        description = "Prints a completion script for bash or zsh.",
         footer = {
             "",
             "Examples:",
@@ -33,7 +33,7 @@ final class CompletionCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        // The one script serves both: in zsh it turns on the emulation of bash's completion by itself.
+        // One script serves both shells: in zsh it turns on the emulation of bash's completion.
         console.out().print(AutoComplete.bash("kv", Commands.tree(console)));
         console.out().flush();
         return CommandFailed.DONE;

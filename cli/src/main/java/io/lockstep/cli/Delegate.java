@@ -22,14 +22,14 @@ import picocli.CommandLine;
 public final class Delegate {
     private Delegate() {}
 
-    /** Whether its class is on the class path, which for most commands has the client alone. */
+    /** Whether the command's class is on the class path. Most commands start with only the client on it. */
     public static boolean isHere(Commands.Row command) {
         return Delegate.class.getClassLoader().getResource(command.type().replace('.', '/') + ".class") != null;
     }
 
     static int run(Commands.Row command, List<String> arguments, Console console) {
         String[] words = arguments.stream().map(Bytes::text).toArray(String[]::new);
-        // Their help offers the flag, and only the node has a version of its own.
+        // The help of these commands offers --version, but only the node implements it.
         if (!command.name().equals("node") && words.length > 0 && words[words.length - 1].matches("-V|--version")) {
             return new VersionCommand(console).call();
         }
@@ -46,7 +46,7 @@ public final class Delegate {
         };
     }
 
-    /** The server's own code reads and restores backups: a server need not be running. */
+    /** Runs a backup command with the server's code, in this process. No server needs to be running. */
     private static int backup(Commands.Row command, String action, String[] arguments, Console console) {
         String[] words = Stream.concat(Stream.of(action), Stream.of(arguments)).toArray(String[]::new);
         try {
@@ -68,7 +68,7 @@ public final class Delegate {
         }
     }
 
-    /** An example finds the cluster and its user in the same variables as every other command. */
+    /** Runs an example. It takes the cluster and the user from the same variables as every other command. */
     private static int example(Commands.Row command, String[] words, Console console) {
         Connection connection = new Connection();
         List<String> rest = new ArrayList<>(List.of(words));
@@ -98,7 +98,7 @@ public final class Delegate {
         };
     }
 
-    /** The local site b, if there is one. */
+    /** Returns the endpoints of the local site {@code b}, if it exists. */
     private static Optional<String> standby(Console console) {
         try {
             return ClusterFile.read(LocalSite.named(console.resolve(ClusterFile.FOLDER), "b")

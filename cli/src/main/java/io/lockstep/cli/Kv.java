@@ -19,8 +19,8 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
 /**
- * The entry of {@code kv}. It looks up the words in the table of {@link Commands} and loads only the command that they name:
- * picocli reads a command's annotations by reflection, and thirty commands would take longer than the call that one makes.
+ * The main class of {@code kv}. It looks up the command in {@link Commands} and loads only that one. Picocli reads
+ * annotations by reflection, and reading those of all commands would take longer than a typical call.
  */
 @Command(
         name = "kv",
@@ -32,7 +32,7 @@ import picocli.CommandLine.Command;
             "  kv up                                  starts three nodes on this machine",
             "  kv put greeting hello",
             "  kv get greeting",
-            "  kv help get                            all about one command"
+            "  kv help get                            describes one command"
         })
 public final class Kv {
     Kv() {}
@@ -44,13 +44,13 @@ public final class Kv {
             exitCode = new ErrorLine(Console.ofProcess()).report(new CommandFailed(Text.LOST));
         }
         if (arguments.length > 0 && (arguments[0].equals("jepsen") || arguments[0].equals("lab"))) {
-            System.exit(exitCode); // a shutdown hook changes the owner of the files that they leave
+            System.exit(exitCode); // runs the hook that changes the owner of their output files
         }
-        // Ends the client's threads too: they need no clean end.
+        // The client's threads need no orderly shutdown.
         Runtime.getRuntime().halt(exitCode);
     }
 
-    /** @return 0 done, 1 failed, 2 wrongly used */
+    /** Runs one command, and returns an exit code of {@link CommandFailed}. */
     public static int run(String[] words, Console console) {
         try {
             return execute(words, console);
@@ -96,7 +96,7 @@ public final class Kv {
         return line.execute(rest.toArray(String[]::new));
     }
 
-    /** @param first whether the command is the first word, by which the launcher chooses the class path */
+    /** @param first whether the command was the first argument, from which the launcher chooses the class path */
     private static int delegate(Commands.Row command, List<String> arguments, boolean first, Console console) {
         if (!first && !Delegate.isHere(command) && Subprocess.isPossible()) {
             String[] words = Stream.concat(Stream.of(command.name().split(" ")), arguments.stream())

@@ -5,14 +5,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * Initialises netty and gRPC on a second core while picocli reads a command's annotations. Both take about as long, and a command lives
- * for only a quarter of a second.
+ * Initialises netty and gRPC on a second thread while picocli reads a command's annotations. The two take about equally
+ * long, and a whole command takes only a quarter of a second.
  *
- * <p>Two threads that initialise classes which refer to each other can deadlock. So the caller waits for this work before it uses the
- * network, and the list has no protobuf messages, which the options of commands refer to.
+ * <p>Two threads can deadlock if they initialise classes that refer to each other. So the caller waits for this work
+ * before it uses the network, and the list has no protobuf messages, since command options refer to those.
  */
 final class NetworkClasses {
-    /** Every call needs these, and {@code -Xlog:class+init} shows them to be slow. */
+    /** The classes that every call needs, and that {@code -Xlog:class+init} shows to be slow to initialise. */
     static final List<String> NAMES = List.of(
             "com.google.protobuf.RuntimeVersion",
             "io.netty.util.internal.PlatformDependent",
@@ -51,7 +51,7 @@ final class NetworkClasses {
             try {
                 Class.forName(name);
             } catch (ClassNotFoundException renamed) {
-                // Another version of the library: the command only starts more slowly.
+                // Another version of the library has renamed the class. The command only starts more slowly.
             }
         }
     }

@@ -14,8 +14,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Commands that a shell runs as processes of their own, by the launcher: those that bring a server, or another program of
- * ours, along. They learn the shell's options from their environment.
+ * Runs a command in a new process through the launcher, because its classes are not on this class path. The shell's
+ * connection options are passed in environment variables.
  */
 final class Subprocess {
     private static final @Nullable String LAUNCHER = System.getProperty("kv.launcher");
@@ -35,7 +35,7 @@ final class Subprocess {
         ProcessBuilder builder =
                 new ProcessBuilder(command).directory(console.folder().toFile()).inheritIO();
         if (System.console() == null) {
-            // What follows in a script is not for the program.
+            // The rest of standard input is the shell's script, which the child must not consume.
             builder.redirectInput(ProcessBuilder.Redirect.from(new File("/dev/null")));
         }
         Map<String, String> environment = builder.environment();
@@ -63,7 +63,7 @@ final class Subprocess {
         }
     }
 
-    /** Ctrl-C at a terminal reaches the process too: it ends by itself. */
+    /** Waits for the process. Ctrl-C reaches the child too, so it gets some time to exit before it is stopped. */
     private static int end(Process process) {
         try {
             return process.waitFor();

@@ -11,7 +11,7 @@ import picocli.CommandLine.Command;
 
 @Command(
         name = "version",
-        description = "Which version this is, and which API level it speaks.",
+        description = "Prints the version of kv and of the etcd API that it speaks.",
         footer = {"", "Examples:", "  kv version"})
 final class VersionCommand implements Callable<Integer> {
     private static final String API = "3.5";

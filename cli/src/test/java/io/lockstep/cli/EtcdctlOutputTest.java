@@ -210,7 +210,7 @@ final class EtcdctlOutputTest {
         assertThat(old.exitCode()).isEqualTo(1);
         assertThat(old.err())
                 .isEqualTo(
-                        "kv: etcdserver: mvcc: required revision has been compacted; that revision is forgotten: ask for"
+                        "kv: etcdserver: mvcc: required revision has been compacted; that revision is no longer stored: ask for"
                                 + " a newer one with --rev\n");
     }
 

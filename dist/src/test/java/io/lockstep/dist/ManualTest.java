@@ -27,7 +27,7 @@ final class ManualTest {
         assertThat(page("kv-node"))
                 .contains("\\fB\\-\\-data\\-dir\\fR=DIR\nThe directory in which the node stores all its data.");
         assertThat(page("kv-snapshot")).contains(".SH SNAPSHOT RESTORE\n", "\\fB\\-\\-bump\\-revision\\fR=N");
-        assertThat(page("kv-lease").split("Who calls\\.", -1))
+        assertThat(page("kv-lease").split("The user to log in as\\.", -1))
                 .as("common options once")
                 .hasSize(2);
         assertThat(Files.readString(folder.resolve("completions/kv.bash"))).contains("--data-dir", "complete -F");

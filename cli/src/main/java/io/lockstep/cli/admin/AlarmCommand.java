@@ -10,7 +10,7 @@ import io.lockstep.cli.usage.CommandFailed;
 import io.lockstep.client.KvClient;
 import picocli.CommandLine.Command;
 
-/** {@code kv alarm ...}. */
+/** The commands of {@code kv alarm}. */
 abstract sealed class AlarmCommand extends ClientCommand {
     private AlarmCommand(Console console) {
         super(console);
@@ -18,7 +18,7 @@ abstract sealed class AlarmCommand extends ClientCommand {
 
     @Command(
             name = "list",
-            description = "The alarms that are raised, by member.",
+            description = "Lists the active alarms of each member.",
             footer = {"", "Examples:", "  kv alarm list", "  kv alarm list -w json"})
     static final class Raised extends AlarmCommand {
         Raised(Console console) {
@@ -34,7 +34,7 @@ abstract sealed class AlarmCommand extends ClientCommand {
 
     @Command(
             name = "disarm",
-            description = "Ends all alarms; one whose cause remains comes back.",
+            description = "Clears all alarms. An alarm is raised again if its cause remains.",
             footer = {"", "Examples:", "  kv alarm disarm"})
     static final class Disarm extends AlarmCommand {
         Disarm(Console console) {

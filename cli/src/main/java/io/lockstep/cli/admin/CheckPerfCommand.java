@@ -21,13 +21,13 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "perf",
-        description = "Puts load on the cluster for a minute, and says whether it bears it.",
+        description = "Writes at a fixed rate for a minute, and reports whether the cluster keeps up.",
         footer = {
             "",
-            "s: 150 writes/s of 50 at a time; m: 1000 of 200; l: 8000 of 500; xl: 15000 of 1000. It passes with no"
-                    + " error,",
-            "nine tenths of these, no write above 500 ms and a standard deviation up to 100 ms. The keys that it wrote",
-            "are deleted.",
+            "Load s is 150 writes/s with up to 50 in flight; m is 1000 with 200; l is 8000 with 500; xl is 15000 with"
+                + " 1000. The check passes if no write fails, 90 percent of the rate is reached, no write takes more"
+                + " than 500 ms, and the standard deviation of the latency is at most 100 ms. The keys are deleted"
+                + " afterwards.",
             "",
             "Examples:",
             "  kv check perf",
@@ -37,27 +37,27 @@ final class CheckPerfCommand extends ClientCommand {
     private static final double LEAST_SHARE = 0.9;
     private static final double SLOWEST_SECONDS = 0.5;
     private static final double DEVIATION_SECONDS = 0.1;
-    /** Compacting and rewriting files takes as long as it takes. */
+    /** The timeout for the clean-up, since compaction and defragmentation can be slow. */
     private static final Duration UPKEEP = Duration.ofMinutes(10);
 
     @Option(
             names = "--load",
             paramLabel = "LOAD",
             defaultValue = "s",
-            description = "s(mall), m(edium), l(arge) or xl (xLarge). Default: s.")
+            description = "The size of the load: s (small), m (medium), l (large) or xl (xLarge). Default: s.")
     String load = "s";
 
     @Option(
             names = "--prefix",
             paramLabel = "PREFIX",
             defaultValue = "/etcdctl-check-perf/",
-            description = "Of the keys that are written; there must be none before. Default: /etcdctl-check-perf/.")
+            description = "The prefix of the test keys. No key may have it yet. Default: /etcdctl-check-perf/.")
     String prefix = "";
 
     @Option(names = "--auto-compact", description = "Compact the history afterwards.")
     boolean compacts;
 
-    @Option(names = "--auto-defrag", description = "Have each server rewrite its files afterwards.")
+    @Option(names = "--auto-defrag", description = "Defragment each endpoint afterwards.")
     boolean defragments;
 
     @Option(
@@ -65,7 +65,7 @@ final class CheckPerfCommand extends ClientCommand {
             paramLabel = "TIME",
             defaultValue = "60s",
             converter = DurationConverter.class,
-            description = "How long. Default: 60s.")
+            description = "How long to write. Default: 60s.")
     Duration duration = Duration.ofSeconds(60);
 
     CheckPerfCommand(Console console) {
@@ -99,13 +99,13 @@ final class CheckPerfCommand extends ClientCommand {
                     + "\" has keys: they would be deleted. Give another --prefix, or see \"kv del --prefix\"");
         }
         PerfLoad.Outcome seen;
-        Thread farewell = new Thread(() -> delete(client, keys));
-        Runtime.getRuntime().addShutdownHook(farewell);
+        Thread cleanUp = new Thread(() -> delete(client, keys));
+        Runtime.getRuntime().addShutdownHook(cleanUp);
         try (Progress progress = Progress.of(console(), "writing")) {
             seen = new PerfLoad(client, keys, size())
                     .run(duration, second -> progress.count(second, duration.toSeconds(), "seconds"));
         } finally {
-            Waiting.removeShutdownHook(farewell);
+            Waiting.removeShutdownHook(cleanUp);
             upkeep(client, delete(client, keys).getHeader().getRevision(), out);
         }
         return verdict(seen, out);

@@ -14,18 +14,18 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "compact",
         aliases = "compaction",
-        description = "Forgets what was overwritten or deleted before a revision.",
+        description = "Discards the history before a revision.",
         footer = {
             "",
             "Examples:",
-            "  kv compact 1000                        reads as of revisions below 1000 fail from now on",
-            "  kv compact 1000 --physical             and wait until the space is given back"
+            "  kv compact 1000                        reads at revisions below 1000 fail from now on",
+            "  kv compact 1000 --physical             also waits until the history is removed from disk"
         })
 final class CompactCommand extends ClientCommand {
-    @Parameters(index = "0", paramLabel = "REVISION")
+    @Parameters(index = "0", paramLabel = "REVISION", description = "The oldest revision that stays readable.")
     long revision;
 
-    @Option(names = "--physical", description = "Wait until the space is given back.")
+    @Option(names = "--physical", description = "Wait until the history is removed from disk.")
     boolean physical;
 
     CompactCommand(Console console) {

@@ -25,9 +25,9 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code kv endpoint ...}: asks each server by itself, all at once. */
+/** A command that sends the same request to each server, in parallel. */
 public abstract sealed class EndpointCommand extends ClientCommand {
-    @Option(names = "--cluster", description = "All members of the cluster, as one of the endpoints lists them.")
+    @Option(names = "--cluster", description = "Use all members of the cluster, not only the given endpoints.")
     boolean wholeCluster;
 
     private EndpointCommand(Console console) {
@@ -39,7 +39,7 @@ public abstract sealed class EndpointCommand extends ClientCommand {
         return true;
     }
 
-    /** One server's answer, or why there is none. */
+    /** One server's response, or the error if the call failed. */
     record Answer<A>(String endpoint, @Nullable A message, String error, long tookNanos) {}
 
     private <A> List<Answer<A>> askEach(KvClient client, Function<Endpoint, CompletableFuture<A>> question) {
@@ -55,7 +55,7 @@ public abstract sealed class EndpointCommand extends ClientCommand {
 
     private static String reason(Throwable error) {
         Throwable cause = error instanceof CompletionException && error.getCause() != null ? error.getCause() : error;
-        // The line names the endpoint already.
+        // The caller prints the endpoint, so the reason leaves it out.
         String message = cause instanceof ClientException failed ? failed.reason() : cause.getMessage();
         return message == null ? cause.getClass().getSimpleName() : message;
     }
@@ -74,7 +74,7 @@ public abstract sealed class EndpointCommand extends ClientCommand {
         return known;
     }
 
-    /** Tells of the servers that did not answer. */
+    /** Reports the servers that did not answer, and returns the exit code. */
     private <A> int report(List<Answer<A>> answers, String what) {
         int exitCode = CommandFailed.DONE;
         for (Answer<A> answer : answers) {
@@ -88,21 +88,21 @@ public abstract sealed class EndpointCommand extends ClientCommand {
 
     @Command(
             name = "status",
-            description = "What each server says of itself: version, size, leader, term, index.",
+            description = "Shows each server's version, database size, leader, Raft term and index.",
             footer = {"", "Examples:", "  kv endpoint status -w table", "  kv endpoint status --cluster"})
     public static final class Status extends EndpointCommand {
-        private boolean tellsUpgrade;
+        private boolean reportsUpgrade;
 
         Status(Console console) {
             super(console);
         }
 
-        /** All members, for a person: what {@code kv status} shows. */
+        /** Returns the form that {@code kv status} uses: a table of all members. */
         public static Status ofCluster(Console console) {
             Status status = new Status(console);
             status.wholeCluster = true;
             status.output.given = Format.table;
-            status.tellsUpgrade = true;
+            status.reportsUpgrade = true;
             return status;
         }
 
@@ -111,7 +111,7 @@ public abstract sealed class EndpointCommand extends ClientCommand {
             var answers = super.askEach(client, client.maintenance()::status);
             List<Printer.EndpointStatus> known = super.known(answers, Printer.EndpointStatus::new);
             output.printer().status(out, known);
-            if (tellsUpgrade) {
+            if (reportsUpgrade) {
                 String upgrade = UpgradeNote.of(
                         known.stream().map(each -> Optional.of(each.status())).toList());
                 if (!upgrade.isEmpty()) {
@@ -124,7 +124,7 @@ public abstract sealed class EndpointCommand extends ClientCommand {
 
     @Command(
             name = "defrag",
-            description = "Has each server rewrite its files so that they hold only what is live, beside its work.",
+            description = "Makes each server rewrite its files to free unused space, while it keeps serving.",
             footer = {"", "Examples:", "  kv defrag --cluster --command-timeout 10m"})
     static final class Defrag extends EndpointCommand {
         Defrag(Console console) {
@@ -156,10 +156,15 @@ public abstract sealed class EndpointCommand extends ClientCommand {
 
     @Command(
             name = "hashkv",
-            description = "A hash of the keys on each server: equal on all that are equally far.",
+            description =
+                    "Prints a hash of each server's keys. Servers at the same revision and compaction have the same"
+                            + " hash.",
             footer = {"", "Examples:", "  kv endpoint hashkv --cluster", "  kv endpoint hashkv --rev 1000"})
     static final class HashKv extends EndpointCommand {
-        @Option(names = "--rev", paramLabel = "N", description = "Up to this revision. Default: the newest.")
+        @Option(
+                names = "--rev",
+                paramLabel = "N",
+                description = "Hash the history up to this revision. Default: the newest.")
         long revision;
 
         HashKv(Console console) {
@@ -177,7 +182,7 @@ public abstract sealed class EndpointCommand extends ClientCommand {
 
     @Command(
             name = "health",
-            description = "Whether each server can read with a quorum.",
+            description = "Checks that each server can answer a linearizable read.",
             footer = {"", "Examples:", "  kv endpoint health", "  kv endpoint health --cluster -w table"})
     static final class Health extends EndpointCommand {
         private static final RangeRequest ANY_KEY = RangeRequest.newBuilder()
@@ -207,7 +212,7 @@ public abstract sealed class EndpointCommand extends ClientCommand {
             return CommandFailed.FAILED;
         }
 
-        /** Who may not read the key hears so from a server that could. */
+        /** A server that denies permission is healthy, since it has processed the read. */
         private static boolean isHealthy(Answer<?> answer) {
             return answer.message() != null || answer.error().equals("etcdserver: permission denied");
         }

@@ -30,15 +30,13 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "lag",
-        description = "How far each member is behind: a table that is drawn anew until you end it.",
+        description = "Shows how far each member is behind, in a table that refreshes until interrupted.",
         footer = {
             "",
-            "LAG is counted in log entries, behind the member that is farthest. STALENESS is what the member proves:"
-                    + " it has",
-            "every write that was acknowledged so long ago. A member that is cut off shows how it grows. If the"
-                    + " cluster",
-            "follows another site, the last line is that one's: its newest revision, against which staleness is"
-                    + " counted.",
+            "LAG is the number of log entries by which a member trails the most advanced one. STALENESS is a proven"
+                + " bound: the member has every write that was acknowledged longer ago than that. It keeps growing on"
+                + " a partitioned member. At a standby, the last line shows the source site's newest revision, and"
+                + " staleness is measured against the source.",
             "",
             "Examples:",
             "  kv lag                                 until Ctrl-C",
@@ -56,24 +54,27 @@ final class LagCommand implements Callable<Integer> {
             paramLabel = "TIME",
             defaultValue = "1s",
             converter = DurationConverter.class,
-            description = "Time between two looks. Default: 1s.")
+            description = "The time between two refreshes. Default: 1s.")
     Duration interval = Duration.ofSeconds(1);
 
-    @Option(names = "--count", paramLabel = "N", description = "End after so many looks. Default: never.")
+    @Option(
+            names = "--count",
+            paramLabel = "N",
+            description = "Exit after printing N tables. Default: run until interrupted.")
     int count;
 
     private final Console console;
-    /** Of the table that is there already. */
+    /** The height of the table on the screen, which the next table overwrites. */
     private int drawnLines;
 
     LagCommand(Console console) {
         this.console = console;
     }
 
-    /** One member's answer; null if it gave none. */
+    /** One member's status, which is null if the member did not answer. */
     private record Look(String endpoint, @Nullable StatusResponse status) {}
 
-    /** What the site follows, if it does. */
+    /** The site that this standby follows. */
     private record Source(String name, Link link) {}
 
     @Override
@@ -89,7 +90,7 @@ final class LagCommand implements Callable<Integer> {
                 if (look > 0) {
                     Thread.sleep(interval.toMillis());
                 }
-                KvClient quick = client.withTimeout(shorter(interval));
+                KvClient quick = client.withTimeout(timeout(interval));
                 CompletableFuture<Optional<Source>> source = source(quick, members.values());
                 List<Look> looks = looks(quick, members);
                 allAnswer = looks.stream().allMatch(each -> each.status() != null);
@@ -99,12 +100,12 @@ final class LagCommand implements Callable<Integer> {
         return allAnswer ? CommandFailed.DONE : CommandFailed.FAILED;
     }
 
-    /** A member that is paused must not hold up the table. */
-    private static Duration shorter(Duration interval) {
+    /** Returns the timeout of one refresh, so that a hanging member does not delay the table. */
+    private static Duration timeout(Duration interval) {
         return interval.compareTo(Duration.ofMillis(500)) < 0 ? Duration.ofMillis(500) : interval;
     }
 
-    /** Every member, if one can be asked for them; else the endpoints that are known. */
+    /** Returns all members, or the given endpoints if the member list is unavailable. */
     private Map<String, Endpoint> members(KvClient client) {
         Map<String, Endpoint> found = new LinkedHashMap<>();
         try {
@@ -114,9 +115,9 @@ final class LagCommand implements Callable<Integer> {
                 throw new CommandFailed(
                         Explain.failure(failed, connection.who(console).isPresent()));
             }
-            // Else the table says who does not answer.
+            // After any other failure, the table shows which endpoints don't answer.
         } catch (IllegalArgumentException badUrl) {
-            // Of a member that was given no proper one: the endpoints do.
+            // A member has an invalid client URL, so the given endpoints are used.
         }
         return found.isEmpty() ? connection.endpoints(console) : found;
     }
@@ -128,7 +129,7 @@ final class LagCommand implements Callable<Integer> {
         return asked.stream().map(CompletableFuture::join).toList();
     }
 
-    /** By the member that copies its changes, or else one that knows it; an etcd knows nothing of sites. */
+    /** Returns the source as the best-informed member sees it. Empty for a leading site and for an etcd. */
     private CompletableFuture<Optional<Source>> source(KvClient client, Collection<Endpoint> members) {
         return SiteLook.ask(client, members)
                 .thenApply(known -> known.flatMap(site -> site.source()

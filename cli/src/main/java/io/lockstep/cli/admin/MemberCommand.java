@@ -18,7 +18,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Changes of who belongs to the cluster. */
+/** The commands that change the cluster's membership. */
 abstract sealed class MemberCommand extends ClientCommand {
     private MemberCommand(Console console) {
         super(console);
@@ -48,19 +48,19 @@ abstract sealed class MemberCommand extends ClientCommand {
 
     @Command(
             name = "add",
-            description = "Adds a member, which is started then.",
+            description = "Adds a member to the cluster. Start its node afterwards.",
             footer = {
                 "",
-                "Prints what the new node is to be started with, as environment variables: on its machine, set them and run",
-                "\"kv node\". It gets the data from the others and votes once it has caught up; with --learner it never does,",
-                "until \"kv member promote\".",
+                "Prints the environment variables for the new node. Set them on its machine and run \"kv node\". The"
+                    + " node copies the data from the other members, and becomes a voter once it has caught up. With"
+                    + " --learner it does not vote until you run \"kv member promote\".",
                 "",
                 "Examples:",
                 "  kv member add n4 --peer-urls http://10.0.0.4:2380",
                 "  kv member add far --peer-urls http://10.1.0.1:2380 --learner"
             })
     static final class Add extends MemberCommand {
-        @Parameters(index = "0", paramLabel = "NAME", description = "The name that the new member has to have.")
+        @Parameters(index = "0", paramLabel = "NAME", description = "The name of the new member.")
         String name = "";
 
         @Option(
@@ -68,10 +68,10 @@ abstract sealed class MemberCommand extends ClientCommand {
                 required = true,
                 split = ",",
                 paramLabel = "URL",
-                description = "Where the other members are going to reach it.")
+                description = "The URL at which the other members will reach this member.")
         List<String> peerUrls = List.of();
 
-        @Option(names = "--learner", description = "Holds the data and has no vote.")
+        @Option(names = "--learner", description = "Add a learner, which holds the data but does not vote.")
         boolean learner;
 
         Add(Console console) {
@@ -86,9 +86,9 @@ abstract sealed class MemberCommand extends ClientCommand {
         }
     }
 
-    /** What is done to one member that is there. */
+    /** A command that acts on an existing member. */
     abstract static sealed class Present extends MemberCommand {
-        @Parameters(index = "0", paramLabel = "MEMBER", description = "Its id, hexadecimal.")
+        @Parameters(index = "0", paramLabel = "MEMBER", description = "The member's id, in hexadecimal.")
         String member = "";
 
         private Present(Console console) {
@@ -108,7 +108,7 @@ abstract sealed class MemberCommand extends ClientCommand {
 
     @Command(
             name = "remove",
-            description = "Removes a member, which then stops.",
+            description = "Removes a member from the cluster. Its node then stops.",
             footer = {"", "Examples:", "  kv member remove 8e9e05c52164694d"})
     static final class Remove extends Present {
         Remove(Console console) {
@@ -124,8 +124,9 @@ abstract sealed class MemberCommand extends ClientCommand {
 
     @Command(
             name = "update",
-            description = "Corrects the peer address of a member that was added and has not started yet, or changes"
-                    + " that of any member between http and https.",
+            description =
+                    "Changes the peer URL of a member that has not started yet, or switches any member between http"
+                            + " and https.",
             footer = {"", "Examples:", "  kv member update 8e9e05c52164694d --peer-urls http://10.0.0.5:2380"})
     static final class Update extends Present {
         @Option(
@@ -133,7 +134,7 @@ abstract sealed class MemberCommand extends ClientCommand {
                 required = true,
                 split = ",",
                 paramLabel = "URL",
-                description = "Where the other members are going to reach it.")
+                description = "The URL at which the other members will reach this member.")
         @Nullable
         List<String> peerUrls;
 
@@ -151,7 +152,7 @@ abstract sealed class MemberCommand extends ClientCommand {
 
     @Command(
             name = "promote",
-            description = "Gives a learner its vote, once it has caught up.",
+            description = "Makes a learner a voter. The learner must have caught up.",
             footer = {"", "Examples:", "  kv member promote 8e9e05c52164694d"})
     static final class Promote extends Present {
         Promote(Console console) {

@@ -14,7 +14,7 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "list",
-        description = "Who belongs to the cluster.",
+        description = "Lists the members of the cluster.",
         footer = {"", "Examples:", "  kv member list", "  kv member list -w table"})
 final class MemberListCommand extends ClientCommand {
     @Option(
@@ -23,7 +23,8 @@ final class MemberListCommand extends ClientCommand {
             defaultValue = "linearizable",
             converter = ConsistencyConverter.class,
             completionCandidates = ConsistencyConverter.Candidates.class,
-            description = "linearizable (l), or stale (s): what the asked node knows. Default: linearizable.")
+            description = "linearizable (l), or stale (s) for the contacted member's own list, which needs no quorum."
+                    + " Default: linearizable.")
     Consistency consistency = Consistency.linearizable();
 
     MemberListCommand(Console console) {

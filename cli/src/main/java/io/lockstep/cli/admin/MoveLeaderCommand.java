@@ -20,7 +20,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "move-leader",
-        description = "Hands leadership to another member.",
+        description = "Transfers leadership to another member.",
         footer = {
             "",
             "One of --endpoints must be the leader.",
@@ -29,7 +29,7 @@ import picocli.CommandLine.Parameters;
             "  kv move-leader 8e9e05c52164694d        the id that \"kv member list\" shows"
         })
 final class MoveLeaderCommand extends ClientCommand {
-    @Parameters(index = "0", paramLabel = "MEMBER", description = "Its id, hexadecimal.")
+    @Parameters(index = "0", paramLabel = "MEMBER", description = "The member's id, in hexadecimal.")
     String member = "";
 
     MoveLeaderCommand(Console console) {

@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** Writes at a steady rate, of which only so many are under way; those behind wait, and the rate falls. */
+/** Writes at a steady rate, with a limit on the writes in flight. At that limit new writes wait, and the rate falls. */
 final class PerfLoad {
     private static final int KEY_BYTES = 256;
     private static final int VALUE_BYTES = 1_024;
@@ -29,7 +29,7 @@ final class PerfLoad {
     private final Semaphore free;
     private final ByteString value = ByteString.copyFrom(new byte[VALUE_BYTES]);
 
-    /** Guarded by this: answers come on the client's threads. */
+    /** The statistics are guarded by this object: the client's threads update them, and the command reads them. */
     private final Map<String, Long> errors = new TreeMap<>();
 
     private long answers;
@@ -37,10 +37,10 @@ final class PerfLoad {
     private double sumSquares;
     private double slowestSeconds;
 
-    /** @param atATime writes under way at most */
+    /** @param atATime the most writes that may be in flight */
     record Size(int writesPerSecond, int atATime) {}
 
-    /** @param errors how often each came, by its text; times are of writes that were answered well */
+    /** @param errors the count of each error message; the latencies cover only successful writes */
     record Outcome(double perSecond, double slowestSeconds, double deviationSeconds, Map<String, Long> errors) {}
 
     PerfLoad(KvClient client, ByteString prefix, Size size) {
@@ -50,7 +50,7 @@ final class PerfLoad {
         this.free = new Semaphore(size.atATime());
     }
 
-    /** @param progress told each second which one it is */
+    /** @param progress called once a second with the elapsed seconds */
     Outcome run(Duration duration, LongConsumer progress) {
         long begin = System.nanoTime();
         double interval = NANOS_PER_SECOND / size.writesPerSecond();

@@ -12,10 +12,12 @@ import picocli.CommandLine.Command;
 
 @Command(
         name = "finish",
-        description = "Makes an upgraded cluster use everything that its release has, such as timelines for sites.",
+        description =
+                "Enables the new release's remaining features, such as site timelines, after all members are upgraded.",
         footer = {
             "",
-            "Afterwards no member can go back to an older release. Refused until all members are upgraded.",
+            "Afterwards no member can go back to an older release. The command is refused until all members are"
+                    + " upgraded.",
             "",
             "Examples:",
             "  kv upgrade finish --endpoints 10.0.0.1:2379"

@@ -11,16 +11,16 @@ import io.lockstep.client.DefiniteFailure;
 import io.lockstep.client.KvClient;
 import picocli.CommandLine.Command;
 
-/** Auth as a whole: the members of {@code kv auth}. */
+/** The commands of {@code kv auth}. */
 final class AuthCommand {
     private AuthCommand() {}
 
     @Command(
             name = "enable",
-            description = "From now on every call needs a user.",
+            description = "Turns authentication on, so that every call needs a user.",
             footer = {
                 "",
-                "There must be a user root; the role root is granted to it, if it has not got it yet.",
+                "The user root must exist. It is granted the role root if it does not have it yet.",
                 "",
                 "Examples:",
                 "  kv user add root:secret",
@@ -65,7 +65,7 @@ final class AuthCommand {
 
     @Command(
             name = "disable",
-            description = "From now on everyone may do everything.",
+            description = "Turns authentication off, so that every client has full access.",
             footer = {"", "Examples:", "  kv auth disable --user root:secret"})
     static final class Disable extends ClientCommand {
         Disable(Console console) {
@@ -82,7 +82,7 @@ final class AuthCommand {
 
     @Command(
             name = "status",
-            description = "Whether auth is on.",
+            description = "Shows whether authentication is on.",
             footer = {"", "Examples:", "  kv auth status --user root:secret"})
     static final class Status extends ClientCommand {
         Status(Console console) {

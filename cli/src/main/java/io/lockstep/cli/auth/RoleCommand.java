@@ -17,11 +17,11 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** Roles: the members of {@code kv role}. */
+/** The commands of {@code kv role}. */
 final class RoleCommand {
     private RoleCommand() {}
 
-    /** Of a role as a whole. */
+    /** A command that creates or deletes a role. */
     private abstract static class Whole extends ClientCommand {
         @Parameters(index = "0", paramLabel = "ROLE")
         String role = "";
@@ -53,7 +53,7 @@ final class RoleCommand {
 
     @Command(
             name = "delete",
-            description = "Deletes a role, and takes it from all users.",
+            description = "Deletes a role, and revokes it from all users.",
             footer = {"", "Examples:", "  kv role delete readers"})
     static final class Delete extends Whole {
         Delete(Console console) {
@@ -69,7 +69,7 @@ final class RoleCommand {
 
     @Command(
             name = "get",
-            description = "What a role may do.",
+            description = "Shows the permissions of a role.",
             footer = {"", "Examples:", "  kv role get readers"})
     static final class Get extends ClientCommand {
         @Parameters(index = "0", paramLabel = "ROLE")
@@ -89,7 +89,7 @@ final class RoleCommand {
 
     @Command(
             name = "list",
-            description = "All roles.",
+            description = "Lists all roles.",
             footer = {"", "Examples:", "  kv role list"})
     static final class All extends ClientCommand {
         All(Console console) {
@@ -106,7 +106,7 @@ final class RoleCommand {
 
     @Command(
             name = "grant-permission",
-            description = "Lets a role read or write keys.",
+            description = "Allows a role to read or write a key or a range of keys.",
             footer = {
                 "",
                 "Examples:",
@@ -161,7 +161,7 @@ final class RoleCommand {
 
     @Command(
             name = "revoke-permission",
-            description = "Takes keys from a role, exactly as they were granted.",
+            description = "Revokes a permission from a role. Name the key or range exactly as it was granted.",
             footer = {
                 "",
                 "Examples:",

@@ -17,11 +17,11 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Users: the members of {@code kv user}. */
+/** The commands of {@code kv user}. */
 final class UserCommand {
     private UserCommand() {}
 
-    /** Where a password comes from that is not on the command line. */
+    /** The option that chooses how a new password is read. */
     private static final class Asking {
         @Option(
                 names = "--interactive",
@@ -29,7 +29,8 @@ final class UserCommand {
                 fallbackValue = "true",
                 defaultValue = "true",
                 paramLabel = "true|false",
-                description = "Ask for the password at the terminal (default), or read a line from standard input.")
+                description =
+                        "true (default): prompt for the password at the terminal. false: read it from standard input.")
         boolean interactive = true;
     }
 
@@ -38,12 +39,12 @@ final class UserCommand {
             description = "Adds a user.",
             footer = {
                 "",
-                "Without a password here it is asked for, or read from standard input.",
+                "If no password is given, kv prompts for it or reads it from standard input.",
                 "",
                 "Examples:",
                 "  kv user add ann",
                 "  kv user add ann:secret",
-                "  kv user add ann --no-password          known by a certificate alone"
+                "  kv user add ann --no-password          a user who logs in only with a client certificate"
             })
     static final class Add extends ClientCommand {
         @Parameters(index = "0", paramLabel = "NAME[:PASSWORD]")
@@ -53,7 +54,9 @@ final class UserCommand {
         @Nullable
         String password;
 
-        @Option(names = "--no-password", description = "No password is this user's: a certificate is needed.")
+        @Option(
+                names = "--no-password",
+                description = "Create a user without a password, who can log in only with a client certificate.")
         boolean noPassword;
 
         @Mixin
@@ -107,13 +110,13 @@ final class UserCommand {
 
     @Command(
             name = "get",
-            description = "The roles of a user.",
+            description = "Shows the roles of a user.",
             footer = {"", "Examples:", "  kv user get ann", "  kv user get ann --detail"})
     static final class Get extends ClientCommand {
         @Parameters(index = "0", paramLabel = "NAME")
         String user = "";
 
-        @Option(names = "--detail", description = "Also what each of them may do.")
+        @Option(names = "--detail", description = "Also show the permissions of each role.")
         boolean detail;
 
         Get(Console console) {
@@ -139,7 +142,7 @@ final class UserCommand {
 
     @Command(
             name = "list",
-            description = "All users.",
+            description = "Lists all users.",
             footer = {"", "Examples:", "  kv user list"})
     static final class All extends ClientCommand {
         All(Console console) {
@@ -156,10 +159,10 @@ final class UserCommand {
 
     @Command(
             name = "passwd",
-            description = "Changes a user's password, and ends what the user is logged in with.",
+            description = "Changes a user's password, and invalidates the user's tokens.",
             footer = {
                 "",
-                "The password is asked for, or read from standard input.",
+                "kv prompts for the new password, or reads it from standard input.",
                 "",
                 "Examples:",
                 "  kv user passwd ann",
@@ -186,7 +189,7 @@ final class UserCommand {
         }
     }
 
-    /** Of a user and one of its roles. */
+    /** A command that grants or revokes one role of a user. */
     private abstract static class Membership extends ClientCommand {
         @Parameters(index = "0", paramLabel = "NAME")
         String user = "";
@@ -206,7 +209,7 @@ final class UserCommand {
 
     @Command(
             name = "grant-role",
-            description = "Gives a user a role.",
+            description = "Grants a role to a user.",
             footer = {"", "Examples:", "  kv user grant-role ann readers"})
     static final class GrantRole extends Membership {
         GrantRole(Console console) {
@@ -223,7 +226,7 @@ final class UserCommand {
 
     @Command(
             name = "revoke-role",
-            description = "Takes a role from a user.",
+            description = "Revokes a role from a user.",
             footer = {"", "Examples:", "  kv user revoke-role ann readers"})
     static final class RevokeRole extends Membership {
         RevokeRole(Console console) {

@@ -34,12 +34,12 @@ import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.bouncycastle.util.IPAddress;
 
-/** Who signs certificates; keys are on the curve P-256 throughout. */
+/** A certificate authority. All keys use the curve P-256. */
 public final class Authority {
     private static final String SIGNATURE = "SHA256withECDSA";
     private static final int SERIAL_BITS = 127;
 
-    /** Clocks of machines differ: a certificate of this moment is good on one that is late. */
+    /** Certificates are backdated by this much, so that a machine with a slow clock accepts them at once. */
     private static final Duration CLOCKS_DIFFER = Duration.ofMinutes(5);
 
     private final Signed own;
@@ -49,7 +49,7 @@ public final class Authority {
         this.own = own;
     }
 
-    /** A new one, which signs itself and nothing but what is shown: no further authorities. */
+    /** Creates a self-signed authority that may sign only end-entity certificates. */
     public static Authority create(String name, Duration validity) throws GeneralSecurityException {
         KeyPair pair = newPair();
         X500Name self = name(name);
@@ -70,15 +70,15 @@ public final class Authority {
     }
 
     /**
-     * One that was made by {@link #create}.
+     * Loads an authority that {@link #create} made.
      *
-     * @throws IOException if a file is missing or is not such a one's
+     * @throws IOException if a file is missing, or does not belong to such an authority
      */
     public static Authority load(Path certificateFile, Path keyFile) throws IOException {
         CertifiedKey own = CertifiedKey.read(certificateFile, keyFile);
         X509Certificate certificate = own.chain().get(0);
         if (certificate.getBasicConstraints() < 0) {
-            throw new IOException("\"" + certificateFile + "\" is not an authority's");
+            throw new IOException("\"" + certificateFile + "\" is not a CA certificate");
         }
         if (!own.key().getAlgorithm().equals("EC")) {
             throw new IOException(

@@ -23,17 +23,18 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "certs",
-        description = "Makes certificates for TLS on both ports, for development and tests.",
+        description = "Creates TLS certificates for the client and peer ports, for development and tests.",
         footer = {
             "",
-            "Two CAs: one signs servers and clients, the other members, so that no client is taken for a member.",
-            "Nothing is overwritten. Keys can be read by their owner alone; keep those of the CAs off the servers.",
+            "One CA signs the certificates of servers and clients. A second CA signs those of peers, so that a client"
+                + " can't pose as a member. No file is overwritten. Only their owner can read the private keys; keep"
+                + " the keys of the CAs off the servers.",
             "",
             "Examples:",
             "  kv certs                                       for nodes on this machine, into ./certs",
-            "  kv certs --hosts n1.lan,n2.lan,10.0.0.3        for nodes elsewhere",
-            "  kv certs --client-cn root                      a client that is the user root, see --client-cert-auth",
-            "  kv certs --ca certs --out ann --client-cn ann  more of them, of the same CAs"
+            "  kv certs --hosts n1.lan,n2.lan,10.0.0.3        for nodes on other machines",
+            "  kv certs --client-cn root                      a client certificate for the user root",
+            "  kv certs --ca certs --out ann --client-cn ann  more certificates, signed by the existing CAs"
         })
 final class CertsCommand implements Callable<Integer> {
     private static final int MAX_DAYS = 3650;
@@ -43,7 +44,7 @@ final class CertsCommand implements Callable<Integer> {
     private static final String PEER = "peer";
     private static final String CLIENT = "client";
 
-    @Option(names = "--out", paramLabel = "FOLDER", description = "Where the files go. Default: certs.")
+    @Option(names = "--out", paramLabel = "FOLDER", description = "The folder to write the files to. Default: certs.")
     String out = "certs";
 
     @Option(
@@ -52,16 +53,25 @@ final class CertsCommand implements Callable<Integer> {
             description = "Names and IP addresses of the nodes. Default: localhost,127.0.0.1,::1.")
     String hosts = "localhost,127.0.0.1,::1";
 
-    @Option(names = "--client-cn", paramLabel = "NAME", description = "The client's name. Default: client.")
+    @Option(
+            names = "--client-cn",
+            paramLabel = "NAME",
+            description =
+                    "The common name in the client certificate. With --client-cert-auth it is the user name. Default:"
+                            + " client.")
     String clientName = "client";
 
-    @Option(names = "--days", paramLabel = "N", description = "How long they are good, 1 to 3650. Default: 365.")
+    @Option(
+            names = "--days",
+            paramLabel = "N",
+            description = "How many days the certificates are valid, 1 to 3650. Default: 365.")
     int days = 365;
 
     @Option(
             names = "--ca",
             paramLabel = "FOLDER",
-            description = "Sign with the CAs that an earlier \"kv certs\" made there. Default: new ones.")
+            description =
+                    "Sign with the CAs that an earlier \"kv certs\" wrote to this folder. Default: create new CAs.")
     @Nullable
     String authorities;
 
@@ -122,7 +132,7 @@ final class CertsCommand implements Callable<Integer> {
         return fresh;
     }
 
-    /** All are looked at before one is written. */
+    /** Checks all files before the first one is written. */
     private void requireAbsent(Path folder) {
         for (String name : made.keySet()) {
             for (Path file : List.of(certificate(folder, name), key(folder, name))) {
@@ -143,7 +153,7 @@ final class CertsCommand implements Callable<Integer> {
     }
 
     private void report(String shown) {
-        TextTable files = TextTable.ofWords("FILES", "FOR", "SIGNED BY", "GOOD UNTIL");
+        TextTable files = TextTable.ofWords("FILES", "FOR", "SIGNED BY", "VALID UNTIL");
         made.forEach((name, signed) -> files.row(
                 shown + "/" + name + ".crt, .key",
                 holder(name),

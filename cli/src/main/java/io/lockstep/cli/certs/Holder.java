@@ -3,21 +3,21 @@ package io.lockstep.cli.certs;
 import java.util.List;
 
 /**
- * Whom a certificate is for.
+ * The subject of a certificate.
  *
- * @param commonName of the subject; on a node with {@code --client-cert-auth} it is the user
- * @param hosts names and IP addresses that it is valid for; empty: it is no server's
+ * @param commonName the subject's CN, which a node with {@code --client-cert-auth} uses as the user name
+ * @param hosts the host names and IP addresses that the certificate is valid for; empty for a client
  */
 public record Holder(String commonName, List<String> hosts, Use use) {
-    /** What it may be shown for. */
+    /** The certificate's extended key usage. */
     public enum Use {
         SERVER,
         CLIENT,
-        /** A member is both to the others. */
+        /** A member is both a server and a client of its peers. */
         BOTH
     }
 
-    /** X.520 allows no longer one. */
+    /** The longest common name that X.520 allows. */
     private static final int MAX_NAME = 64;
 
     public Holder {

@@ -17,7 +17,7 @@ import java.util.Set;
 
 /** A certificate and its key. */
 public record Signed(X509Certificate certificate, PrivateKey key) {
-    /** Writes both as PEM, into files that must not be there yet; nobody but their owner may read the key, at any moment. */
+    /** Writes both as PEM into new files. The key file is readable only by its owner from its creation on. */
     public void write(Path certificateFile, Path keyFile) throws IOException {
         try {
             write(certificateFile, Pem.format("CERTIFICATE", certificate.getEncoded()), "rw-r--r--");

@@ -10,7 +10,10 @@ import java.io.UncheckedIOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Mixin;
 
-/** A command that asks the servers: opens a client, prints what {@link #run} put together, explains what failed. */
+/**
+ * A command that calls the servers. This class opens the client, prints the output of {@link #run}, and explains
+ * failures.
+ */
 public abstract class ClientCommand implements Callable<Integer> {
     @Mixin
     public Connection connection = new Connection();
@@ -54,8 +57,7 @@ public abstract class ClientCommand implements Callable<Integer> {
             try {
                 out.writeTo(console.out());
             } finally {
-                // Also where the process is about to end: the JVM gives a thread that waits for the network 300 ms to
-                // come back.
+                // The client is closed even just before exit, or the JVM would wait 300 ms for its network thread.
                 if (console.shared().isEmpty()) {
                     client.close();
                 }
@@ -63,12 +65,12 @@ public abstract class ClientCommand implements Callable<Integer> {
         }
     }
 
-    /** What a terminal shows while {@link #run} takes long, unless that shows something more exact. */
+    /** Returns the progress line that a terminal shows during a slow {@link #run}. A nested progress replaces it. */
     public Progress progress() {
         return lasts() ? Progress.paused(console) : Progress.of(console, "waiting for the cluster");
     }
 
-    /** Whether it has this format. */
+    /** Whether the command supports this output format. */
     public boolean prints(Format format) {
         return format != Format.table;
     }
@@ -79,7 +81,7 @@ public abstract class ClientCommand implements Callable<Integer> {
                 : connection.open(console, readsInput(), lasts());
     }
 
-    /** Prints at once what a command that lasts has to say. */
+    /** Prints the text immediately, for a command that streams its output. */
     public final void print(Text text) {
         try {
             text.writeTo(console.out());
@@ -88,16 +90,16 @@ public abstract class ClientCommand implements Callable<Integer> {
         }
     }
 
-    /** Whether it reads standard input, so that no password can be read there. */
+    /** Whether the command reads standard input, which then can't supply a password. */
     public boolean readsInput() {
         return false;
     }
 
-    /** Whether it waits for what others do, for as long as that takes. */
+    /** Whether the command waits indefinitely, as a watch or a lock does. */
     public boolean lasts() {
         return false;
     }
 
-    /** Refuses options that do not go together, before anything is connected. */
+    /** Validates the options before a connection is opened. */
     public void check() {}
 }

@@ -12,18 +12,18 @@ import java.util.Optional;
 import java.util.Properties;
 
 /**
- * What a local cluster is made of, in {@code cluster.properties} in its folder. Written once, when the cluster is made; the
- * members' data holds the same addresses, so it never changes.
+ * The description of a local cluster, stored as {@code cluster.properties} in its folder. It never changes after the
+ * cluster is created, because the members' data holds the same addresses.
  *
- * @param token tells this cluster from others made in the same place
- * @param clientPorts of node 1, node 2, ...; each peer port is one above
+ * @param token distinguishes this cluster from earlier ones in the same folder
+ * @param clientPorts the client port of each node, in order; the peer port is the next higher port
  */
 public record ClusterFile(String token, List<Integer> clientPorts) {
     public static final String FOLDER = ".lockstep";
     public static final String FILE = "cluster.properties";
     private static final String FORMAT = "1";
 
-    /** A local cluster's endpoints, if there is one in this folder. */
+    /** Returns the endpoints of the local cluster below this working folder, if there is one. */
     public static Optional<List<String>> endpointsIn(Path folder) {
         try {
             return read(folder.resolve(FOLDER)).map(ClusterFile::endpoints);
@@ -32,7 +32,7 @@ public record ClusterFile(String token, List<Integer> clientPorts) {
         }
     }
 
-    /** Empty: there is no cluster in this folder. */
+    /** Returns empty if the folder holds no cluster. */
     public static Optional<ClusterFile> read(Path directory) throws IOException {
         Path file = directory.resolve(FILE);
         if (!Files.exists(file)) {
@@ -90,7 +90,7 @@ public record ClusterFile(String token, List<Integer> clientPorts) {
         return clientPort(node) + 1;
     }
 
-    /** As {@code --initial-cluster} wants it. */
+    /** Returns the value for {@code --initial-cluster}. */
     public String initialCluster() {
         List<String> members = new ArrayList<>();
         for (int node = 1; node <= size(); node++) {

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** How to reach the servers: the options of every command that talks to them. */
+/** The options with which a command connects to the servers. */
 public final class Connection {
     private static final String DEFAULT_ENDPOINT = "127.0.0.1:2379";
     private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(5);
@@ -32,48 +32,52 @@ public final class Connection {
             names = "--endpoints",
             paramLabel = "HOST:PORT[,...]",
             description =
-                    "Client ports of the servers. Default: LOCKSTEP_ENDPOINTS, ETCDCTL_ENDPOINTS, the local cluster"
-                            + " in ./.lockstep, or 127.0.0.1:2379.")
+                    "The client addresses of the servers. Default: LOCKSTEP_ENDPOINTS, ETCDCTL_ENDPOINTS, the local"
+                            + " cluster in ./.lockstep, or 127.0.0.1:2379.")
     public @Nullable String endpoints;
 
     @Option(
             names = "--site",
             paramLabel = "NAME",
-            description = "Instead of --endpoints: the cluster of \"kv up --site NAME\" on this machine.")
+            description = "Connect to the local cluster that \"kv up --site NAME\" started, instead of --endpoints.")
     public @Nullable String site;
 
     @Option(
             names = "--command-timeout",
             paramLabel = "TIME",
             converter = DurationConverter.class,
-            description = "How long a call may take, all attempts together. Default: 5s.")
+            description = "The timeout of each call, including its retries. Default: 5s.")
     public @Nullable Duration timeout;
 
-    @Option(names = "--cacert", paramLabel = "FILE", description = "Who signed the servers' certificates (PEM).")
+    @Option(
+            names = "--cacert",
+            paramLabel = "FILE",
+            description = "The CA certificate that the servers' certificates are verified with (PEM).")
     public @Nullable String ca;
 
     @Option(names = "--cert", paramLabel = "FILE", description = "This client's certificate (PEM).")
     public @Nullable String certificate;
 
-    @Option(names = "--key", paramLabel = "FILE", description = "Its key (PEM).")
+    @Option(names = "--key", paramLabel = "FILE", description = "The private key of --cert (PEM).")
     public @Nullable String key;
 
     @Option(
             names = "--user",
             paramLabel = "NAME[:PASSWORD]",
-            description = "Who calls. Default: LOCKSTEP_USER, ETCDCTL_USER. Without a password it is asked for.")
+            description =
+                    "The user to log in as. Default: LOCKSTEP_USER, ETCDCTL_USER. kv prompts for a missing password.")
     public @Nullable String user;
 
     @Option(
             names = "--password",
             paramLabel = "PASSWORD",
-            description = "The caller's password. Default: LOCKSTEP_PASSWORD, ETCDCTL_PASSWORD.")
+            description = "The password of --user. Default: LOCKSTEP_PASSWORD, ETCDCTL_PASSWORD.")
     public @Nullable String password;
 
     @Mixin
     public EtcdctlOptions etcdctl = new EtcdctlOptions();
 
-    /** By what the user wrote, in that order. */
+    /** Returns the endpoints in the given order, keyed by the text that the user wrote. */
     public Map<String, Endpoint> endpoints(Console console) {
         if (site != null && endpoints != null) {
             throw CommandFailed.usage("--site and --endpoints both say which cluster: give one of them");
@@ -117,7 +121,7 @@ public final class Connection {
         return secure ? new Endpoint(endpoint.host(), endpoint.port(), true) : endpoint;
     }
 
-    /** What is not given here is as there. A user comes with a password: with another one, with none of there. */
+    /** Fills in missing options from the shell. A command that names its own user does not inherit the password. */
     void inherit(Connection shell) {
         if (endpoints == null && site == null) {
             endpoints = shell.endpoints;
@@ -144,7 +148,7 @@ public final class Connection {
         return (given == null ? DEFAULT_TIMEOUT : given).plus(etcdctl.dialTimeout(console));
     }
 
-    /** The options with which another command reaches the same cluster, each after a blank. No password is among them. */
+    /** Returns the options that make another command reach the same cluster, each after a space. Omits the password. */
     public String typed() {
         return typed("--endpoints", endpoints)
                 + typed("--site", site)
@@ -158,7 +162,7 @@ public final class Connection {
         return value == null ? "" : " " + option + " " + Words.escape(Bytes.text(value));
     }
 
-    /** All that tells one client from another, but how long its calls take. */
+    /** Returns the settings that decide whether a client can be reused. The timeout is not one of them. */
     List<String> settings(Console console) {
         return Stream.of(
                         String.join(",", endpoints(console).keySet()),
@@ -172,12 +176,12 @@ public final class Connection {
                 .toList();
     }
 
-    /** @param inputIsTaken standard input is read by the command: a password cannot be in it */
+    /** @param inputIsTaken whether the command reads standard input, which then can't supply a password */
     public KvClient open(Console console, boolean inputIsTaken) {
         return open(console, inputIsTaken, false);
     }
 
-    /** @param lasts it waits for what others do, and must notice when the server that it hears that from is gone */
+    /** @param lasts whether the command waits indefinitely, and so needs keep-alives to detect a dead server */
     KvClient open(Console console, boolean inputIsTaken, boolean lasts) {
         List<Endpoint> members = new ArrayList<>(endpoints(console).values());
         etcdctl.warn(console);
@@ -187,7 +191,7 @@ public final class Connection {
                     .endpoints(members)
                     .timeout(timeout(console))
                     .retries(retries)
-                    // Most commands live for a blink: nothing to keep alive, and native code would have to be loaded.
+                    // Most commands are too short-lived to benefit from keep-alives or from loading native code.
                     .keepAlive(lasts ? etcdctl.keepAlive(KEEP_ALIVE) : Duration.ZERO)
                     .nativeTransport(false)
                     .callbackExecutor(Runnable::run);
@@ -199,14 +203,14 @@ public final class Connection {
         }
     }
 
-    /** A user; the password is asked for if it is not given. */
+    /** The user to log in as. If no password is given, {@link #password} prompts for it. */
     public record Who(String name, Optional<String> given) {
         public String password(Console console, boolean inputIsTaken) {
             return given.orElseGet(() -> Passwords.own(console, inputIsTaken));
         }
     }
 
-    /** Who calls, if anybody is named. */
+    /** Returns the user from the options or the environment, if there is one. */
     public Optional<Who> who(Console console) {
         Optional<String> named =
                 user != null ? Optional.of(Bytes.text(user)) : console.environment("LOCKSTEP_USER", "ETCDCTL_USER");
@@ -215,7 +219,7 @@ public final class Connection {
                 : console.environment("LOCKSTEP_PASSWORD", "ETCDCTL_PASSWORD");
         if (named.isEmpty()) {
             if (password != null) {
-                throw CommandFailed.usage("--password needs --user: whose is it?");
+                throw CommandFailed.usage("--password needs --user");
             }
             return Optional.empty();
         }

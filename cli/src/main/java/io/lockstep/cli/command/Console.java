@@ -10,12 +10,13 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What surrounds a command: its streams, environment and folder. Passed in, so that tests run commands in their own JVM.
+ * A command's streams, environment and working folder. It is passed in, so that tests can run commands in the test's
+ * JVM.
  *
  * @param lines the same input as {@code in}, for a command that reads text
- * @param colour whether output and errors both go to a terminal that wants colour
- * @param terminal whether output goes to a terminal, which would obey the codes in other people's texts
- * @param shared what a command that runs in a shell has in common with the others there
+ * @param colour whether both output streams go to a terminal, and colour is allowed
+ * @param terminal whether standard output is a terminal, so that control characters must be escaped
+ * @param shared the session of the enclosing {@code kv shell}, if there is one
  */
 public record Console(
         InputStream in,
@@ -28,7 +29,7 @@ public record Console(
         boolean terminal,
         Optional<ShellSession> shared) {
 
-    /** Of a command that runs by itself. */
+    /** Creates the console of a command that runs outside a shell. */
     public Console(
             InputStream in,
             PrintStream out,
@@ -39,7 +40,7 @@ public record Console(
         this(in, new Script(in), out, err, environment, folder, colour, colour, Optional.empty());
     }
 
-    /** The process's own; the launcher says whether there is a terminal, since the JVM cannot tell for one stream. */
+    /** Returns this process's console. The launcher reports which streams are terminals, since the JVM can't tell. */
     public static Console ofProcess() {
         boolean colour = Boolean.getBoolean("kv.terminal") && System.getenv("NO_COLOR") == null;
         String folder = System.getProperty("kv.folder", "");
@@ -55,13 +56,13 @@ public record Console(
                 Optional.empty());
     }
 
-    /** The same inside of a shell. */
+    /** Returns a copy of this console for the commands of a shell. */
     public Console within(ShellSession shell, InputStream input) {
         return new Console(
                 input, new Script(input), out, err, environment, folder, colour, terminal, Optional.of(shell));
     }
 
-    /** The first of these variables that is set and not empty. */
+    /** Returns the value of the first of these variables that is set and not empty. */
     public Optional<String> environment(String... names) {
         for (String name : names) {
             String value = environment.get(name);
@@ -72,17 +73,17 @@ public record Console(
         return Optional.empty();
     }
 
-    /** A path that the user gave, seen from where the user is. */
+    /** Resolves a path from the user against the working folder. */
     public Path resolve(String path) {
         return folder.resolve(path).normalize();
     }
 
-    /** One line about what went wrong. */
+    /** Prints a one-line error on standard error. */
     public void error(String line) {
         err.println((colour ? "\u001b[31mkv:\u001b[0m " : "kv: ") + Shown.line(line.replace('\n', ' ')));
     }
 
-    /** One line beside the answer. */
+    /** Prints a line that is not part of the result on standard error. */
     public void note(String line) {
         err.println(Shown.line(line));
         err.flush();
@@ -93,20 +94,20 @@ public record Console(
         return shared.isPresent() ? shared.get().prompter().isPresent() : Boolean.getBoolean("kv.typed");
     }
 
-    /** Tells a person at a terminal what the command waits for. */
+    /** Prints what input the command expects, but only if a person types it. */
     public void prompt(String line) {
         if (isTyped()) {
             note(line);
         }
     }
 
-    /** One line about what goes on. */
+    /** Prints a line on standard output immediately. */
     public void say(String line) {
         out.println(line);
         out.flush();
     }
 
-    /** For what a command answers. */
+    /** Returns an empty buffer for the command's result. */
     public Text text() {
         return new Text(terminal);
     }

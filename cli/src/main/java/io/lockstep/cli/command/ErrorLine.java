@@ -17,13 +17,14 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 
 /**
- * Whatever goes wrong in a command as one line and an exit code. A class and not two lambdas: a lambda's interface is
- * linked when the archive of classes is made, and picocli's are too old to be archived once linked.
+ * Turns any failure of a command into one line and an exit code. It is a class rather than two lambdas because a
+ * lambda's interface is linked when the class archive is made, and picocli's class files are too old to be archived
+ * once linked.
  */
 public final class ErrorLine implements IParameterExceptionHandler, IExecutionExceptionHandler {
     private final Console console;
 
-    /** Whether the command got its words with one char per byte, as those of this module do. */
+    /** Whether the arguments have one char per byte, as they do for the commands of this module. */
     private final boolean ofBytes;
 
     public ErrorLine(Console console) {
@@ -59,7 +60,7 @@ public final class ErrorLine implements IParameterExceptionHandler, IExecutionEx
             return known.exitCode();
         }
         if (error instanceof CancellationException || error instanceof InterruptedException) {
-            // Who ended it knows.
+            // The user interrupted the command, and needs no message.
             return CommandFailed.INTERRUPTED;
         }
         if (error instanceof NoTable wrongFormat) {

@@ -9,7 +9,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The remaining options that scripts give to every call of etcdctl. They are left out of the help. */
+/** The other global options of etcdctl. They are accepted for the sake of existing scripts, and hidden in the help. */
 public final class EtcdctlOptions {
     @Option(names = "--dial-timeout", hidden = true, converter = DurationConverter.OrZero.class)
     @Nullable
@@ -32,7 +32,7 @@ public final class EtcdctlOptions {
     @Nullable
     String domain;
 
-    // The rest has no effect.
+    // The remaining options have no effect.
 
     @Option(names = "--keepalive-timeout", hidden = true, converter = DurationConverter.OrZero.class)
     @Nullable
@@ -54,7 +54,7 @@ public final class EtcdctlOptions {
     @Option(names = "--max-recv-bytes", hidden = true)
     long maxAnswerBytes;
 
-    /** What is not given here is as in the shell. */
+    /** Fills in missing options from the shell. */
     public void inherit(EtcdctlOptions shell) {
         dialTimeout = dialTimeout == null ? shell.dialTimeout : dialTimeout;
         keepAlive = keepAlive == null ? shell.keepAlive : keepAlive;
@@ -62,7 +62,7 @@ public final class EtcdctlOptions {
         domain = domain == null ? shell.domain : domain;
     }
 
-    /** etcdctl grants this time in addition to that of the command. Here one timeout covers both. */
+    /** etcdctl allows this time in addition to the command's timeout. Here the two are added into one timeout. */
     Duration dialTimeout(Console console) {
         Duration given = dialTimeout;
         if (given != null) {
@@ -73,7 +73,7 @@ public final class EtcdctlOptions {
                 : Duration.ZERO;
     }
 
-    /** @param least servers close a connection that is tested more often */
+    /** @param least the shortest allowed interval; servers close a connection that pings more often */
     Duration keepAlive(Duration least) {
         Duration given = keepAlive;
         return given == null || given.compareTo(least) < 0 ? least : given;
@@ -89,7 +89,7 @@ public final class EtcdctlOptions {
                 && !Variables.read(console, "INSECURE_TRANSPORT", new BooleanConverter());
     }
 
-    /** Passing over a domain would send the command to another cluster. */
+    /** Refuses DNS discovery, since ignoring the domain would send the command to another cluster. */
     void requireNoDomain(Console console) {
         Optional<String> named =
                 domain != null ? Optional.of(Bytes.text(domain)) : console.environment("ETCDCTL_DISCOVERY_SRV");

@@ -5,22 +5,23 @@ import io.lockstep.client.ClientException;
 import io.lockstep.client.UnknownOutcome;
 import java.util.List;
 
-/** A failed call in one line: what was wrong, whether something happened, what to do. */
+/** Explains a failed call in one line: what went wrong, whether the call took effect, and what to do. */
 public final class Explain {
     private static final String NO_SPACE = "etcdserver: mvcc: database space exceeded";
 
-    /** The alerts of TLS with which a server refuses the client's certificate, or the lack of one. */
+    /** The TLS alerts with which a server rejects a wrong or missing client certificate. */
     private static final String CERTIFICATE_ALERT =
             "(?i).*alert:?[ _](bad_certificate|certificate_\\w+|unknown_ca|unsupported_certificate).*";
 
     private Explain() {}
 
-    /** @param loggedIn whether the call was a user's, who got a token first */
+    /** @param loggedIn whether the client had to log in before the call */
     public static String failure(ClientException failed, boolean loggedIn) {
         if (isNoSpace(failed)) {
             // The client counts this outcome as unknown, because etcd applies the very write that crosses its quota.
             return NO_SPACE + "; the alarm NOSPACE blocks writes (\"kv alarm list\" names the member): free some space"
-                    + " with \"kv compact REVISION --physical\" and \"kv defrag --cluster\", then run \"kv alarm disarm\"";
+                    + " with \"kv compact REVISION --physical\" and \"kv defrag --cluster\", then run \"kv"
+                    + " alarm disarm\"";
         }
         if (failed instanceof UnknownOutcome) {
             return line(failed.reason()) + " (" + failed.endpoint()
@@ -36,7 +37,7 @@ public final class Explain {
         return advice.isEmpty() ? what : what + "; " + advice;
     }
 
-    /** For a command that has had answers before, so its endpoints and certificates are right. */
+    /** Explains a failure after earlier calls succeeded, when endpoints and certificates can't be the cause. */
     public static String midway(ClientException failed, boolean loggedIn) {
         return failed.code() == Status.Code.UNAVAILABLE && !isOfServer(text(failed))
                 ? text(failed) + "; see \"kv endpoint status\", then run the command again"
@@ -47,7 +48,7 @@ public final class Explain {
         return failed.reason().equals(NO_SPACE);
     }
 
-    /** A wrong password, a missing one or a missing permission: every member would answer the same. */
+    /** Whether the password is wrong or missing, or a permission is missing. Every member would answer the same. */
     public static boolean isRefusedCaller(ClientException failed) {
         return switch (failed.code()) {
             case INVALID_ARGUMENT, PERMISSION_DENIED, UNAUTHENTICATED -> true;
@@ -55,7 +56,7 @@ public final class Explain {
         };
     }
 
-    /** Who else was tried, where the error is the word of one that answered. */
+    /** Lists the unreachable endpoints, if the error itself came from a server that answered. */
     private static String away(ClientException.Attempts made) {
         List<String> away = made.unreachable();
         if (away.isEmpty() || away.contains(made.endpoint())) {
@@ -93,12 +94,12 @@ public final class Explain {
             return "the server wants a client certificate from an authority that it trusts: check --cert and --key, and"
                     + " the server's log";
         }
-        if (text.contains("alert: handshake_failure")) { // all that TLS 1.2 says
+        if (text.contains("alert: handshake_failure")) { // TLS 1.2 gives no more detail
             return "the server may want a client certificate from an authority that it trusts: check --cert and --key,"
                     + " and the server's log";
         }
         if (failed.code() == Status.Code.UNAVAILABLE && !isOfServer(text)) {
-            return "check --endpoints, and TLS (https:// and --cacert) if it has it";
+            return "check --endpoints, and TLS (https:// and --cacert) if the cluster uses it";
         }
         if (isWithoutQuorum(text)) {
             return "nothing was changed: a majority of the members must run (see \"kv endpoint status\");"
@@ -115,10 +116,10 @@ public final class Explain {
                     + " disarm\"";
         }
         if (text.endsWith("required revision has been compacted")) {
-            return "that revision is forgotten: ask for a newer one with --rev";
+            return "that revision is no longer stored: ask for a newer one with --rev";
         }
         if (text.endsWith("required revision is a future revision")) {
-            return "the store is not that far yet: ask for an older one with --rev";
+            return "the store has not reached that revision: ask for an older one with --rev";
         }
         return "";
     }

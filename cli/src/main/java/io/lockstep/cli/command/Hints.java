@@ -3,15 +3,15 @@ package io.lockstep.cli.command;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Makes the commands that a message proposes reach the same cluster as the command that failed. */
+/** Adds the failed command's connection options to each command that an error message suggests. */
 public final class Hints {
-    /** Advice about sites names its cluster itself, which may be another one. */
+    /** The pattern leaves out {@code kv site}, because advice about sites already names the cluster to use. */
     private static final Pattern COMMAND =
             Pattern.compile("\"(kv (?:get|del|compact|defrag|endpoint|alarm|member|lease|user|role|auth) [^\"]*)\"");
 
     private Hints() {}
 
-    /** @param options as they are typed, each after a blank */
+    /** @param options the connection options as typed, each after a space */
     public static String with(String options, String message) {
         return COMMAND.matcher(message)
                 .replaceAll(hint -> Matcher.quoteReplacement(

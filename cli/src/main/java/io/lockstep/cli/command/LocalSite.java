@@ -11,15 +11,15 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * One of the clusters on this machine, by its short name. The first one, {@code a}, lives in the folder itself, each other one
- * in a folder of its own below.
+ * A local cluster, identified by its site name. The first site, {@code a}, is stored in the root folder, and every
+ * other site in a subfolder.
  *
- * @param root the folder of the first one
- * @param folder how a person names that folder with {@code --dir}; empty if it is the default
+ * @param root the folder of the first site
+ * @param folder the root as the user gave it with {@code --dir}; empty for the default
  */
 public record LocalSite(Path root, String name, String folder) {
     public static final String FIRST = "a";
-    /** Of the other sites, in the first one's. */
+    /** The subfolder of the root that holds the other sites. */
     public static final String FOLDER = "sites";
 
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9-]{0,19}");
@@ -42,7 +42,7 @@ public record LocalSite(Path root, String name, String folder) {
         return new LocalSite(root, name);
     }
 
-    /** Those that have a cluster, the first one first, the others by name. */
+    /** Returns the existing sites: the first site, then the others by name. */
     public static List<LocalSite> all(Path root) throws IOException {
         List<LocalSite> sites = new ArrayList<>();
         Path others = root.resolve(FOLDER);
@@ -66,20 +66,23 @@ public record LocalSite(Path root, String name, String folder) {
         return isFirst() ? root : root.resolve(FOLDER).resolve(name);
     }
 
-    /** What its cluster is made of. */
+    /** Reads the site's cluster file, and fails if there is none. */
     public ClusterFile cluster() throws IOException {
         return ClusterFile.read(directory())
                 .orElseThrow(() -> new CommandFailed("there is no local cluster in " + directory() + ": make one with "
                         + command("up") + ", or say where with --dir"));
     }
 
-    /** How a person types a command of the local cluster for this site. */
+    /** Returns a command such as {@code kv down}, with the options that select this site. */
     public String typed(String words) {
         return "kv " + words + (folder.isEmpty() ? "" : " --dir " + Words.escape(folder))
                 + (isFirst() ? "" : " --site " + name);
     }
 
-    /** How a person types a client's command for this site. Those know no folder, and a variable may name another cluster. */
+    /**
+     * Returns a command such as {@code kv get}, with the options that connect it to this site. Such commands have no
+     * {@code --dir}, and a variable may point them to another cluster.
+     */
     public String typedCall(String words, Console console) throws IOException {
         if (!folder.isEmpty()) {
             return "kv " + words + " --endpoints " + String.join(",", cluster().endpoints());
@@ -91,7 +94,7 @@ public record LocalSite(Path root, String name, String folder) {
         return "kv " + words + (isDefault ? "" : " --site " + name);
     }
 
-    /** The command that removes only this site, in quotes. Without a name it would remove all. */
+    /** Returns the quoted command that removes only this site. Without {@code --site} it would remove all sites. */
     public String removal() throws IOException {
         return command(isFirst() && all(root).size() > 1 ? "down --wipe --site " + name : "down --wipe");
     }

@@ -7,14 +7,14 @@ import io.lockstep.client.KvClient;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** The client ports of all members of a cluster, as one of the endpoints lists them. */
+/** Finds the client addresses of all members of a cluster. */
 public final class Members {
     private Members() {}
 
     /**
-     * By what the members call them. Stale, so that it also works when there is no quorum: then it is needed most.
+     * Returns the endpoints by their advertised URLs. The read is stale, so that it works without a quorum.
      *
-     * @throws IllegalArgumentException if a member was given no proper one
+     * @throws IllegalArgumentException if a member advertises an invalid URL
      */
     public static Map<String, Endpoint> of(KvClient client) {
         Map<String, Endpoint> members = new LinkedHashMap<>();

@@ -19,14 +19,14 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Where data goes that the user wants in a file.
+ * The destination of a command's data: a file, a device or standard output.
  *
- * <p>A file is replaced once all of its new content is on disk, so that a broken transfer leaves the old one. It is the file
- * that is replaced, never a link to it. What is no file, as a pipe or a device, gets the bytes as they come.
+ * <p>A file is replaced only when its new content is completely on disk, so a failed transfer leaves the old file
+ * intact. Symbolic links are followed, not replaced. A pipe or a device receives the bytes as they arrive.
  */
 public final class OutputFile {
     private static final Set<String> STANDARD_OUTPUT = Set.of("-", "/dev/stdout", "/dev/fd/1", "/proc/self/fd/1");
-    private static final int MAX_LINKS = 40; // as Linux
+    private static final int MAX_LINKS = 40; // the same limit as in Linux
 
     /** Writes all of the content, or throws. */
     public interface Content {
@@ -34,7 +34,7 @@ public final class OutputFile {
     }
 
     private final Path path;
-    /** Only for standard output. */
+    /** Present if the destination is standard output. */
     private final Optional<PrintStream> standard;
 
     private OutputFile(Path path, Optional<PrintStream> standard) {
@@ -50,7 +50,7 @@ public final class OutputFile {
         return ofText(name, console);
     }
 
-    /** For text, which may also go to a terminal. */
+    /** Like {@link #named}, but for text, which may also go to a terminal. */
     public static OutputFile ofText(String name, Console console) {
         return STANDARD_OUTPUT.contains(name)
                 ? new OutputFile(Path.of(name), Optional.of(console.out()))
@@ -66,7 +66,7 @@ public final class OutputFile {
         return !isStandardOutput() && Files.isRegularFile(path) && path.toFile().length() > 0;
     }
 
-    /** A folder for as much data as the file will take: the file's own, if it is a file. */
+    /** Returns a folder for temporary data as large as the output: the file's own folder, if there is one. */
     public Path workFolder() {
         Path folder = path.toAbsolutePath().getParent();
         boolean isFile = !isStandardOutput() && (!Files.exists(path) || Files.isRegularFile(path));
@@ -97,7 +97,7 @@ public final class OutputFile {
         buffered.flush();
     }
 
-    /** The file that a link names need not exist. */
+    /** Resolves symbolic links. The final target need not exist. */
     private static Path followLinks(Path path) throws IOException {
         Path target = path;
         for (int links = 0; Files.isSymbolicLink(target); links++) {
@@ -106,7 +106,7 @@ public final class OutputFile {
             }
             Path next = target.resolveSibling(Files.readSymbolicLink(target));
             if (Files.exists(target) && !Files.exists(next)) {
-                return target; // below /proc, where a link's text is no path
+                return target; // a link in /proc, whose text is not a path
             }
             target = next;
         }
@@ -118,9 +118,8 @@ public final class OutputFile {
         if (parent != null && Files.notExists(parent)) {
             throw new NoSuchFileException(parent.toString());
         }
-        // Its name is unique, since two commands may write the same file. Nobody else may read it: a backup has all
-        // keys, and the
-        // users' passwords, if only as hashes.
+        // The temporary file has a unique name, since two commands may write the same target. Only its owner may read
+        // it, since a backup holds all keys and the password hashes.
         Path part =
                 Files.createTempFile(target.toAbsolutePath().resolveSibling(""), target.getFileName() + ".", ".part");
         part.toFile().deleteOnExit();
@@ -138,7 +137,7 @@ public final class OutputFile {
         }
     }
 
-    /** A PrintStream keeps its failures to itself: a backup into a closed pipe would seem to be saved. */
+    /** Throws the errors that a PrintStream swallows. Otherwise a backup into a closed pipe would seem to succeed. */
     private static final class Checked extends FilterOutputStream {
         private final PrintStream stream;
 

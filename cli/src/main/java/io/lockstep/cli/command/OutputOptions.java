@@ -8,13 +8,13 @@ import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
 
-/** How to print answers. */
+/** The options that choose the output format. */
 public final class OutputOptions {
     @Option(
             names = {"-w", "--write-out"},
             paramLabel = "FORMAT",
-            description = "simple, json, fields or table (table: endpoint and member list only). Default:"
-                    + " ETCDCTL_WRITE_OUT, or simple.")
+            description = "The output format: simple, json, fields or table (table only for endpoint and member list)."
+                    + " Default: ETCDCTL_WRITE_OUT, or simple.")
     public @Nullable Format given;
 
     /** Valid after {@link #choose}. */
@@ -23,7 +23,7 @@ public final class OutputOptions {
     @Option(names = "--hex", description = "Print keys and values as \\x68\\x69.")
     public boolean hex;
 
-    /** A variable is meant for all commands, so one that lacks its format prints the simple one. */
+    /** Chooses the format. The variable applies to all commands, so a command without that format uses simple. */
     void choose(ClientCommand command) {
         Console console = command.console();
         if (given != null) {

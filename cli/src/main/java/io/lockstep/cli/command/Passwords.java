@@ -8,11 +8,11 @@ import java.io.UncheckedIOException;
 import java.util.Arrays;
 import java.util.Optional;
 
-/** Where passwords come from that are not on the command line: the terminal, unseen, or a line of standard input. */
+/** Reads passwords that are not on the command line: from the terminal without echo, or from standard input. */
 public final class Passwords {
     private Passwords() {}
 
-    /** Twice at a terminal; without one, or not interactively, once from standard input. */
+    /** Reads a new password: twice from the terminal if interactive, and otherwise once from standard input. */
     public static String fresh(Console console, String user, boolean interactive) {
         Optional<Prompter> prompter = interactive ? prompter(console) : Optional.empty();
         if (prompter.isEmpty()) {
@@ -26,9 +26,9 @@ public final class Passwords {
     }
 
     /**
-     * Of the one who calls.
+     * Reads the password of the user who logs in.
      *
-     * @param inputIsTaken standard input is read for something else, so there is no password in it
+     * @param inputIsTaken whether the command reads standard input, which then can't supply the password
      */
     static String own(Console console, boolean inputIsTaken) {
         Optional<Prompter> prompter = prompter(console);
@@ -39,7 +39,7 @@ public final class Passwords {
         return prompter.isEmpty() ? line(console) : prompter.get().ask("Password: ");
     }
 
-    /** Asks somebody who does not see what he types. */
+    /** Prompts for a line without echoing it. */
     public interface Prompter {
         String ask(String prompt);
     }
@@ -52,7 +52,7 @@ public final class Passwords {
         });
     }
 
-    /** A shell has the terminal to itself; other commands have the process's, if it has one. */
+    /** Returns the shell's prompter inside a shell, and otherwise one for the process's terminal, if there is one. */
     private static Optional<Prompter> terminal(Console console) {
         if (console.shared().isPresent()) {
             return console.shared().get().prompter();
@@ -61,7 +61,7 @@ public final class Passwords {
         if (terminal != null) {
             return Optional.of(prompt -> typed(terminal, prompt));
         }
-        // To the JVM there is no terminal as soon as the output goes to a file; the launcher knows better.
+        // The JVM sees no terminal if output is redirected, but the launcher reports whether input is one.
         return Boolean.getBoolean("kv.typed") ? Optional.of(Passwords::typedUnseen) : Optional.empty();
     }
 
@@ -83,7 +83,7 @@ public final class Passwords {
         return text;
     }
 
-    /** Another password may be on the next line. */
+    /** Reads only one line, since the next line may hold another password. */
     private static String line(Console console) {
         console.prompt("Type the password, which will be visible:");
         try (Progress unused = Progress.paused(console)) {

@@ -12,13 +12,13 @@ import org.jspecify.annotations.Nullable;
  * Shows on a terminal what a command is doing, and how far it is: {@code saving the backup: 12 MB of 63 MB (19%), 3 s}. The
  * line appears after a second, and closing erases it. Without a {@link StatusLine}, as in a pipe, nothing is written.
  *
- * <p>Reports cost one allocation, and may come from any thread. Of nested ones, the innermost is shown.
+ * <p>Any thread may report progress, at the cost of one allocation. If instances nest, the innermost is shown.
  */
 public final class Progress implements AutoCloseable, Runnable {
     private static final long FIRST_MILLIS = 1000;
     private static final long EVERY_MILLIS = 200;
 
-    /** @param unit "keys"; empty for bytes */
+    /** @param unit a plural such as "keys"; empty for bytes */
     private record Amount(long done, long total, String unit) {
         String text() {
             String share = total <= 0 ? "" : " (" + (int) (100.0 * Math.min(done, total) / total) + "%)";
@@ -34,7 +34,7 @@ public final class Progress implements AutoCloseable, Runnable {
     private final @Nullable StatusLine line;
     private final long beginNanos = System.nanoTime();
     private @Nullable Thread drawer;
-    // Written by the threads that work, read by the drawer.
+    // The working threads write these fields, and the drawing thread reads them.
     private volatile String step;
     private volatile @Nullable Amount amount;
 
@@ -43,7 +43,7 @@ public final class Progress implements AutoCloseable, Runnable {
         this.step = step;
     }
 
-    /** @param step what happens now: "saving the backup" */
+    /** @param step the current activity, such as "saving the backup" */
     public static Progress of(Console console, String step) {
         if (!(console.err() instanceof StatusLine line)) {
             return new Progress(null, step);
@@ -57,7 +57,7 @@ public final class Progress implements AutoCloseable, Runnable {
         return progress;
     }
 
-    /** Shows nothing until it is closed: a person types, or the command runs for as long as the user likes. */
+    /** Hides all progress until it is closed, for use while a person types or a command runs indefinitely. */
     public static Progress paused(Console console) {
         Progress pause = new Progress(console.err() instanceof StatusLine line ? line : null, "");
         if (pause.line != null) {
@@ -66,7 +66,7 @@ public final class Progress implements AutoCloseable, Runnable {
         return pause;
     }
 
-    /** The next step begins, and has no numbers yet. */
+    /** Starts the next step, and clears the numbers of the previous one. */
     public void step(String next) {
         amount = null;
         step = next;
@@ -85,12 +85,12 @@ public final class Progress implements AutoCloseable, Runnable {
         amount = new Amount(done, total, unit);
     }
 
-    /** The same stream, which reports the bytes that are written to it. */
+    /** Wraps a stream so that the bytes written to it are reported as progress. */
     public Counted counting(OutputStream out) {
         return new Counted(out);
     }
 
-    /** Used by one thread. */
+    /** A stream that reports its progress. Only one thread may write to it. */
     public final class Counted extends FilterOutputStream {
         private long written;
         private long total;
@@ -99,7 +99,7 @@ public final class Progress implements AutoCloseable, Runnable {
             super(out);
         }
 
-        /** So many bytes are still to come. */
+        /** Sets how many bytes remain to be written. */
         public void remaining(long left) {
             total = written + left;
             bytes(written, total);
@@ -124,7 +124,7 @@ public final class Progress implements AutoCloseable, Runnable {
         return step + (now == null ? "" : ": " + now.text()) + ", " + seconds + " s";
     }
 
-    /** The drawer's loop. Not a lambda, which would cost each command's start. */
+    /** The loop of the drawing thread. A lambda would slow down the start of every command. */
     @Override
     public void run() {
         try {

@@ -4,11 +4,11 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Locale;
 
-/** Asks a person before something that can't be undone. */
+/** Asks for confirmation before an action that can't be undone. */
 public final class Question {
     private Question() {}
 
-    /** Whether the answer was yes. Where no terminal is, nobody is asked: a script means what it says. */
+    /** Returns whether the user answered yes. Without a terminal it returns true, so that scripts are not asked. */
     public static boolean isAgreed(String question, Console console) {
         if (!console.isTyped()) {
             return true;

@@ -7,21 +7,21 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the commands of a shell have in common: options that hold unless a command has its own, and a client that is kept
- * between them. The commands run one after the other, and completion asks between them; but one that Ctrl-C could not end
- * may still run beside the next, hence synchronized.
+ * The state that the commands of one {@code kv shell} share: default options, and a client that stays open between
+ * them. Commands and completion run one at a time. The methods are synchronized because a command that ignored Ctrl-C
+ * may still be running when the next one starts.
  */
 public final class ShellSession implements AutoCloseable {
     private final Connection shell;
     private final Optional<Prompter> prompter;
-    /** Of the client. */
+    /** The settings that the client was opened with. */
     private List<String> settings = List.of();
 
     private @Nullable KvClient client;
 
     /**
-     * @param shell the shell's own options
-     * @param prompter at the shell's terminal, if it has one
+     * @param shell the connection options of the shell itself
+     * @param prompter asks for passwords at the shell's terminal, if it has one
      */
     public ShellSession(Connection shell, Optional<Prompter> prompter) {
         this.shell = shell;
@@ -36,12 +36,12 @@ public final class ShellSession implements AutoCloseable {
         return shell;
     }
 
-    /** Options that are not given are the shell's. */
+    /** Fills in the command's missing options from those of the shell. */
     public void fill(Connection command) {
         command.inherit(shell);
     }
 
-    /** The client that was used last, if it has these settings; else a new one, and that one ends. Not to be closed. */
+    /** Returns the open client if its settings match, and otherwise replaces it. The caller must not close it. */
     public synchronized KvClient client(Console console, Connection command, boolean inputIsTaken) {
         List<String> wanted = command.settings(console);
         KvClient kept = client;

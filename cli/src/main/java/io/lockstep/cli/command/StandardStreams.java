@@ -4,11 +4,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** What this process's standard streams are connected to. */
+/** Detects whether this process's standard streams are terminals or pipes. */
 public final class StandardStreams {
     private StandardStreams() {}
 
-    /** Gives standard error a {@link StatusLine} if it can show one. Also for the commands of other modules. */
+    /**
+     * Installs a {@link StatusLine} as standard error if it is a terminal. This affects other modules' commands too.
+     */
     public static void prepare() {
         if (showsProgress()) {
             StatusLine line = new StatusLine(System.err);
@@ -19,7 +21,7 @@ public final class StandardStreams {
         }
     }
 
-    /** Never in a pipe: the next program there, such as a pager, writes to the same terminal. */
+    /** Progress is hidden in a pipeline, because the next program, such as a pager, writes to the same terminal. */
     private static boolean showsProgress() {
         if ("dumb".equals(System.getenv("TERM"))) {
             return false;
@@ -41,7 +43,7 @@ public final class StandardStreams {
         return output.startsWith("pipe:") || output.startsWith("socket:");
     }
 
-    /** Empty on a system without /proc. */
+    /** Returns what the file descriptor refers to, or an empty string on a system without /proc. */
     private static String target(int descriptor) {
         try {
             return Files.readSymbolicLink(Path.of("/proc/self/fd", Integer.toString(descriptor)))

@@ -7,21 +7,22 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * Standard error on a terminal, whose last line may show a {@link Progress}. Any other output erases that line first, so a
- * command prints as it always does. The command's thread prints and the thread of a progress draws, hence synchronized.
+ * Standard error on a terminal, whose last line may show a {@link Progress}. Any other output erases that line first,
+ * so commands need not know about it. The methods are synchronized, because the command's thread prints while the
+ * progress thread draws.
  */
 public final class StatusLine extends PrintStream {
     private static final String ERASE = "\r\u001b[K";
-    // A line that wrapped could not be erased.
+    // Wrapping is turned off while drawing, because a wrapped line could not be erased.
     private static final String NO_WRAP = "\u001b[?7l";
     private static final String WRAP = "\u001b[?7h";
 
     private final PrintStream terminal;
-    /** The newest first. Only that one is drawn. */
+    /** The open progresses, newest first. Only the newest is drawn. */
     private final Deque<Progress> running = new ArrayDeque<>();
 
     private boolean isDrawn;
-    /** Other output has begun a line, which drawing would overwrite. */
+    /** Whether other output has left a line unfinished, which drawing would overwrite. */
     private boolean isInLine;
 
     public StatusLine(PrintStream terminal) {
@@ -29,7 +30,7 @@ public final class StatusLine extends PrintStream {
         this.terminal = terminal;
     }
 
-    /** Another stream to the same terminal, which erases the line too. */
+    /** Wraps another stream to the same terminal, so that its output erases the progress line too. */
     public PrintStream sharedWith(PrintStream other) {
         return new PrintStream(other, true, StandardCharsets.UTF_8) {
             @Override
@@ -77,7 +78,7 @@ public final class StatusLine extends PrintStream {
 
     synchronized void end(Progress progress) {
         running.remove(progress);
-        isInLine = false; // the answer to a prompt ends its line, and does not pass through here
+        isInLine = false; // the user's reply to a prompt ends the line without passing through this stream
         erase();
     }
 

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.TreeSet;
 import picocli.CommandLine.ITypeConverter;
 
-/** The variables that stand in for options. */
+/** Reads the environment variables that can replace options. */
 public final class Variables {
     private static final List<String> PREFIXES = List.of("LOCKSTEP_", "ETCDCTL_");
     private static final List<String> KNOWN = List.of(
@@ -23,14 +23,14 @@ public final class Variables {
             "DIAL_TIMEOUT",
             "INSECURE_TRANSPORT");
 
-    /** Shorter names are too like others that platforms and etcdctl have: PORT, HEX. */
+    /** Shorter names are not checked for typos, because unrelated variables such as LOCKSTEP_PORT would match. */
     private static final int SHORTEST = 5;
 
     private Variables() {}
 
     /**
-     * Whether {@code LOCKSTEP_NAME} or {@code ETCDCTL_NAME} is set. It is asked before {@link #read}, so that a plain command
-     * loads no converter, and with it no class of picocli.
+     * Whether {@code LOCKSTEP_NAME} or {@code ETCDCTL_NAME} is set. Callers check this before {@link #read}, so that a
+     * plain command loads no converter, and thus no class of picocli.
      */
     static boolean has(Console console, String name) {
         return console.environment("LOCKSTEP_".concat(name), "ETCDCTL_".concat(name))
@@ -47,7 +47,9 @@ public final class Variables {
         }
     }
 
-    /** Says which variable has no effect, if it looks like one that has. Loops, as lambdas cost each command's start. */
+    /**
+     * Warns about variables that look like misspellings of known ones. It avoids lambdas, which slow down the start.
+     */
     public static void check(Console console) {
         for (String name : new TreeSet<>(console.environment().keySet())) {
             for (String prefix : PREFIXES) {

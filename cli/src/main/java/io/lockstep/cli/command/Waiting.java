@@ -5,8 +5,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 
 /**
- * Waits for the answer of a call, which comes by the command's timeout. In a shell a
- * command is ended by an interrupt: then the wait ends with a {@link CancellationException}.
+ * Waits for the result of a call, which the client's timeout bounds. The shell stops a command by interrupting it; the
+ * wait then throws {@link CancellationException}.
  */
 public final class Waiting {
     private Waiting() {}
@@ -25,7 +25,9 @@ public final class Waiting {
         }
     }
 
-    /** The thread's flag is left down: what must be put in order on the way out may wait. */
+    /**
+     * Returns the exception for an interrupt. The interrupt flag stays cleared, so that clean-up code can still block.
+     */
     public static CancellationException interrupted() {
         return new CancellationException("interrupted");
     }

@@ -25,8 +25,8 @@ import org.jline.terminal.TerminalBuilder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lines that a person edits at a terminal, with those of before and with completion. Ctrl-C gives a line up, Ctrl-D on an
- * empty one is the end.
+ * A line editor for a terminal, with history and completion. Ctrl-C discards the line, and Ctrl-D on an empty line ends
+ * the input.
  */
 public final class Editor implements Lines, AutoCloseable {
     private static final int REMEMBERED_LINES = 1_000;
@@ -36,19 +36,19 @@ public final class Editor implements Lines, AutoCloseable {
     private final WordParser parser = new WordParser();
 
     /**
-     * What may stand at the end of a line.
+     * The line up to the cursor, as the input of completion.
      *
-     * @param words that are complete
-     * @param begun what is there of the next one, perhaps nothing
+     * @param words the complete words
+     * @param begun the typed part of the next word, which may be empty
      */
     public record Begun(List<String> words, String begun) {}
 
     /**
-     * What the next word may be.
+     * The candidates for the next word.
      *
-     * @param words all begin with what is begun
-     * @param areAll whether there are no others
-     * @param ends whether nothing comes after them: a blank may follow
+     * @param words the candidates, each of which starts with the typed part
+     * @param areAll false if the list was truncated
+     * @param ends whether the candidates are whole words, so that a space may follow
      */
     public record Completions(List<String> words, boolean areAll, boolean ends) {
         public static final Completions NONE = new Completions(List.of(), true, true);
@@ -59,9 +59,9 @@ public final class Editor implements Lines, AutoCloseable {
     }
 
     /**
-     * @param completions asked on the thread that reads lines; must not take long
-     * @param history the file that lines are remembered in
-     * @param mayBeRemembered asked for each line
+     * @param completions called on the thread that reads lines, and must return quickly
+     * @param history the history file
+     * @param mayBeRemembered decides whether a line may be stored in the history
      */
     public Editor(
             Terminal terminal,
@@ -89,8 +89,8 @@ public final class Editor implements Lines, AutoCloseable {
 
     /** The terminal that this process was started at. */
     public static Terminal systemTerminal() throws IOException {
-        // Of its ways to a terminal the one without native code: stty does the work. How a terminal draws clusters of
-        // characters is not asked: where nobody answers that costs two seconds.
+        // JLine's exec provider uses stty and needs no native code. The probe for grapheme clusters is off, because it
+        // takes two seconds on a terminal that does not answer it.
         return TerminalBuilder.builder()
                 .system(true)
                 .provider("exec")
@@ -98,7 +98,7 @@ public final class Editor implements Lines, AutoCloseable {
                 .build();
     }
 
-    /** One line that is not shown, also where the output goes to a file; empty: none was typed. */
+    /** Reads a line without echo, even if output is redirected. Returns empty if the user cancels. */
     public static Optional<String> secretAtTerminal(String prompt) throws IOException {
         try (Terminal terminal = systemTerminal()) {
             return Optional.of(
@@ -130,7 +130,7 @@ public final class Editor implements Lines, AutoCloseable {
         }
     }
 
-    /** A line that is neither shown nor remembered. */
+    /** Reads a line without echo, and keeps it out of the history. */
     public Optional<String> secret(String prompt) {
         return emptyIfGivenUp(() -> unremembered(prompt, '\0'));
     }
@@ -148,7 +148,9 @@ public final class Editor implements Lines, AutoCloseable {
         }
     }
 
-    /** Ctrl-C ends the command that reads. As an empty line, it would complete a transaction. */
+    /**
+     * Returns the terminal as a command's input. Ctrl-C cancels the command: an empty line could submit a transaction.
+     */
     @Override
     public InputStream input() {
         return new TypedInput(() -> {
@@ -160,7 +162,7 @@ public final class Editor implements Lines, AutoCloseable {
         });
     }
 
-    /** @param act done at Ctrl-C while no line is read, on a thread of JLine's */
+    /** @param act runs on a thread of JLine if Ctrl-C is pressed while no line is being read */
     public void onInterrupt(Runnable act) {
         terminal.handle(Terminal.Signal.INT, signal -> act.run());
     }
@@ -179,14 +181,14 @@ public final class Editor implements Lines, AutoCloseable {
             candidates.add(new Candidate(word, word, null, null, null, null, found.ends()));
         }
         if (!found.areAll()) {
-            // Begins like what was typed and like nothing more, so that no more than that is taken for common to all.
+            // This candidate equals the typed part, so JLine does not insert the common prefix of a truncated list.
             candidates.add(new Candidate(line.word(), "...and more", null, null, null, null, false, 1));
         }
     }
 
-    /** Words as this shell has them. For completion the line ends at the cursor. */
+    /** Splits a line for JLine by the rules of {@link Words}. For completion, the line ends at the cursor. */
     private static final class WordParser implements Parser {
-        /** The line is no command: its quotes mean nothing. Set and read by the thread that reads lines. */
+        /** Whether the line is data, in which quotes have no meaning. Only the thread that reads lines uses it. */
         private boolean asItIs;
 
         @Override

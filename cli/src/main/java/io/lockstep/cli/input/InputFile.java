@@ -8,7 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
-/** Input that is read twice. What is no file, such as a pipe, is first copied into a private temporary file without a name. */
+/** Input that can be read twice. A pipe or device is first copied into a private, unlinked temporary file. */
 public final class InputFile implements AutoCloseable {
     private final FileChannel channel;
 
@@ -43,7 +43,7 @@ public final class InputFile implements AutoCloseable {
         }
     }
 
-    /** Not to be closed. */
+    /** Returns a stream from the first byte. The caller must not close it. */
     public InputStream fromStart() throws IOException {
         return Channels.newInputStream(channel.position(0));
     }

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** The fields of one of {@link JsonObjects} that have not been read yet. A wrong one throws an {@link IllegalArgumentException}. */
+/** The unread fields of one JSON object. Reading an invalid field throws {@link IllegalArgumentException}. */
 public final class JsonFields {
     private final Map<String, String> fields;
 
@@ -23,7 +23,7 @@ public final class JsonFields {
         return Optional.ofNullable(fields.remove(name));
     }
 
-    /** From the field of this name, which is text, or from {@code name_base64}. */
+    /** Returns the bytes of the text field {@code name}, or of the field {@code name_base64}. */
     public Optional<ByteString> bytes(String name) {
         Optional<String> text = take(name);
         Optional<String> base64 = take(name + "_base64");
@@ -39,7 +39,7 @@ public final class JsonFields {
         }
     }
 
-    /** 0 if it is absent. Lease ids are hexadecimal, and use all 64 bits. */
+    /** Returns 0 if the field is absent. A hexadecimal number may use all 64 bits, as lease ids do. */
     public long number(String name, int radix) {
         String text = take(name).orElse("0");
         try {

@@ -15,7 +15,7 @@ public final class JsonObjects {
 
     private static final int QUOTED_CHARS = 30;
 
-    /** Bounds one object. That is far above the largest request, even with every byte written as an escape. */
+    /** The size limit of one object. It is far above the largest request, even if every byte is escaped. */
     private static final int MAX_CHARS = 64 << 20;
 
     private static final int MAX_FIELDS = 100;
@@ -28,7 +28,7 @@ public final class JsonObjects {
         this.text = new TextFile(file);
     }
 
-    /** The line that the reader is in, from 1. */
+    /** Returns the current line number, counted from 1. */
     public int line() {
         return line;
     }

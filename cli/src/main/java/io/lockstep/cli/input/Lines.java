@@ -4,11 +4,11 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.Optional;
 
-/** Where lines come from: a terminal or a script. One char per byte. */
+/** A source of lines: a terminal or a script. Lines have one char per byte. */
 public interface Lines {
-    /** The next line without its line break; nothing at the end. A line that was given up (Ctrl-C) is empty. */
+    /** Returns the next line without its line break, or empty at the end. Ctrl-C yields an empty string. */
     Optional<String> next(String prompt) throws IOException;
 
-    /** What a command reads that is run by a line: the lines after it. */
+    /** Returns the following lines as a stream, which is the standard input of the current command. */
     InputStream input();
 }

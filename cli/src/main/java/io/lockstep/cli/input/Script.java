@@ -5,16 +5,16 @@ import java.io.InputStream;
 import java.util.Optional;
 
 /**
- * Lines of a stream, however an editor has saved them. Read byte by byte: what follows a line may belong to the command
- * that the line runs.
+ * Reads the lines of a stream with any line ends. It does not buffer, because the bytes after a line may be the input
+ * of that line's command.
  */
 public final class Script implements Lines {
-    /** Far above the largest request, even with every byte written as an escape. */
+    /** The limit is far above the largest request, even if every byte is escaped. */
     public static final int MAX_LINE_BYTES = 64 << 20;
 
     /** UTF-8's byte order mark. Where files were joined, it also starts later lines. */
     private static final String MARK = "\u00ef\u00bb\u00bf";
-    /** Ends a file of DOS. */
+    /** The character that ends a DOS text file. */
     private static final String END_OF_FILE = "\u001a";
 
     private final InputStream input;

@@ -9,7 +9,7 @@ import java.time.Instant;
 import java.util.function.Predicate;
 import org.jline.reader.impl.history.DefaultHistory;
 
-/** The lines of this shell and of earlier ones, in a file that only its owner reads. Lines with secrets are not in it. */
+/** The shell's history, in a file that only its owner can read. Lines with passwords are left out. */
 final class ShellHistory extends DefaultHistory {
     private final Predicate<String> mayBe;
 
@@ -18,7 +18,7 @@ final class ShellHistory extends DefaultHistory {
         this.mayBe = mayBe;
     }
 
-    /** Makes the file, so that it is nobody else's from the beginning; one that others can read is closed to them. */
+    /** Creates the file with owner-only permissions, or restricts an existing file to its owner. */
     static void makeFile(Path file) {
         try {
             Files.createDirectories(
@@ -31,7 +31,7 @@ final class ShellHistory extends DefaultHistory {
                 Files.createFile(file, PosixFilePermissions.asFileAttribute(own));
             }
         } catch (IOException unusable) {
-            throw new UncheckedIOException("cannot remember lines in " + file, unusable);
+            throw new UncheckedIOException("cannot keep the shell's history in " + file, unusable);
         }
     }
 

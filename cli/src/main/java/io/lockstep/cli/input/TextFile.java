@@ -13,8 +13,8 @@ import java.nio.charset.Charset;
 import java.nio.charset.CharsetDecoder;
 
 /**
- * The characters of a file in UTF-8 or UTF-16, one by one. A byte that is no text throws an {@link IllegalArgumentException}
- * only when its turn comes, so the caller knows its line. A {@code Reader} would throw a whole buffer earlier.
+ * Reads a UTF-8 or UTF-16 file character by character. An invalid byte throws {@link IllegalArgumentException} only
+ * when it is reached, so the caller knows its line. A {@code Reader} would throw up to a whole buffer earlier.
  */
 final class TextFile {
     static final int END = -1;
@@ -64,12 +64,12 @@ final class TextFile {
         return chars.get(chars.position());
     }
 
-    /** Passes the character that {@link #peek} has returned. */
+    /** Moves past the character that {@link #peek} returned. */
     void advance() {
         chars.position(chars.position() + 1);
     }
 
-    /** Some of the rest of the line, for a message. */
+    /** Returns the next characters of the current line, for an error message. */
     String ahead(int most) {
         String rest = chars.subSequence(0, Math.min(most, chars.remaining())).toString();
         return rest.lines().findFirst().orElse("");

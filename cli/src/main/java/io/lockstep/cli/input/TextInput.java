@@ -6,11 +6,11 @@ import java.io.PushbackInputStream;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Text as editors and Windows save it, turned into bytes with line feeds. UTF-16 with a byte order mark becomes UTF-8. The
- * first line end decides about the others: if it is a plain line feed, every byte passes as it is, since a value may hold a
- * carriage return.
+ * Normalises text to bytes with line feeds. UTF-16 with a byte order mark becomes UTF-8. If the first line ends with a
+ * plain line feed, carriage returns are passed through, since a value may contain them. Otherwise they are treated as
+ * line ends.
  *
- * <p>It reads ahead only after a carriage return, so a program can send a line and wait for the answer.
+ * <p>The stream reads ahead only after a carriage return, so a program can send a line and wait for the answer.
  */
 final class TextInput extends InputStream {
     private enum LineEnds {
@@ -20,7 +20,7 @@ final class TextInput extends InputStream {
     }
 
     private final InputStream source;
-    /** The rest of a character of UTF-16, and the byte after a carriage return. */
+    /** Holds the remaining UTF-8 bytes of a converted character, or the byte that followed a carriage return. */
     private final PushbackInputStream ahead = new PushbackInputStream(InputStream.nullInputStream(), 4);
 
     private boolean hasBegun;
@@ -49,7 +49,7 @@ final class TextInput extends InputStream {
         return '\n';
     }
 
-    /** Unlike the inherited method, it hides no failure. */
+    /** Overridden because the inherited method swallows an exception after the first byte. */
     @Override
     public int read(byte[] bytes, int from, int length) throws IOException {
         for (int count = 0; count < length; count++) {

@@ -5,13 +5,13 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** Lines as a stream of bytes: the next one is asked for when the last one is used up. */
+/** Turns lines into a stream of bytes. It requests the next line when the previous one has been read. */
 final class TypedInput extends InputStream {
     private final Supplier<Optional<String>> lines;
     private byte[] line = new byte[0];
     private int at;
 
-    /** @param lines one char per byte; nothing: the end */
+    /** @param lines supplies lines with one char per byte, and empty at the end */
     TypedInput(Supplier<Optional<String>> lines) {
         this.lines = lines;
     }

@@ -4,19 +4,19 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A line as words, quoted as in a shell: {@code 'as it is'}, <code>"with \" and \\"</code>, {@code a\ b}, {@code # comment}. A
- * line may have an open end: a quote that is not closed, or a backslash at its very end.
+ * A line that is split into words with a Unix shell's quoting: {@code 'literal'}, <code>"with \" and \\"</code>, {@code
+ * a\ b}, {@code # comment}. The line may be incomplete, with an open quote or a final backslash.
  *
- * @param words without their quotes
- * @param lastBegin where the last word begins in the line, with its quotes; the line's length if a blank ends it
- * @param open what would close it; empty if nothing is open
+ * @param words the words without their quotes
+ * @param lastBegin the offset of the last word with its quotes; the line's length if it ends with a space
+ * @param open the open quote or backslash; empty if the line is complete
  */
 public record Words(List<String> words, int lastBegin, String open) {
     private static final List<String> OPERATORS = List.of("|", "||", "&", "&&", ";", ">", ">>", "<", "<<");
     private static final String IN_DOUBLE_QUOTES = "\"\\$`";
     private static final String SPECIAL = " \t\r\"'\\#|&;<>*?$`!(){}[]~";
 
-    /** The line cannot be read; the message is one line. */
+    /** Thrown for a line that can't be parsed. The message is one line. */
     public static final class NotReadable extends Exception {
         private static final long serialVersionUID = 1L;
 
@@ -60,8 +60,8 @@ public record Words(List<String> words, int lastBegin, String open) {
 
         private void part(char c) {
             switch (c) {
-                case '\'' -> single();
-                case '"' -> twofold();
+                case '\'' -> singleQuoted();
+                case '"' -> doubleQuoted();
                 case '\\' -> escaped();
                 default -> {
                     word.append(c);
@@ -70,7 +70,7 @@ public record Words(List<String> words, int lastBegin, String open) {
             }
         }
 
-        private void single() {
+        private void singleQuoted() {
             quoted = true;
             int close = line.indexOf('\'', at + 1);
             if (close < 0) {
@@ -80,7 +80,7 @@ public record Words(List<String> words, int lastBegin, String open) {
             at = close < 0 ? line.length() : close + 1;
         }
 
-        private void twofold() {
+        private void doubleQuoted() {
             quoted = true;
             for (at++; at < line.length() && line.charAt(at) != '"'; at++) {
                 boolean escape = line.charAt(at) == '\\'
@@ -95,7 +95,7 @@ public record Words(List<String> words, int lastBegin, String open) {
             at++;
         }
 
-        /** A backslash and the end of the line: the next line goes on here. */
+        /** Reads the character after a backslash. A backslash before a line break continues the line. */
         private void escaped() {
             quoted = true;
             if (at + 1 >= line.length()) {
@@ -117,7 +117,7 @@ public record Words(List<String> words, int lastBegin, String open) {
         }
     }
 
-    /** Before a word that is an operator of other shells, and not quoted: no argument can hold it. */
+    /** Marks an unquoted shell operator such as {@code |}. No real argument can contain this character. */
     private static final char OPERATOR = '\0';
 
     /** Reads a line that may not be complete yet. */
@@ -125,7 +125,7 @@ public record Words(List<String> words, int lastBegin, String open) {
         return new Scanner(line).scan();
     }
 
-    /** The words of a complete line. */
+    /** Returns the words, and fails if the line is incomplete or contains a shell operator. */
     public List<String> complete() throws NotReadable {
         if (!open.isEmpty()) {
             throw new NotReadable(
@@ -134,13 +134,13 @@ public record Words(List<String> words, int lastBegin, String open) {
         for (String word : words) {
             if (!word.isEmpty() && word.charAt(0) == OPERATOR) {
                 throw new NotReadable("there is no " + word.substring(1)
-                        + " here, one command is one line: quote it if it is meant as it is");
+                        + " here: this shell has no pipes, redirections or lists; quote it to use it as an argument");
             }
         }
         return words;
     }
 
-    /** The word as it must be typed to mean just this. */
+    /** Escapes a word so that it is read back unchanged. */
     public static String escape(String word) {
         if (word.isEmpty()) {
             return "''";

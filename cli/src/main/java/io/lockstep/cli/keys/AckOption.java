@@ -5,9 +5,9 @@ import io.lockstep.api.ResponseHeader;
 import io.lockstep.cli.command.Console;
 import picocli.CommandLine.Option;
 
-/** When a write is acknowledged. */
+/** The option {@code --ack}, which chooses when a write is acknowledged. */
 final class AckOption {
-    /** As one types them. */
+    /** The constants are in lower case because the user types them. */
     enum Kind {
         accepted(Ack.ACK_ACCEPTED),
         quorum(Ack.ACK_UNSET),
@@ -25,15 +25,15 @@ final class AckOption {
             paramLabel = "WHEN",
             defaultValue = "quorum",
             description =
-                    "accepted: the leader has it, and it may be lost. quorum: committed. all: every member has applied"
-                            + " it. Default: quorum.")
+                    "When to acknowledge the write. accepted: the leader has received it, and it may still be lost."
+                            + " quorum: it is committed. all: every member has applied it. Default: quorum.")
     Kind kind = Kind.quorum;
 
     Ack wire() {
         return kind.wire;
     }
 
-    /** Tells of members that a write for all has not reached. */
+    /** Warns about members that have not confirmed an {@code --ack all} write. */
     static void report(ResponseHeader header, Console console) {
         String missing = HeaderNotes.missing(header);
         if (!missing.isEmpty()) {

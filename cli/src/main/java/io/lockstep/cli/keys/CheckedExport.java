@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What a first pass over a whole file has found. That pass keeps the keys in memory, to find one that is there twice, but not
- * the values.
+ * The result of checking a whole export file before it is imported. The check keeps all keys in memory to find
+ * duplicates, but not the values.
  *
  * @param largest the key that needs the largest request; empty if the file has no keys
  */
@@ -19,7 +19,7 @@ record CheckedExport(long keys, long leased, Optional<ExportedKey> largest, int 
     private static final long MAX_KEY_MEMORY = Runtime.getRuntime().maxMemory() / 2;
     private static final int MEMORY_PER_KEY = 120;
 
-    /** @throws IllegalArgumentException with the line and what is wrong with it */
+    /** @throws IllegalArgumentException if a line is invalid; the message has its number and the reason */
     static CheckedExport of(ExportReader reader, Progress progress) {
         try {
             return read(reader, progress);
@@ -36,7 +36,7 @@ record CheckedExport(long keys, long leased, Optional<ExportedKey> largest, int 
         int largestLine = 0;
         for (Optional<ExportedKey> next = reader.next(); next.isPresent(); next = reader.next()) {
             ExportedKey key = next.get();
-            // A copy, since a renamed key holds on to its parts.
+            // The key is copied, because a key with a replaced prefix keeps both of its parts in memory.
             Integer earlier = lines.put(ByteString.copyFrom(key.key().toByteArray()), reader.line());
             if (earlier != null) {
                 throw new IllegalArgumentException(

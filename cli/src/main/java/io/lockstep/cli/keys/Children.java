@@ -16,13 +16,13 @@ import java.util.List;
  * is twice as long as the number of children in the one before. So a flat list is read in long pages, a large subtree costs
  * one short page, and about two keys are read for each child, however many there are.
  *
- * <p>Pure: makes no calls.
+ * <p>The caller does the reads; this class only chooses their ranges.
  */
 final class Children {
     private static final int FIRST_PAGE = 16;
     private static final int LARGEST_PAGE = 4096;
 
-    /** @param isPrefix whether it ends with the separator, and stands for all keys that begin with it */
+    /** @param isPrefix whether the name ends with the separator, and so stands for all keys below it */
     record Child(ByteString name, boolean isPrefix) {}
 
     private final int prefixBytes;
@@ -45,7 +45,7 @@ final class Children {
         return isComplete;
     }
 
-    /** What to read next. */
+    /** Returns the range to read next. */
     KeyRange range() {
         return KeyRange.between(from, end);
     }
@@ -54,7 +54,7 @@ final class Children {
         return limit;
     }
 
-    /** The children in the answer to that read. */
+    /** Returns the children in a page that was read from {@link #range}, and advances the range. */
     List<Child> onPage(RangeResponse page) {
         List<Child> found = new ArrayList<>();
         for (KeyValue key : page.getKvsList()) {

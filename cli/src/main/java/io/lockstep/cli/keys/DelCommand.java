@@ -19,33 +19,31 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "del",
-        description = "Deletes a key, or a range of keys, and prints how many there were.",
+        description = "Deletes a key or a range of keys, and prints how many were deleted.",
         footer = {
             "",
             "Examples:",
             "  kv del greeting",
-            "  kv del user/ --prefix --prev-kv        all keys that begin with user/, and show them",
-            "  kv del a c                             keys from a up to, and without, c"
+            "  kv del user/ --prefix --prev-kv        deletes and prints all keys with the prefix user/",
+            "  kv del a c                             the keys from a up to c, excluding c"
         })
 final class DelCommand extends ClientCommand {
-    @Parameters(index = "0", paramLabel = "KEY", description = "The key, or where the range begins.")
+    @Parameters(index = "0", paramLabel = "KEY", description = "The key, or the first key of the range.")
     String key = "";
 
-    @Parameters(
-            index = "1",
-            arity = "0..1",
-            paramLabel = "END",
-            description = "Where the range ends; not in it itself.")
+    @Parameters(index = "1", arity = "0..1", paramLabel = "END", description = "The end of the range (exclusive).")
     @Nullable
     String end;
 
     @Mixin
     RangeOptions keys = new RangeOptions();
 
-    @Option(names = "--range", description = "KEY and END are a range, which END says already: for etcdctl's scripts.")
+    @Option(
+            names = "--range",
+            description = "Treat KEY and END as a range. They always are; the option is for etcdctl's scripts.")
     boolean range;
 
-    @Option(names = "--prev-kv", description = "Also print what is deleted.")
+    @Option(names = "--prev-kv", description = "Also print the deleted keys and their values.")
     boolean previous;
 
     @Mixin
@@ -67,7 +65,7 @@ final class DelCommand extends ClientCommand {
     public int run(KvClient client, Text out) {
         DeleteRangeResponse answer = Waiting.on(client.raw().delete(request()));
         if (answer.getHeader().hasRevisionKnown() && output.format == Format.simple) {
-            out.line("accepted"); // how many there were nobody knows yet
+            out.line("accepted"); // the number of deleted keys is not known yet
         } else {
             output.printer().delete(out, answer);
         }

@@ -33,11 +33,12 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "export",
-        description = "Writes the keys with a prefix as JSON lines, all as of one revision.",
+        description = "Exports the keys with a prefix as JSON lines, all read at one revision.",
         footer = {
             "",
-            "A line is {\"key\":\"a\",\"value\":\"1\"}. Bytes that are not text are in \"key_base64\" or \"value_base64\". A key with a",
-            "lease also has \"lease\" and \"ttl\". History, users and roles are only in a backup: see \"kv snapshot save\".",
+            "A line is {\"key\":\"a\",\"value\":\"1\"}. Bytes that are not UTF-8 are in \"key_base64\" or"
+                + " \"value_base64\". A key with a lease also has \"lease\" and \"ttl\". History, users and roles are"
+                + " not exported; \"kv snapshot save\" includes them.",
             "",
             "Examples:",
             "  kv export app/ app.jsonl               the file is replaced once the export is complete",
@@ -45,16 +46,23 @@ import picocli.CommandLine.Parameters;
             "  kv export app/ --rev 1200 | kv import  writes back what the keys held at revision 1200"
         })
 final class ExportCommand extends ClientCommand {
-    @Parameters(index = "0", paramLabel = "PREFIX", description = "Of the keys; \"\" for all.")
+    @Parameters(
+            index = "0",
+            paramLabel = "PREFIX",
+            description = "The prefix of the keys to export, or \"\" for all keys.")
     String prefix = "";
 
-    @Parameters(index = "1", arity = "0..1", paramLabel = "FILE", description = "Default: standard output.")
+    @Parameters(
+            index = "1",
+            arity = "0..1",
+            paramLabel = "FILE",
+            description = "The file to write. Default: standard output.")
     String file = "-";
 
     @Mixin
     ReadOptions read = new ReadOptions();
 
-    /** Users of get type it out of habit. */
+    /** Accepted and ignored, because users of {@code kv get} type it out of habit. */
     @Option(names = "--prefix", hidden = true)
     boolean isPrefix;
 
@@ -107,7 +115,7 @@ final class ExportCommand extends ClientCommand {
                 progress.count(done, total, "keys");
             }
         } catch (ClientException failed) {
-            // An import behind a pipe sees no exit code.
+            // An import that reads from a pipe can't see the exit code, so the failure is written into the stream.
             stream.write(("{\"" + ExportReader.INCOMPLETE + "\":\"the export has failed\"}\n")
                     .getBytes(StandardCharsets.UTF_8));
             stream.flush();
@@ -125,7 +133,7 @@ final class ExportCommand extends ClientCommand {
                         .toList());
         Text lines = console().text();
         for (KeyValue key : page) {
-            // A lease that has ended since the revision has no TTL any more, and gets the shortest.
+            // A lease that has ended since that revision has no TTL, so it is exported with one second.
             long ttl = key.getLease() == 0
                     ? 0
                     : Math.max(

@@ -10,9 +10,9 @@ import io.lockstep.cli.output.Go;
 import java.io.InputStream;
 import java.util.Optional;
 
-/** Reads the keys of a file of {@code kv export} one by one, also if an editor or Windows has saved it. */
+/** Reads the keys of a {@code kv export} file one by one. It accepts the encodings and line ends of Windows too. */
 final class ExportReader {
-    /** The field of the line with which a failed export ends. */
+    /** The field that marks the last line of a failed export. */
     static final String INCOMPLETE = "incomplete";
 
     /** The longest lease that a server grants. */
@@ -22,19 +22,19 @@ final class ExportReader {
     private final ByteString prefix;
     private final ByteString newPrefix;
 
-    /** @param prefix every key must have it, and gets {@code newPrefix} in its place */
+    /** @param prefix the prefix that every key must have; it is replaced by {@code newPrefix} */
     ExportReader(InputStream file, ByteString prefix, ByteString newPrefix) {
         this.objects = new JsonObjects(file);
         this.prefix = prefix;
         this.newPrefix = newPrefix;
     }
 
-    /** The line of the last key, or of the mistake. */
+    /** Returns the line number of the last key that was read, or of the error. */
     int line() {
         return objects.line();
     }
 
-    /** @throws IllegalArgumentException with what is wrong in this {@link #line} */
+    /** @throws IllegalArgumentException if the current {@link #line} is invalid */
     Optional<ExportedKey> next() {
         return objects.hasNext() ? Optional.of(key(objects.next())) : Optional.empty();
     }

@@ -30,14 +30,14 @@ import picocli.CommandLine.Parameters;
             "Examples:",
             "  kv get greeting                        the key and its value",
             "  kv get greeting --print-value-only     only the value",
-            "  kv get user/ --prefix --keys-only      all keys that begin with user/",
-            "  kv get a c                             keys from a up to, and without, c",
+            "  kv get user/ --prefix --keys-only      all keys with the prefix user/",
+            "  kv get a c                             the keys from a up to c, excluding c",
             "  kv get greeting --rev 7 -w json        as it was at revision 7",
-            "  kv get greeting --consistency stale    what the asked node has, without a quorum",
+            "  kv get greeting --consistency stale    needs no quorum, but may be out of date",
             "  kv get greeting --consistency bounded:500ms --show-staleness"
         })
 final class GetCommand extends ClientCommand {
-    /** Sorting, as etcdctl names it. */
+    /** The sort targets, with etcdctl's names. */
     enum SortBy {
         CREATE(SortTarget.CREATE),
         KEY(SortTarget.KEY),
@@ -52,41 +52,37 @@ final class GetCommand extends ClientCommand {
         }
     }
 
-    @Parameters(index = "0", paramLabel = "KEY", description = "The key, or where the range begins.")
+    @Parameters(index = "0", paramLabel = "KEY", description = "The key, or the first key of the range.")
     String key = "";
 
-    @Parameters(
-            index = "1",
-            arity = "0..1",
-            paramLabel = "END",
-            description = "Where the range ends; not in it itself.")
+    @Parameters(index = "1", arity = "0..1", paramLabel = "END", description = "The end of the range (exclusive).")
     @Nullable
     String end;
 
     @Mixin
     RangeOptions keys = new RangeOptions();
 
-    @Option(names = "--rev", paramLabel = "N", description = "As of this revision. Default: the newest.")
+    @Option(names = "--rev", paramLabel = "N", description = "Read at this revision. Default: the newest.")
     long revision;
 
-    @Option(names = "--limit", paramLabel = "N", description = "At most so many keys. Default: all.")
+    @Option(names = "--limit", paramLabel = "N", description = "Return at most N keys. Default: all.")
     long limit;
 
-    @Option(names = "--sort-by", paramLabel = "WHAT", description = "CREATE, KEY, MODIFY, VALUE or VERSION.")
+    @Option(names = "--sort-by", paramLabel = "WHAT", description = "Sort by CREATE, KEY, MODIFY, VALUE or VERSION.")
     @Nullable
     SortBy sortBy;
 
-    @Option(names = "--order", paramLabel = "ORDER", description = "ASCEND or DESCEND.")
+    @Option(names = "--order", paramLabel = "ORDER", description = "The sort order: ASCEND or DESCEND.")
     @Nullable
     SortOrder order;
 
-    @Option(names = "--keys-only", description = "Without values.")
+    @Option(names = "--keys-only", description = "Print only the keys.")
     boolean keysOnly;
 
-    @Option(names = "--count-only", description = "Only how many keys there are.")
+    @Option(names = "--count-only", description = "Print only the number of keys.")
     boolean countOnly;
 
-    @Option(names = "--print-value-only", description = "Without keys; only with -w simple.")
+    @Option(names = "--print-value-only", description = "Print only the values. Needs -w simple.")
     boolean valueOnly;
 
     @Option(
@@ -96,14 +92,14 @@ final class GetCommand extends ClientCommand {
             converter = ConsistencyConverter.class,
             completionCandidates = ConsistencyConverter.Candidates.class,
             description =
-                    "linearizable (l): sees every acknowledged write. bounded:500ms: lags no more than that. revision:42:"
-                            + " has at least that revision. stale (s): what the asked node has, which may lag. Default:"
-                            + " linearizable.")
+                    "How fresh the result must be. linearizable (l): includes every acknowledged write. bounded:500ms:"
+                            + " at most 500 ms old. revision:42: at least at revision 42. stale (s): whatever the"
+                            + " contacted member has. Default: linearizable.")
     Consistency consistency = Consistency.linearizable();
 
     @Option(
             names = "--show-staleness",
-            description = "Say on standard error how stale the answer may be, and how it was served.")
+            description = "Print on standard error how stale the result may be, and how it was served.")
     boolean showStaleness;
 
     GetCommand(Console console) {
@@ -142,7 +138,7 @@ final class GetCommand extends ClientCommand {
         return CommandFailed.DONE;
     }
 
-    /** Returns the answer without the keys that are printed already. Only the simple format can start before the list is complete. */
+    /** Reads the range. The simple format prints keys as they arrive, and leaves them out of the returned response. */
     private RangeResponse read(KvClient client) {
         RangeResponse.Builder answer = RangeResponse.newBuilder();
         client.raw().scan(request(), chunk -> {

@@ -5,13 +5,13 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
-/** What an answer's header says beside the answer: for people, on standard error, so that the answer stays clean. */
+/** Describes a response header for a person. The notes go to standard error, so that they don't mix with results. */
 final class HeaderNotes {
     private static final String PREFIX = "READ_PATH_";
 
     private HeaderNotes() {}
 
-    /** How stale a read may be, and how it was served. */
+    /** Describes how stale a read may be, and how it was served. */
     static String staleness(ResponseHeader header) {
         String served = header.getServed().name().replace(PREFIX, "").toLowerCase(Locale.ROOT);
         String bound = !header.hasStalenessMillis()
@@ -23,7 +23,7 @@ final class HeaderNotes {
                 + header.getRevision() + ")";
     }
 
-    /** Whom a write that all members should have has not reached; empty text: it has reached them. */
+    /** Names the members that have not confirmed an {@code ack=all} write. Returns an empty string if all have. */
     static String missing(ResponseHeader header) {
         List<Long> members = header.getAckMissingList();
         return members.isEmpty()

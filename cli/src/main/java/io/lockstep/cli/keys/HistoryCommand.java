@@ -24,10 +24,10 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "history",
-        description = "Shows each change of a key that is not compacted yet, the oldest first.",
+        description = "Lists the changes of a key since the last compaction, oldest first.",
         footer = {
             "",
-            "A line has the revision, PUT or DELETE, and the value. It also works for a key that is deleted.",
+            "Each line has the revision, PUT or DELETE, and the value. The key may be one that has been deleted.",
             "",
             "Examples:",
             "  kv history greeting",
@@ -35,13 +35,13 @@ import picocli.CommandLine.Parameters;
         })
 final class HistoryCommand extends ClientCommand {
     private static final Duration SEARCH_TIME = Duration.ofSeconds(60);
-    /** These changes are held in memory. */
+    /** The bound of {@code --limit}, since that many changes are held in memory. */
     private static final int MAX_LIMIT = 100_000;
 
     @Parameters(index = "0", paramLabel = "KEY")
     String key = "";
 
-    @Option(names = "--limit", paramLabel = "N", description = "Only the last so many changes. Default: all.")
+    @Option(names = "--limit", paramLabel = "N", description = "Print only the last N changes. Default: all.")
     int limit;
 
     @Mixin

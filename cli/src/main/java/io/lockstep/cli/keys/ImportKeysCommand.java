@@ -25,12 +25,12 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "import",
-        description = "Writes the keys of a file that \"kv export\" made.",
+        description = "Imports the keys from a file that \"kv export\" wrote.",
         footer = {
             "",
-            "The whole file is checked first. Keys that exist are overwritten, and others stay. The keys are written in many",
-            "transactions; after an interruption, run the command again. A key keeps its lease if the cluster has it, and",
-            "otherwise gets a new one with the same TTL.",
+            "The whole file is checked first. Keys in the file overwrite existing ones; no key is deleted. The keys"
+                    + " are written in many transactions; after an interruption, run the command again. A key keeps its"
+                    + " lease if the cluster has it, and otherwise gets a new one with the same TTL.",
             "",
             "Examples:",
             "  kv import app.jsonl --dry-run",
@@ -38,7 +38,11 @@ import picocli.CommandLine.Parameters;
             "  kv export app/ | kv import --prefix app/ --to test/app/"
         })
 final class ImportKeysCommand extends ClientCommand {
-    @Parameters(index = "0", arity = "0..1", paramLabel = "FILE", description = "Default: standard input.")
+    @Parameters(
+            index = "0",
+            arity = "0..1",
+            paramLabel = "FILE",
+            description = "The file to read. Default: standard input.")
     String file = "-";
 
     @Option(names = "--prefix", paramLabel = "PREFIX", description = "Every key of the file must have this prefix.")
@@ -47,7 +51,7 @@ final class ImportKeysCommand extends ClientCommand {
     @Option(
             names = "--to",
             paramLabel = "PREFIX",
-            description = "Write the keys with this prefix in place of that one.")
+            description = "Replace the prefix given by --prefix with this one in every key.")
     @Nullable
     String newPrefix;
 

@@ -16,9 +16,9 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Reads the changes of one key, the oldest first. Only a watch finds deletions, and a watch has no end. So the history of a key
- * that exists ends with its present version. That of a deleted key ends when the server reports that the watch has caught up.
- * Silence is never taken for the end.
+ * Reads the changes of one key, oldest first. Only a watch reports deletions, but a watch never ends by itself. So the
+ * history of an existing key ends at its current version, and that of a deleted key ends when the server reports that
+ * the watch has caught up. A silent watch never counts as finished.
  */
 final class KeyHistory {
     private static final Duration ASK_EVERY = Duration.ofMillis(100);
@@ -26,7 +26,7 @@ final class KeyHistory {
     private final KvClient client;
     private final ByteString key;
     private final long newest;
-    /** The key's modRevision at that revision; 0 if it does not exist. */
+    /** The key's modRevision at revision {@code newest}; 0 if the key does not exist then. */
     private final long last;
 
     private final Duration maxSilence;
@@ -37,7 +37,7 @@ final class KeyHistory {
     /** The key, as it was read at the revision where its history ends. */
     record End(ByteString key, long revision, RangeResponse read) {}
 
-    /** @param maxSilence the server searches the history of all keys, and sends nothing meanwhile */
+    /** @param maxSilence how long to wait for a change; the server sends nothing while it searches its history */
     KeyHistory(KvClient client, End end, Duration maxSilence, Consumer<Event> reader) {
         this.client = client;
         this.key = end.key();
@@ -91,7 +91,7 @@ final class KeyHistory {
                 + maxSilence.toSeconds() + " s; see \"kv endpoint health\", or give more time with --command-timeout");
     }
 
-    /** Passes on the answer's changes. */
+    /** Passes the response's changes to the reader, and returns whether the history is complete. */
     private boolean isEnd(WatchResponse answer) {
         for (Event change : answer.getEventsList()) {
             long revision = change.getKv().getModRevision();

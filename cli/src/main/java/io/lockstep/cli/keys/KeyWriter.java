@@ -27,14 +27,14 @@ final class KeyWriter {
     private static final int MAX_BATCH_KEYS = 128;
 
     private static final int MAX_BATCH_BYTES = 1 << 20;
-    /** A transaction around a put is this much longer, at most. */
+    /** The most bytes that a transaction adds to the size of a single put. */
     private static final int TXN_BYTES = 16;
 
     private static final int LEASE_TRIES = 3;
 
     private final KvClient client;
     private final List<ExportedKey> batch = new ArrayList<>();
-    /** The id here, by the id in the file. It has fewer entries than {@link CheckedExport} has held. */
+    /** Maps lease ids in the file to lease ids in this cluster. It has at most one entry for each key. */
     private final Map<Long, Long> leases = new HashMap<>();
 
     private long batchBytes;
@@ -44,12 +44,12 @@ final class KeyWriter {
         this.client = client;
     }
 
-    /** How many keys are certainly written. */
+    /** Returns how many keys are known to be written. */
     long written() {
         return written;
     }
 
-    /** Throws what a put of this key would, for its size or a permission. It is in the branch that never runs. */
+    /** Checks the size limit and the permission for this key, with a put in a transaction branch that never runs. */
     void probe(ExportedKey key) {
         PutRequest put = PutRequest.newBuilder()
                 .setKey(key.key())
@@ -95,7 +95,7 @@ final class KeyWriter {
         }
     }
 
-    /** The transport refuses what is far above the limit. */
+    /** Whether the request was too large. gRPC itself rejects a request that is far above the server's limit. */
     static boolean isTooMuch(ClientException failed) {
         return failed.reason().matches("etcdserver: (too many operations in txn request|request is too large)")
                 || (failed.code() == Status.Code.RESOURCE_EXHAUSTED

@@ -22,10 +22,11 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "ls",
-        description = "Lists the children of a prefix, as if / divided keys into folders.",
+        description = "Lists the children of a prefix, treating / as a folder separator.",
         footer = {
             "",
-            "A name that ends with / stands for all keys below it. Those are skipped, so their number does not matter.",
+            "A name that ends with / stands for all keys below it. Those keys are not read, so a large folder is"
+                    + " listed as quickly as a small one.",
             "",
             "Examples:",
             "  kv ls                                  the top level",
@@ -33,19 +34,23 @@ import picocli.CommandLine.Parameters;
             "  kv ls user: --separator : -w json"
         })
 final class LsCommand extends ClientCommand {
-    @Parameters(index = "0", arity = "0..1", paramLabel = "PREFIX", description = "Default: none, so all keys.")
+    @Parameters(
+            index = "0",
+            arity = "0..1",
+            paramLabel = "PREFIX",
+            description = "The prefix to list. Default: the top level.")
     String prefix = "";
 
-    @Option(names = "--separator", paramLabel = "TEXT", description = "What ends the name of a folder. Default: /.")
+    @Option(names = "--separator", paramLabel = "TEXT", description = "The text that separates folders. Default: /.")
     String separator = "/";
 
-    @Option(names = "--limit", paramLabel = "N", description = "At most so many children. Default: all.")
+    @Option(names = "--limit", paramLabel = "N", description = "List at most N children. Default: all.")
     long limit;
 
     @Mixin
     ReadOptions read = new ReadOptions();
 
-    /** Users of get type it out of habit. */
+    /** Accepted and ignored, because users of {@code kv get} type it out of habit. */
     @Option(names = "--prefix", hidden = true)
     boolean isPrefix;
 

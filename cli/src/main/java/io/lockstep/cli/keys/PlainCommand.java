@@ -14,7 +14,7 @@ import java.util.Optional;
 public final class PlainCommand {
     private PlainCommand() {}
 
-    /** The command, ready to run. Empty unless the words are exactly one of the two forms. */
+    /** Returns the command, or empty if the arguments are not exactly one of the two forms. */
     public static Optional<ClientCommand> of(String name, List<String> words, Console console) {
         for (String word : words) {
             if (word.startsWith("-")) {

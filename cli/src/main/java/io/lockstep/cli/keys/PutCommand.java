@@ -24,15 +24,15 @@ import picocli.CommandLine.Parameters;
         description = "Writes a key.",
         footer = {
             "",
-            "Without VALUE the value is read from standard input, to its end. Before a key or value that begins with -,",
-            "write -- once.",
+            "Without VALUE, all of standard input is the value. If the key or the value begins with -, write -- before"
+                    + " the key.",
             "",
             "Examples:",
             "  kv put greeting hello",
-            "  kv put greeting hello --prev-kv        and show what was there before",
-            "  kv put greeting hello --ack all        once every member has it",
+            "  kv put greeting hello --prev-kv        also prints the previous value",
+            "  kv put greeting hello --ack all        returns when every member has applied the write",
             "  kv put logo < logo.png                 the value comes from a file",
-            "  kv put -- -key -value                  what begins with - comes after --"
+            "  kv put -- -key -value                  a key and a value that begin with -"
         })
 final class PutCommand extends ClientCommand {
     @Parameters(index = "0", paramLabel = "KEY")
@@ -42,17 +42,17 @@ final class PutCommand extends ClientCommand {
     @Nullable
     String value;
 
-    @Option(names = "--prev-kv", description = "Also print what was there before.")
+    @Option(names = "--prev-kv", description = "Also print the previous key and value.")
     boolean previous;
 
-    @Option(names = "--lease", paramLabel = "ID", description = "Bind the key to this lease (hexadecimal).")
+    @Option(names = "--lease", paramLabel = "ID", description = "Attach the key to this lease (id in hexadecimal).")
     @Nullable
     String lease;
 
-    @Option(names = "--ignore-value", description = "Keep the value the key has.")
+    @Option(names = "--ignore-value", description = "Keep the key's current value.")
     boolean keepValue;
 
-    @Option(names = "--ignore-lease", description = "Keep the lease the key has.")
+    @Option(names = "--ignore-lease", description = "Keep the key's current lease.")
     boolean keepLease;
 
     @Mixin
@@ -115,7 +115,7 @@ final class PutCommand extends ClientCommand {
     private ByteString fromInput() {
         console().prompt("Type the value, and end it with Ctrl-D:");
         try (Progress unused = Progress.paused(console())) {
-            // ByteString.readFrom reads on after the end, and so would need a second Ctrl-D.
+            // ByteString.readFrom reads again after the end of input, and so would need a second Ctrl-D.
             ByteString read = ByteString.copyFrom(console().in().readAllBytes());
             if (read.isEmpty()) {
                 throw CommandFailed.usage("there is no VALUE, and standard input is empty: nothing was written;"

@@ -11,9 +11,9 @@ import io.lockstep.client.Consistency;
 import io.lockstep.client.KeyRange;
 import picocli.CommandLine.Option;
 
-/** How a command begins that reads one revision in several calls. */
+/** The options of a command that reads one revision in several calls. */
 final class ReadOptions {
-    @Option(names = "--rev", paramLabel = "N", description = "As of this revision. Default: the newest.")
+    @Option(names = "--rev", paramLabel = "N", description = "Read at this revision. Default: the newest.")
     long revision;
 
     @Option(
@@ -21,7 +21,8 @@ final class ReadOptions {
             paramLabel = "KIND",
             converter = ConsistencyConverter.class,
             completionCandidates = ConsistencyConverter.Candidates.class,
-            description = "linearizable, bounded:500ms, revision:42 or stale, as for get. Default: linearizable.")
+            description = "How fresh the result must be: linearizable, bounded:500ms, revision:42 or stale, as for \"kv"
+                    + " get\". Default: linearizable.")
     Consistency consistency = Consistency.linearizable();
 
     void check() {
@@ -30,7 +31,7 @@ final class ReadOptions {
         }
     }
 
-    /** The first read. */
+    /** Builds the first read, which fixes the revision for the later ones. */
     RangeRequest.Builder first(KeyRange range) {
         RangeRequest.Builder request = RangeRequest.newBuilder()
                 .setKey(range.key())
@@ -40,12 +41,12 @@ final class ReadOptions {
         return request;
     }
 
-    /** The revision that the first read has seen. A header has the newest one, also if an older one was read. */
+    /** Returns the revision of the first read. The header always has the newest revision, even with {@code --rev}. */
     long revisionOf(RangeResponse first) {
         return revision > 0 ? revision : first.getHeader().getRevision();
     }
 
-    /** A later read at that revision failed. */
+    /** Returns the error for a read that failed after the first one succeeded. */
     static CommandFailed incomplete(String what, ClientException failed, boolean loggedIn) {
         return new CommandFailed("the " + what + " is incomplete: "
                 + (failed.code() == Status.Code.OUT_OF_RANGE

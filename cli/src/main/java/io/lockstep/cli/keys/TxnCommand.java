@@ -18,9 +18,10 @@ import picocli.CommandLine.Option;
         description = "Runs a transaction that is read from standard input.",
         footer = {
             "",
-            "Three sections, each ended by a blank line: conditions; requests if all hold; requests if not.",
-            "Conditions: value, version, create, mod or lease, of a key, then = != < >. Requests: get, put, del with",
-            "their options. Input that is empty, is cut off or has a fourth section is refused, and nothing is run.",
+            "The input has three sections, each ended by a blank line: the conditions, the requests to run if all"
+                + " conditions hold, and the requests to run otherwise. A condition compares a key's value, version,"
+                + " create, mod or lease using =, !=, < or >. A request is a get, put or del with its options. If the"
+                + " input is empty, is cut off or has a fourth section, nothing is run.",
             "",
             "Examples:",
             "  kv txn <<END",
@@ -36,7 +37,7 @@ import picocli.CommandLine.Option;
 final class TxnCommand extends ClientCommand {
     @Option(
             names = {"-i", "--interactive"},
-            description = "Say what is expected next.")
+            description = "Prompt for each section.")
     boolean interactive;
 
     TxnCommand(Console console) {

@@ -42,7 +42,7 @@ final class TxnInput {
     /** The largest value of {@code --max-txn-ops}. */
     private static final int MAX_LINES = 100_000;
 
-    /** A program may keep the pipe open while it waits for the answer. */
+    /** How long to wait for surplus input. A calling program may keep the pipe open while it waits for the result. */
     private static final long SILENCE_MILLIS = 500;
 
     private static final String FORM = "a transaction is conditions, a blank line, requests for when they hold, a blank"
@@ -54,7 +54,7 @@ final class TxnInput {
     private int lineNumber;
     private boolean hasEnded;
 
-    /** @param prompts whether to say on standard output what is expected next */
+    /** @param prompts whether to print a prompt for each section on standard output */
     TxnInput(Console console, boolean prompts) {
         this.input = console.lines();
         this.console = console;
@@ -105,7 +105,7 @@ final class TxnInput {
         return read;
     }
 
-    /** The next line, empty at the end. */
+    /** Returns the next line, or an empty string at the end of the input. */
     private String line() throws IOException {
         return counted(hasEnded ? Optional.empty() : input.next(""));
     }
@@ -116,7 +116,7 @@ final class TxnInput {
         return line.orElse("");
     }
 
-    /** In a shell the next command follows, and a person at a terminal expects the answer now. */
+    /** Rejects surplus input. Skipped in a shell, where the next command follows, and at a terminal. */
     private void requireNothingMore() throws IOException {
         while (!hasEnded && console.shared().isEmpty() && !console.isTyped()) {
             String line = input.input().available() > 0 ? line() : counted(nextUnlessSilent());

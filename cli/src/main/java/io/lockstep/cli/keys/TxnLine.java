@@ -7,8 +7,8 @@ import java.util.HexFormat;
 import java.util.List;
 
 /**
- * Reads one line of a transaction, one char per byte. Double quotes have Go's escapes, and single quotes have none. Whatever
- * it can't read in full throws an {@link IllegalArgumentException} that says why.
+ * Parses one line of a transaction, with one char per byte. Double quotes allow Go's escapes, and single quotes allow
+ * none. A line that can't be parsed completely throws {@link IllegalArgumentException} with the reason.
  */
 final class TxnLine {
     private static final String BLANKS = " \t\r\n\f\u000b";
@@ -23,7 +23,7 @@ final class TxnLine {
         this.line = line;
     }
 
-    /** The words of a request. */
+    /** Splits a request into its words. */
     static List<String> words(String line) {
         TxnLine scanner = new TxnLine(line);
         List<String> words = new ArrayList<>();
@@ -91,7 +91,7 @@ final class TxnLine {
         }
     }
 
-    /** Skips blanks. */
+    /** Skips white space, and returns whether anything follows. */
     private boolean hasMore() {
         while (at < line.length() && BLANKS.indexOf(line.charAt(at)) >= 0) {
             at++;
@@ -113,7 +113,7 @@ final class TxnLine {
         return line.substring(from, at);
     }
 
-    /** Up to a blank, or one of these characters. */
+    /** Reads up to white space or one of the given characters. */
     private String upTo(String ends) {
         int from = at;
         while (at < line.length() && BLANKS.indexOf(line.charAt(at)) < 0 && ends.indexOf(line.charAt(at)) < 0) {
@@ -122,7 +122,7 @@ final class TxnLine {
         return line.substring(from, at);
     }
 
-    /** @param ends what else ends a word without quotes */
+    /** @param ends the characters that end an unquoted word, in addition to white space */
     private String word(String ends) {
         if (skip('"')) {
             return inDoubleQuotes();

@@ -31,42 +31,39 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "watch",
-        description = "Shows the changes of a key, or of a range of keys, until you end it.",
+        description = "Prints the changes of a key or a range of keys, until interrupted.",
         footer = {
             "",
             "Examples:",
             "  kv watch greeting                      each change from now on",
-            "  kv watch user/ --prefix --prev-kv      with what was there before",
-            "  kv watch user/ --prefix --rev 1        all that happened, and what follows",
+            "  kv watch user/ --prefix --prev-kv      also prints the previous values",
+            "  kv watch user/ --prefix --rev 1        all past changes, then the new ones",
             "  kv watch greeting -- ./notify.sh now   runs the command for each change",
             "",
-            "The command sees ETCD_WATCH_REVISION, ETCD_WATCH_EVENT_TYPE, ETCD_WATCH_KEY and ETCD_WATCH_VALUE."
+            "A command after -- runs with ETCD_WATCH_REVISION, ETCD_WATCH_EVENT_TYPE, ETCD_WATCH_KEY and"
+                    + " ETCD_WATCH_VALUE set."
         })
 public final class WatchCommand extends ClientCommand {
-    @Parameters(index = "0", paramLabel = "KEY", description = "The key, or where the range begins.")
+    @Parameters(index = "0", paramLabel = "KEY", description = "The key, or the first key of the range.")
     String key = "";
 
-    @Parameters(
-            index = "1",
-            arity = "0..1",
-            paramLabel = "END",
-            description = "Where the range ends; not in it itself.")
+    @Parameters(index = "1", arity = "0..1", paramLabel = "END", description = "The end of the range (exclusive).")
     @Nullable
     String end;
 
     @Mixin
     RangeOptions keys = new RangeOptions();
 
-    @Option(names = "--rev", paramLabel = "N", description = "From this revision on. Default: from now on.")
+    @Option(names = "--rev", paramLabel = "N", description = "Start at this revision. Default: only new changes.")
     long revision;
 
-    @Option(names = "--prev-kv", description = "Also what was there before each change.")
+    @Option(names = "--prev-kv", description = "Also print the previous value with each change.")
     boolean prevKv;
 
-    @Option(names = "--progress-notify", description = "Say how far the watch is when nothing happens for long.")
+    @Option(names = "--progress-notify", description = "Print the current revision periodically while no key changes.")
     boolean progressNotify;
 
-    /** What to run for each change; empty: nothing. */
+    /** The command to run for each change; empty if there is none. */
     private List<String> command = List.of();
 
     WatchCommand(Console console) {
@@ -74,9 +71,9 @@ public final class WatchCommand extends ClientCommand {
     }
 
     /**
-     * Takes what is behind {@code --}, if a key is before it: else that is the key, which begins with a dash.
+     * Extracts the command that follows {@code --}. If no key comes before the dashes, they introduce a key instead.
      *
-     * @return the other words
+     * @return the remaining arguments
      */
     public List<String> takeCommand(List<String> words) {
         int dashes = words.indexOf("--");
@@ -92,7 +89,7 @@ public final class WatchCommand extends ClientCommand {
         } catch (CommandLine.MissingParameterException noKey) {
             return words;
         } catch (CommandLine.ParameterException mistake) {
-            return before; // which the command itself explains
+            return before; // parsing these again reports the mistake
         }
         command = words.subList(dashes + 1, words.size()).stream()
                 .map(Bytes::text)
@@ -127,15 +124,15 @@ public final class WatchCommand extends ClientCommand {
                 .setProgressNotify(progressNotify)
                 .build();
         CompletableFuture<String> ended = new CompletableFuture<>();
-        try (Watch watch = client.raw().watch(request, new Shown(ended))) {
+        try (Watch watch = client.raw().watch(request, new Printing(ended))) {
             throw new CommandFailed("watch was canceled (" + Waiting.on(ended) + ")");
         }
     }
 
-    private final class Shown implements WatchListener {
+    private final class Printing implements WatchListener {
         private final CompletableFuture<String> ended;
 
-        Shown(CompletableFuture<String> ended) {
+        Printing(CompletableFuture<String> ended) {
             this.ended = ended;
         }
 
@@ -179,7 +176,7 @@ public final class WatchCommand extends ClientCommand {
         }
     }
 
-    /** One after the other, as the changes are. */
+    /** Runs the command and waits for it, so that changes are handled in order. */
     private void execute(Event event, long revision) throws IOException {
         if (command.isEmpty()) {
             return;

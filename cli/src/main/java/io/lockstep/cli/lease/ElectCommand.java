@@ -25,24 +25,28 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "elect",
-        description = "Campaigns in an election and leads until you end it; or observes one.",
+        description = "Campaigns in an election and leads until interrupted, or observes an election.",
         footer = {
             "",
             "Examples:",
-            "  kv elect primary host-1                leads as host-1 once nobody else does",
-            "  kv elect --listen primary              shows each leader"
+            "  kv elect primary host-1                waits to be elected, then leads as host-1",
+            "  kv elect --listen primary              prints each new leader"
         })
 final class ElectCommand extends ClientCommand {
-    @Parameters(index = "0", paramLabel = "NAME")
+    @Parameters(index = "0", paramLabel = "NAME", description = "The name of the election.")
     String name = "";
 
-    @Parameters(index = "1", arity = "0..1", paramLabel = "VALUE", description = "What the others see of you.")
+    @Parameters(
+            index = "1",
+            arity = "0..1",
+            paramLabel = "VALUE",
+            description = "The value that observers see while this process leads.")
     @Nullable
     String value;
 
     @Option(
             names = {"-l", "--listen"},
-            description = "Only show who leads, until you end it.")
+            description = "Don't campaign; print each new leader until interrupted.")
     boolean listen;
 
     @Option(
@@ -50,7 +54,7 @@ final class ElectCommand extends ClientCommand {
             paramLabel = "SECONDS",
             defaultValue = "10",
             converter = SecondsConverter.class,
-            description = "After this time another may lead if this process is gone. Default: 10.")
+            description = "If this process dies, its leadership ends after this many seconds. Default: 10.")
     long ttlSeconds;
 
     ElectCommand(Console console) {
@@ -81,21 +85,21 @@ final class ElectCommand extends ClientCommand {
 
     private int campaign(KvClient client, String proposal) {
         try (Lease lease = client.keys().openLease(Duration.ofSeconds(ttlSeconds))) {
-            Thread farewell = new Thread(lease::close);
-            Runtime.getRuntime().addShutdownHook(farewell);
+            Thread onShutdown = new Thread(lease::close);
+            Runtime.getRuntime().addShutdownHook(onShutdown);
             try (Leadership leadership = win(client, proposal, lease)) {
                 print(Waiting.on(client.raw()
                         .range(GetOptions.DEFAULT.toRequest(leadership.key().getKey()))));
                 return LockCommand.awaitLoss("leadership", leadership.lost());
             } finally {
-                Waiting.removeShutdownHook(farewell);
+                Waiting.removeShutdownHook(onShutdown);
             }
         }
     }
 
     private Leadership win(KvClient client, String proposal, Lease lease) {
         try (Progress unused = Progress.of(console(), "waiting to be elected")) {
-            return client.keys().campaign(Bytes.text(name), Bytes.text(proposal), lease, LockCommand.PATIENCE);
+            return client.keys().campaign(Bytes.text(name), Bytes.text(proposal), lease, LockCommand.FOREVER);
         }
     }
 

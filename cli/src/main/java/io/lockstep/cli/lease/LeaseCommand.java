@@ -16,11 +16,11 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Leases: the members of {@code kv lease}. */
+/** The commands of {@code kv lease}. */
 final class LeaseCommand {
     private LeaseCommand() {}
 
-    /** Ids are hexadecimal, as everywhere; negative ones with all their sixteen digits. */
+    /** Parses a lease id as unsigned hexadecimal, so a negative id has sixteen digits. */
     static long id(String text) {
         try {
             return Long.parseUnsignedLong(text, 16);
@@ -31,14 +31,14 @@ final class LeaseCommand {
 
     @Command(
             name = "grant",
-            description = "Grants a lease: keys that are put with it go when it ends.",
+            description = "Creates a lease. Keys that are attached to it are deleted when it ends.",
             footer = {"", "Examples:", "  kv lease grant 60", "  kv put host up --lease 694d71ddacfda227"})
     static final class Grant extends ClientCommand {
         @Parameters(
                 index = "0",
                 paramLabel = "SECONDS",
                 converter = SecondsConverter.class,
-                description = "How long it lives unless it is kept alive: 90, 90s or 1m30s.")
+                description = "The lease's time to live (TTL), such as 90, 90s or 1m30s.")
         long seconds;
 
         Grant(Console console) {
@@ -55,10 +55,10 @@ final class LeaseCommand {
 
     @Command(
             name = "revoke",
-            description = "Ends a lease and deletes its keys.",
+            description = "Revokes a lease and deletes its keys.",
             footer = {"", "Examples:", "  kv lease revoke 694d71ddacfda227"})
     static final class Revoke extends ClientCommand {
-        @Parameters(index = "0", paramLabel = "ID")
+        @Parameters(index = "0", paramLabel = "ID", description = "The lease's id, in hexadecimal.")
         String lease = "";
 
         Revoke(Console console) {
@@ -76,13 +76,13 @@ final class LeaseCommand {
 
     @Command(
             name = "timetolive",
-            description = "What is left of a lease.",
+            description = "Shows the remaining time to live of a lease.",
             footer = {"", "Examples:", "  kv lease timetolive 694d71ddacfda227 --keys"})
     static final class TimeToLive extends ClientCommand {
-        @Parameters(index = "0", paramLabel = "ID")
+        @Parameters(index = "0", paramLabel = "ID", description = "The lease's id, in hexadecimal.")
         String lease = "";
 
-        @Option(names = "--keys", description = "Also list the keys that are attached to it.")
+        @Option(names = "--keys", description = "Also list the keys that are attached to the lease.")
         boolean keys;
 
         TimeToLive(Console console) {
@@ -99,7 +99,7 @@ final class LeaseCommand {
 
     @Command(
             name = "list",
-            description = "All leases, the one that ends first first.",
+            description = "Lists all leases, in the order in which they expire.",
             footer = {"", "Examples:", "  kv lease list"})
     static final class All extends ClientCommand {
         All(Console console) {
@@ -115,7 +115,7 @@ final class LeaseCommand {
 
     @Command(
             name = "keep-alive",
-            description = "Keeps a lease alive, until it ends or you do.",
+            description = "Renews a lease repeatedly, until the command is interrupted or the lease ends.",
             footer = {
                 "",
                 "Examples:",
@@ -123,10 +123,10 @@ final class LeaseCommand {
                 "  kv lease keep-alive 694d71ddacfda227 --once"
             })
     static final class KeepAlive extends ClientCommand {
-        @Parameters(index = "0", paramLabel = "ID")
+        @Parameters(index = "0", paramLabel = "ID", description = "The lease's id, in hexadecimal.")
         String lease = "";
 
-        @Option(names = "--once", description = "Renew it once.")
+        @Option(names = "--once", description = "Renew the lease once and exit.")
         boolean once;
 
         KeepAlive(Console console) {
@@ -159,7 +159,7 @@ final class LeaseCommand {
             }
         }
 
-        /** A third of the TTL, as etcd's clients. */
+        /** Sleeps for a third of the TTL, as etcd's clients do between renewals. */
         private static void pause(long ttlSeconds) {
             try {
                 TimeUnit.MILLISECONDS.sleep(ttlSeconds * 1000 / 3);

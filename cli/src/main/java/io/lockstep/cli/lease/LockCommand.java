@@ -24,24 +24,24 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "lock",
-        description = "Waits for a lock and holds it, until you end it or a command is done.",
+        description = "Acquires a lock, and holds it until interrupted or until a given command exits.",
         footer = {
             "",
-            "The command sees ETCD_LOCK_KEY and ETCD_LOCK_REV, and its exit code is this one's.",
+            "COMMAND runs with ETCD_LOCK_KEY and ETCD_LOCK_REV set, and kv exits with its exit code. If kv is asked to"
+                    + " terminate, it keeps the lock until COMMAND has exited.",
             "",
             "Examples:",
-            "  kv lock jobs                           holds it until Ctrl-C",
-            "  kv lock jobs -- ./nightly.sh --all     holds it while the script runs, also if this process is asked to"
-                    + " end"
+            "  kv lock jobs                           holds the lock until Ctrl-C",
+            "  kv lock jobs -- ./nightly.sh --all     holds the lock while the script runs"
         })
 final class LockCommand extends ClientCommand {
-    /** As good as for ever. */
-    static final Duration PATIENCE = Duration.ofDays(365);
+    /** A timeout that is effectively infinite. */
+    static final Duration FOREVER = Duration.ofDays(365);
 
-    @Parameters(index = "0", paramLabel = "NAME")
+    @Parameters(index = "0", paramLabel = "NAME", description = "The name of the lock.")
     String name = "";
 
-    @Parameters(index = "1..*", paramLabel = "COMMAND", description = "What to run while the lock is held.")
+    @Parameters(index = "1..*", paramLabel = "COMMAND", description = "The command to run while the lock is held.")
     @Nullable
     List<String> command;
 
@@ -50,10 +50,10 @@ final class LockCommand extends ClientCommand {
             paramLabel = "SECONDS",
             defaultValue = "10",
             converter = SecondsConverter.class,
-            description = "After this time others get the lock if this process is gone. Default: 10.")
+            description = "If this process dies, the lock is released after this many seconds. Default: 10.")
     long ttlSeconds;
 
-    /** Between the command's start and a signal that ends this process. */
+    /** Guards the two fields below, which the main thread and the shutdown hook both use. */
     private final Object starting = new Object();
 
     private @Nullable Process running;
@@ -68,7 +68,7 @@ final class LockCommand extends ClientCommand {
         return true;
     }
 
-    /** Whether the lock can be shown at all, before it is waited for. */
+    /** Rejects an unsupported output format before waiting for the lock. */
     @Override
     public void check() {
         output.printer().get(console().text(), RangeResponse.getDefaultInstance());
@@ -77,23 +77,23 @@ final class LockCommand extends ClientCommand {
     @Override
     public int run(KvClient client, Text out) {
         try (Lease lease = client.keys().openLease(Duration.ofSeconds(ttlSeconds))) {
-            Thread farewell = new Thread(() -> {
+            Thread onShutdown = new Thread(() -> {
                 awaitCommand();
                 lease.close();
             });
-            Runtime.getRuntime().addShutdownHook(farewell);
+            Runtime.getRuntime().addShutdownHook(onShutdown);
             try (Lock lock = acquire(client, lease)) {
                 RangeResponse held = Waiting.on(client.raw().range(GetOptions.DEFAULT.toRequest(lock.key())));
                 return command == null ? hold(held, lock) : execute(command, held);
             } finally {
-                Waiting.removeShutdownHook(farewell);
+                Waiting.removeShutdownHook(onShutdown);
             }
         }
     }
 
     private Lock acquire(KvClient client, Lease lease) {
         try (Progress unused = Progress.of(console(), "waiting for the lock")) {
-            return client.keys().lock(Bytes.text(name), lease, PATIENCE);
+            return client.keys().lock(Bytes.text(name), lease, FOREVER);
         }
     }
 
@@ -114,7 +114,7 @@ final class LockCommand extends ClientCommand {
                 + " was lost: its key was deleted, or its lease was revoked or could not be renewed in time");
     }
 
-    /** Others may have the lock when it has ended, and not before. */
+    /** Waits for the child process, so that the shutdown hook does not release the lock while it runs. */
     private void awaitCommand() {
         Process last;
         synchronized (starting) {
@@ -139,7 +139,7 @@ final class LockCommand extends ClientCommand {
             Process process;
             synchronized (starting) {
                 if (ending) {
-                    throw Waiting.interrupted(); // without the lock
+                    throw Waiting.interrupted(); // the shutdown hook is releasing the lock
                 }
                 process = builder.start();
                 running = process;

@@ -12,25 +12,25 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Which local cluster is meant. */
+/** The options that select a local cluster. */
 final class ClusterOptions {
-    @Option(names = "--dir", paramLabel = "FOLDER", description = "Where the cluster lives. Default: .lockstep")
+    @Option(names = "--dir", paramLabel = "FOLDER", description = "The folder of the local cluster. Default: .lockstep")
     @Nullable
     String directory;
 
     @Option(
             names = "--site",
             paramLabel = "NAME",
-            description = "Which of the clusters on this machine. Default: a, the first one.")
+            description = "The name of the local site to act on. Default: a, the first site.")
     @Nullable
     String site;
 
-    /** Where the first site lives. */
+    /** Returns the folder of the first site. */
     Path directory(Console console) {
         return console.resolve(directory == null ? ClusterFile.FOLDER : Bytes.text(directory));
     }
 
-    /** As it was named, here or for the whole shell. */
+    /** Returns the site that {@code --site} names, on this command or on the enclosing shell. */
     Optional<LocalSite> named(Console console) {
         return Optional.ofNullable(site)
                 .or(() -> console.shared().map(shared -> shared.options().site))
@@ -47,14 +47,14 @@ final class ClusterOptions {
         return new LocalSite(directory(console), LocalSite.FIRST, directory == null ? "" : Bytes.text(directory));
     }
 
-    /** Those that have a cluster. */
+    /** Returns all sites that exist in the folder. */
     List<LocalSite> all(Console console) throws IOException {
         return LocalSite.all(directory(console)).stream()
                 .map(site -> first(console).withName(site.name()))
                 .toList();
     }
 
-    /** Asks the nodes as the user whom the environment names, if any. */
+    /** Returns a readiness check that logs in as the user from the environment, if there is one. */
     static Readiness readiness(LocalCluster cluster, Console console) {
         return new Readiness(
                 cluster,

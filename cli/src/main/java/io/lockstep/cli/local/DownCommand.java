@@ -15,15 +15,15 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "down",
-        description = "Stops what \"kv up\" started here; the data stays.",
+        description = "Stops the local cluster, and keeps its data.",
         footer = {
             "",
-            "Without --site all sites stop.",
+            "Without --site, all local sites are stopped.",
             "",
             "Examples:",
             "  kv down",
-            "  kv down --site b                       only this one",
-            "  kv down --wipe                         and remove the data"
+            "  kv down --site b                       stops only site b",
+            "  kv down --wipe                         also removes the data"
         })
 final class DownCommand implements Callable<Integer> {
     @Mixin
@@ -43,9 +43,9 @@ final class DownCommand implements Callable<Integer> {
         List<LocalSite> sites =
                 new ArrayList<>(cluster.named(console).map(List::of).orElse(cluster.all(console)));
         if (sites.isEmpty()) {
-            sites.add(cluster.site(console)); // says that there is none
+            sites.add(cluster.site(console)); // opening this site reports that there is no cluster
         }
-        Collections.reverse(sites); // who follows another one stops before it
+        Collections.reverse(sites); // standbys stop before their source
         if (sites.size() == 1) {
             stopOne(sites.get(0));
         } else {

@@ -12,10 +12,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Client ports for a site that is not the first one: above 12379, where nobody listens and no other site here will. */
+/** Chooses client ports for an additional local site: from 12379 up, not in use, and not assigned to another site. */
 public final class FreePorts {
     private static final int LOWEST = 12_379;
-    /** Of the first site. */
+    /** The search ends at the port of the first site's second node. */
     private static final int BEYOND = 22_379;
 
     private static final int STEP = 100;
@@ -43,7 +43,7 @@ public final class FreePorts {
 
     static boolean isFree(int port) {
         try (ServerSocket probe = new ServerSocket()) {
-            // As servers bind: ports that only linger after a stop are free.
+            // Binds as a server does, so that a port in TIME_WAIT counts as free.
             probe.setReuseAddress(true);
             probe.bind(new InetSocketAddress(InetAddress.getByAddress(new byte[] {127, 0, 0, 1}), port));
             return true;

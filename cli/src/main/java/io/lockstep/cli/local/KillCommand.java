@@ -14,21 +14,21 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "kill",
-        description = "Kills a node of the local cluster as a crash would (SIGKILL).",
+        description = "Kills a node of the local cluster with SIGKILL, to simulate a crash.",
         footer = {
             "",
             "Examples:",
             "  kv kill 2",
             "  kv kill leader",
-            "  kv start 2                             and back"
+            "  kv start 2                             starts node 2 again"
         })
 final class KillCommand implements Callable<Integer> {
-    private static final Duration ELECTION_PATIENCE = Duration.ofSeconds(10);
+    private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(10);
 
     @Mixin
     ClusterOptions cluster = new ClusterOptions();
 
-    @Parameters(index = "0", paramLabel = "NODE", description = "1, 2, ... or leader.")
+    @Parameters(index = "0", paramLabel = "NODE", description = "The number of the node, or \"leader\".")
     String node = "";
 
     private final Console console;
@@ -58,7 +58,7 @@ final class KillCommand implements Callable<Integer> {
         OptionalInt leader;
         try (Readiness readiness = ClusterOptions.readiness(local, console);
                 Progress unused = Progress.of(console, "waiting for a leader")) {
-            leader = readiness.awaitLeader(ELECTION_PATIENCE);
+            leader = readiness.awaitLeader(ELECTION_TIMEOUT);
         }
         return local.node(Integer.toString(leader.orElseThrow(
                 () -> new CommandFailed("no node leads: see " + local.site().command("status") + ", or name a node"))));

@@ -25,11 +25,11 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The nodes on this machine that live in one folder. Changing calls hold the folder's lock, so that two commands at the same
- * time do not start a node twice.
+ * The local nodes that share one folder. A command that changes them holds the folder's lock, so that two concurrent
+ * commands can't start a node twice.
  */
 public final class LocalCluster implements AutoCloseable {
-    private static final Duration STOP_PATIENCE = Duration.ofSeconds(20);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(20);
     private static final String LOCK_FILE = "lock";
 
     private final LocalSite site;
@@ -46,21 +46,22 @@ public final class LocalCluster implements AutoCloseable {
         this.file = file;
     }
 
-    /** This site's cluster, to change it. */
+    /** Opens the site's cluster for changes, and takes its lock. */
     public static LocalCluster open(LocalSite site, Console console) throws IOException {
         ClusterFile file = site.cluster();
         return new LocalCluster(site, console, lock(site.directory()), file);
     }
 
-    /** This site's cluster, to look at it, also while another command changes it. */
+    /** Opens the site's cluster for reading, without its lock. */
     public static LocalCluster look(LocalSite site, Console console) throws IOException {
         return new LocalCluster(site, console, null, site.cluster());
     }
 
     /**
-     * This site's cluster, or a new one.
+     * Opens the site's cluster for changes, and creates it if there is none.
      *
-     * @param clientPorts empty: whatever is there, or the given default
+     * @param clientPorts the required ports; if empty, an existing cluster keeps its ports and a new one gets the
+     *     defaults
      */
     public static LocalCluster openOrCreate(
             LocalSite site, Optional<List<Integer>> clientPorts, List<Integer> defaultPorts, Console console)
@@ -74,7 +75,7 @@ public final class LocalCluster implements AutoCloseable {
                 && clientPorts.isPresent()
                 && !clientPorts.get().equals(found.get().clientPorts());
         if (others && neverStarted(directory)) {
-            found = Optional.empty(); // its ports were taken
+            found = Optional.empty(); // the first attempt failed because its ports were in use
         } else if (others) {
             throw new CommandFailed("the cluster in " + directory + " has "
                     + found.get().size() + " nodes on client ports "
@@ -84,14 +85,14 @@ public final class LocalCluster implements AutoCloseable {
         if (found.isEmpty()) {
             ClusterFile made = new ClusterFile(newToken(), clientPorts.orElse(defaultPorts));
             made.write(directory);
-            // So that nothing of it is ever committed to somebody's repository.
+            // The folder may be inside a git repository, and must not be committed.
             Files.writeString(directory.resolve(".gitignore"), "*\n");
             found = Optional.of(made);
         }
         return new LocalCluster(site, console, lock, found.get());
     }
 
-    /** What is in the folder is deleted with the cluster, so that nothing may be there that is not its own. */
+    /** Refuses a folder with foreign files, since wiping the cluster could delete them. */
     private static void requireOwn(Path directory) throws IOException {
         if (ClusterFile.read(directory).isPresent()) {
             return;
@@ -166,7 +167,7 @@ public final class LocalCluster implements AutoCloseable {
                 "there is no node " + Bytes.quoted(text) + ": the cluster has nodes 1 to " + file.size());
     }
 
-    /** Starts those of the nodes that do not run. @return those that were started */
+    /** Starts the given nodes that are not running, and returns them. */
     public List<LocalNode> start(List<LocalNode> nodes) throws IOException {
         List<LocalNode> stopped =
                 nodes.stream().filter(node -> node.pid().isEmpty()).toList();
@@ -189,7 +190,7 @@ public final class LocalCluster implements AutoCloseable {
         return stopped;
     }
 
-    /** Stops all nodes at once, each in order. */
+    /** Stops all nodes gracefully and in parallel. Returns how many were running. */
     public int stop() throws IOException {
         List<LocalNode> running =
                 nodes().stream().filter(node -> node.pid().isPresent()).toList();
@@ -212,13 +213,13 @@ public final class LocalCluster implements AutoCloseable {
             node.stop(Duration.ZERO);
         }
         killed.forEach(name -> console.error(
-                name + " did not stop within " + STOP_PATIENCE.toSeconds() + " s and was killed; its data is safe"));
+                name + " did not stop within " + STOP_TIMEOUT.toSeconds() + " s and was killed; its data is safe"));
         return running.size();
     }
 
     private void stopOne(LocalNode node, List<String> killed) {
         try {
-            if (!node.stop(STOP_PATIENCE)) {
+            if (!node.stop(STOP_TIMEOUT)) {
                 killed.add(node.name());
             }
         } catch (IOException unwritable) {
@@ -276,7 +277,7 @@ public final class LocalCluster implements AutoCloseable {
         }
     }
 
-    /** Who called sudo may do without it next time. */
+    /** Under sudo, gives the files to the invoking user, so that the next command works without sudo. */
     private void giveToCallerOfSudo() throws IOException {
         String user = console.environment().getOrDefault("SUDO_UID", "");
         boolean root = Files.getAttribute(Path.of("/proc/self"), "unix:uid").equals(0);

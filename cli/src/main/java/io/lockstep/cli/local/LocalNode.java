@@ -17,22 +17,22 @@ import java.util.concurrent.TimeoutException;
 
 /** One node of the local cluster: its folder, its ports, its process. */
 public final class LocalNode {
-    /** System property: the program that runs a node as "kv node" does; its launcher sets it. */
+    /** The system property with the path of the launcher, which is used to start nodes. The launcher sets it. */
     static final String PROGRAM = "kv.program";
 
     private static final String JVM_OPTIONS = "LOCKSTEP_JVM_OPTIONS";
 
     /**
-     * Without stored profiles the optimising compiler takes two fifths of each node's CPU for more than a minute, which a small
-     * machine does not have: at 1,000 puts a second on two cores a put took seconds at first, and takes 35 ms without. After some
-     * minutes under full load it is ahead by about a third.
+     * Turns off the optimising compiler on a JVM without stored profiles. That compiler would use two fifths of each
+     * node's CPU for more than a minute: at 1,000 puts a second on two cores, a put then takes seconds instead of 35
+     * ms. The price is about a third of the peak throughput after some minutes under full load.
      */
     private static final String QUICK_COMPILER = "-XX:TieredStopAtLevel=1";
 
-    /** What the bundled Java learned in its rehearsal, seen from the program's folder. */
+    /** The bundled JVM's stored profiles, relative to the launcher's folder. */
     private static final String PROFILES = "../cache/node.aot";
 
-    /** Seen from the node's folder, where it runs. */
+    /** The paths are relative to the node's folder, which is its working directory. */
     private static final String FILES =
             "-Dlockstep.log.file=log/node.log -XX:ErrorFile=log/jvm-crash.log -XX:HeapDumpPath=log";
 
@@ -71,7 +71,7 @@ public final class LocalNode {
         return directory.resolve("log").resolve("node.log");
     }
 
-    /** What the process prints past its log: why it refuses to start, or how the JVM died. */
+    /** The file for output that bypasses the log, such as a startup error or a JVM crash. */
     private Path console() {
         return directory.resolve("log").resolve("console.log");
     }
@@ -80,17 +80,17 @@ public final class LocalNode {
         return directory.resolve("node.pid");
     }
 
-    /** The process, if it runs. */
+    /** Returns the node's pid if it is running. */
     public Optional<Long> pid() {
         return PidFile.read(pidFile()).filter(PidFile::isAlive).map(PidFile::pid);
     }
 
-    /** Whether it was started and ended without our doing. */
+    /** Whether the node has died without {@code kv down} or {@code kv kill}. */
     public boolean isStale() {
         return Files.exists(pidFile()) && pid().isEmpty();
     }
 
-    /** Why this node cannot have its ports, if it cannot. */
+    /** Returns a message if one of the node's ports is in use. */
     Optional<String> portTaken() {
         for (int port : List.of(clientPort(), cluster.peerPort(number))) {
             if (!FreePorts.isFree(port)) {
@@ -103,7 +103,7 @@ public final class LocalNode {
         return Optional.empty();
     }
 
-    /** Starts the process in a session of its own, so that it outlives the terminal. @return its pid */
+    /** Starts the node in its own session, so that it outlives the terminal, and returns its pid. */
     long start() throws IOException {
         Files.createDirectories(log().getParent());
         ProcessBuilder builder = new ProcessBuilder(command())
@@ -136,7 +136,7 @@ public final class LocalNode {
         return command;
     }
 
-    /** The option that chooses it; empty: Java's own choice. */
+    /** Returns the JVM option that selects the compiler, or an empty string for the JVM's default. */
     static String compiler(Path program) {
         return Files.exists(program.resolveSibling(PROFILES)) ? "" : QUICK_COMPILER;
     }
@@ -144,18 +144,19 @@ public final class LocalNode {
     private static String program() throws IOException {
         String program = System.getProperty(PROGRAM, "");
         if (program.isEmpty()) {
-            throw new IOException("what runs a node is unknown: start kv with its launcher");
+            throw new IOException(
+                    "the path of the launcher is unknown, so no node can be started: start kv with its launcher");
         }
         return program;
     }
 
     /**
-     * Ends the process: asks it first, and takes the right to go on away after {@code patience}.
+     * Sends SIGTERM, and SIGKILL if the process is still running after the timeout.
      *
-     * @return false when it had to be killed
+     * @return false if the process had to be killed
      */
-    boolean stop(Duration patience) throws IOException {
-        boolean gone = end(false, patience);
+    boolean stop(Duration timeout) throws IOException {
+        boolean gone = end(false, timeout);
         if (!gone) {
             end(true, Duration.ofSeconds(10));
         }
@@ -163,7 +164,7 @@ public final class LocalNode {
         return gone;
     }
 
-    /** As a crash ends it: the process does not learn of it. @return the pid that it had, or empty if none ran */
+    /** Sends SIGKILL. Returns the node's pid, or empty if it was not running. */
     public Optional<Long> kill() throws IOException {
         Optional<Long> pid = pid();
         if (pid.isPresent()) {
@@ -173,7 +174,7 @@ public final class LocalNode {
         return pid;
     }
 
-    private boolean end(boolean forcibly, Duration patience) {
+    private boolean end(boolean forcibly, Duration timeout) {
         Optional<ProcessHandle> process = pid().flatMap(ProcessHandle::of);
         if (process.isEmpty()) {
             return true;
@@ -182,7 +183,7 @@ public final class LocalNode {
             boolean asked =
                     forcibly ? process.get().destroyForcibly() : process.get().destroy();
             if (asked) {
-                process.get().onExit().get(patience.toMillis(), TimeUnit.MILLISECONDS);
+                process.get().onExit().get(timeout.toMillis(), TimeUnit.MILLISECONDS);
             }
             return pid().isEmpty();
         } catch (TimeoutException | ExecutionException stillThere) {
@@ -193,7 +194,7 @@ public final class LocalNode {
         }
     }
 
-    /** The last line that it printed or logged, to say why it ended. */
+    /** Returns the last line that the node printed or logged, which usually says why it exited. */
     String lastWords() {
         try {
             for (Path file : List.of(console(), log())) {

@@ -22,7 +22,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 
-/** Has a new cluster on this machine follow the one that leads here, and waits until it has everything and that one knows it. */
+/** Makes a new local cluster follow the leading local site, and waits until it has caught up and registered there. */
 final class LocalStandby {
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
@@ -38,25 +38,25 @@ final class LocalStandby {
         return site.withName(LocalSite.FIRST);
     }
 
-    /** A standby is not started unless there is something to follow. */
+    /** Fails unless the first site is running, since a new standby needs a site to follow. */
     static void requireSource(LocalSite site, Console console) throws IOException {
         LocalSite first = first(site);
         try (LocalCluster source = LocalCluster.look(first, console)) {
             if (source.nodes().stream().allMatch(node -> node.pid().isEmpty())) {
-                throw new CommandFailed("site " + site.name() + " is to follow site " + first.name()
+                throw new CommandFailed("site " + site.name() + " needs to follow site " + first.name()
                         + ", which does not run: start that with " + first.command("up"));
             }
         }
     }
 
-    void follow(Duration patience) throws IOException {
+    void follow(Duration timeout) throws IOException {
         SiteLook look = new SiteLook(console);
         try (KvClient standby = client(site)) {
             SiteStatus status = look.of(standby).status();
             if (status.role() == Role.LEADS && status.epoch() == 0 && !status.detached()) {
                 Waiting.on(standby.sites().follow(source(look), false));
             }
-            SiteView now = awaitCaughtUp(standby, look, patience);
+            SiteView now = awaitCaughtUp(standby, look, timeout);
             console.say(SitePrinter.line(now));
             if (now.status().role() == Role.FOLLOWS) {
                 console.say("Next: " + first(site).typedCall("put greeting hello", console) + "; "
@@ -79,15 +79,15 @@ final class LocalStandby {
         return connection.open(console, false);
     }
 
-    /** The first site may itself follow another one by now. */
+    /** Returns the endpoints to follow. After a switch, the first site is itself a standby of another site. */
     private List<Endpoint> source(SiteLook look) throws IOException {
         try (KvClient first = client(first(site))) {
             return look.of(first).status().source().map(Site::endpoints).orElse(first.endpoints());
         }
     }
 
-    private SiteView awaitCaughtUp(KvClient standby, SiteLook look, Duration patience) throws IOException {
-        long deadline = System.nanoTime() + patience.toNanos();
+    private SiteView awaitCaughtUp(KvClient standby, SiteLook look, Duration timeout) throws IOException {
+        long deadline = System.nanoTime() + timeout.toNanos();
         while (true) {
             SiteView now = look.of(standby);
             boolean hasAll = now.status()
@@ -100,7 +100,7 @@ final class LocalStandby {
                 return now;
             }
             if (System.nanoTime() - deadline > 0) {
-                throw new CommandFailed("site " + site.name() + " has not caught up within " + patience.toSeconds()
+                throw new CommandFailed("site " + site.name() + " has not caught up within " + timeout.toSeconds()
                         + " s: " + SitePrinter.line(now)
                         + (now.problem().isEmpty() ? "" : " (" + now.problem() + ")") + "; see "
                         + '"' + site.typedCall("site status", console) + '"');

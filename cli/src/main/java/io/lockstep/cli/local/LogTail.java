@@ -7,7 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** The end of a log file, and what comes after it; a file that was rotated away is followed by the new one. */
+/** Reads the end of a log file and follows it, like {@code tail -F}. After a rotation it continues in the new file. */
 public final class LogTail {
     private static final int MAX_TAIL_BYTES = 1 << 20;
 
@@ -18,7 +18,7 @@ public final class LogTail {
         this.file = file;
     }
 
-    /** The last lines, at most so many and at most 1 MiB. */
+    /** Returns the last {@code count} lines, from at most the last 1 MiB. */
     public static List<String> lastLines(Path file, int count) throws IOException {
         if (!Files.exists(file)) {
             return List.of();
@@ -29,12 +29,12 @@ public final class LogTail {
         return lines.subList(Math.max(0, lines.size() - count), lines.size());
     }
 
-    /** Begins after what is there now. */
+    /** Skips the file's current content. */
     public void skipToEnd() throws IOException {
         position = Files.exists(file) ? Files.size(file) : 0;
     }
 
-    /** What was added since the last call, whole lines only. */
+    /** Returns the complete lines that were added since the last call. */
     public List<String> newLines() throws IOException {
         if (!Files.exists(file)) {
             return List.of();

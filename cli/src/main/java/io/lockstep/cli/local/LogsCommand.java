@@ -21,13 +21,13 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "logs",
-        description = "The last lines of the logs of the local cluster's nodes.",
+        description = "Prints the last log lines of the local cluster's nodes.",
         footer = {
             "",
             "Examples:",
             "  kv logs",
             "  kv logs 2 -n 100",
-            "  kv logs -f                             and what comes"
+            "  kv logs -f                             keeps printing new lines"
         })
 final class LogsCommand implements Callable<Integer> {
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
@@ -35,7 +35,11 @@ final class LogsCommand implements Callable<Integer> {
     @Mixin
     ClusterOptions cluster = new ClusterOptions();
 
-    @Parameters(index = "0", arity = "0..1", paramLabel = "NODE", description = "1, 2, ... Default: all.")
+    @Parameters(
+            index = "0",
+            arity = "0..1",
+            paramLabel = "NODE",
+            description = "The number of the node. Default: all nodes.")
     @Nullable
     String node;
 
@@ -43,12 +47,12 @@ final class LogsCommand implements Callable<Integer> {
             names = {"-n", "--lines"},
             paramLabel = "N",
             defaultValue = "20",
-            description = "How many lines of each. Default: 20.")
+            description = "How many lines to print for each node. Default: 20.")
     int lines = 20;
 
     @Option(
             names = {"-f", "--follow"},
-            description = "Go on with what is written, until Ctrl-C.")
+            description = "Keep printing new lines until Ctrl-C.")
     boolean follow;
 
     private final Console console;

@@ -7,11 +7,11 @@ import java.nio.file.StandardCopyOption;
 import java.util.Optional;
 
 /**
- * Which process a node is. A pid alone is not enough: after a crash or a restart of the machine the number may belong to
- * somebody else, and killing that would be our fault. So the start time and the machine's boot id stand beside it.
+ * Identifies a node's process. After a crash or a reboot the pid may belong to another process, which must not be
+ * killed. So the file also holds the process's start time and the machine's boot id.
  */
 record PidFile(long pid, long startTicks, String bootId) {
-    /** Of a process that was just started; it may be gone already, then its start time is 0 and it never matches. */
+    /** Describes a newly started process. If it has already exited, the start time is 0, which matches no process. */
     static PidFile of(long pid) {
         return new PidFile(pid, ProcFs.startTicks(pid).orElse(0), ProcFs.bootId());
     }
@@ -31,7 +31,7 @@ record PidFile(long pid, long startTicks, String bootId) {
         Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     }
 
-    /** Whether that very process still runs. */
+    /** Whether this exact process is still running. */
     boolean isAlive() {
         return bootId.equals(ProcFs.bootId())
                 && startTicks != 0

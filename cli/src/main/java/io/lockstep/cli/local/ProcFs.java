@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 
-/** What the kernel tells about processes and ports. Everything may vanish while it is read: then the answer is empty. */
+/** Reads information about processes and ports from /proc. If a process exits meanwhile, the result is empty. */
 final class ProcFs {
     private static final Path PROC = Path.of("/proc");
     private static final String LISTENING = "0A";
@@ -23,11 +23,11 @@ final class ProcFs {
     /** A process that holds a port. */
     record Owner(long pid, String command) {}
 
-    /** When the process began, in clock ticks since the machine did: with the pid it names one process for good. */
+    /** Returns the process's start time in clock ticks since boot. With the pid, it identifies the process. */
     static OptionalLong startTicks(long pid) {
         try {
             String stat = Files.readString(PROC.resolve(pid + "/stat"), StandardCharsets.ISO_8859_1);
-            // The second field is a name in brackets that may hold blanks; the 22nd is what we want.
+            // The second field is a name in parentheses that may contain spaces. The start time is field 22.
             String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ");
             boolean zombie = fields[0].equals("Z") || fields[0].equals("X");
             return zombie ? OptionalLong.empty() : OptionalLong.of(Long.parseLong(fields[19]));
@@ -36,7 +36,7 @@ final class ProcFs {
         }
     }
 
-    /** Another one after each start of the machine; ticks are counted from there. */
+    /** Returns the boot id, which changes at each reboot. Start times are comparable only within one boot. */
     static String bootId() {
         try {
             return Files.readString(PROC.resolve("sys/kernel/random/boot_id")).strip();
@@ -54,7 +54,7 @@ final class ProcFs {
         }
     }
 
-    /** Who listens on this port, if we may see it. */
+    /** Returns the process that listens on this port, if this user may see it. */
     static Optional<Owner> listener(int port) {
         Set<String> inodes = new HashSet<>();
         for (String table : List.of("net/tcp", "net/tcp6")) {

@@ -21,7 +21,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** Whether the nodes serve, and who leads: asked from outside, as a user would. */
+/** Checks through the client API whether the local nodes serve requests, and which one leads. */
 public final class Readiness implements AutoCloseable {
     private static final Duration ATTEMPT = Duration.ofSeconds(2);
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -31,10 +31,10 @@ public final class Readiness implements AutoCloseable {
     private final LocalCluster cluster;
     private final UnaryOperator<KvClientBuilder> who;
     private final KvClient client;
-    /** Each asks one node only. */
+    /** A client for each node, connected only to that node. */
     private final Map<LocalNode, KvClient> clients = new HashMap<>();
 
-    /** @param who has the client ask as the user who calls, if there is one */
+    /** @param who adds the user's credentials to a client, if there are any */
     public Readiness(LocalCluster cluster, UnaryOperator<KvClientBuilder> who) {
         this.cluster = cluster;
         this.who = who;
@@ -50,9 +50,9 @@ public final class Readiness implements AutoCloseable {
                 .build();
     }
 
-    /** Waits until each of these nodes has a quorum behind it; fails when one ends, or after {@code patience}. */
-    public void await(List<LocalNode> nodes, Duration patience, Console console) {
-        long deadline = System.nanoTime() + patience.toNanos();
+    /** Waits until each node answers a linearizable read. Fails if a node exits, or after the timeout. */
+    public void await(List<LocalNode> nodes, Duration timeout, Console console) {
+        long deadline = System.nanoTime() + timeout.toNanos();
         List<LocalNode> missing = new ArrayList<>(nodes);
         String last = "";
         while (!missing.isEmpty()) {
@@ -68,7 +68,7 @@ public final class Readiness implements AutoCloseable {
                 }
             }
             if (!missing.isEmpty() && System.nanoTime() - deadline > 0) {
-                throw new CommandFailed(missing.get(0).name() + " did not serve within " + patience.toSeconds() + " s: "
+                throw new CommandFailed(missing.get(0).name() + " did not serve within " + timeout.toSeconds() + " s: "
                         + last + " (see " + cluster.site().command("status") + " and "
                         + cluster.site().command("logs " + missing.get(0).number()) + ")");
             }
@@ -76,7 +76,10 @@ public final class Readiness implements AutoCloseable {
         }
     }
 
-    /** Why the node does not serve; empty: it does. A site that has lost its source knows its members, but not the newest keys. */
+    /**
+     * Returns why the node does not serve, or an empty string if it does. It reads the member list rather than a key,
+     * because a standby without its source can't answer a linearizable read of keys.
+     */
     private String whyNot(LocalNode node) {
         try {
             clients.computeIfAbsent(node, one -> client(List.of(one.endpoint())))
@@ -87,12 +90,12 @@ public final class Readiness implements AutoCloseable {
         } catch (CompletionException refused) {
             String reason = String.valueOf(
                     refused.getCause() == null ? refused : refused.getCause().getMessage());
-            // Who is nobody hears so from a node that would serve somebody.
+            // An authentication error shows that the node is serving.
             return isAboutCaller(reason) || reason.equals("etcdserver: permission denied") ? "" : reason;
         }
     }
 
-    /** What each node says of itself, in their order; empty where one does not answer. */
+    /** Returns the status of each node in order, with an empty entry for a node that does not answer. */
     public List<Optional<StatusResponse>> statuses() {
         List<CompletableFuture<Optional<StatusResponse>>> answers = new ArrayList<>();
         for (LocalNode node : cluster.nodes()) {
@@ -123,9 +126,9 @@ public final class Readiness implements AutoCloseable {
         return Optional.ofNullable(status);
     }
 
-    /** As {@link #leader()}, but an election that is under way may take its time. */
-    public OptionalInt awaitLeader(Duration patience) {
-        long deadline = System.nanoTime() + patience.toNanos();
+    /** Like {@link #leader()}, but waits for an election in progress. */
+    public OptionalInt awaitLeader(Duration timeout) {
+        long deadline = System.nanoTime() + timeout.toNanos();
         OptionalInt leader = leader();
         while (leader.isEmpty() && System.nanoTime() - deadline < 0) {
             LockSupport.parkNanos(PAUSE_NANOS);
@@ -134,7 +137,7 @@ public final class Readiness implements AutoCloseable {
         return leader;
     }
 
-    /** The number of the node that says of itself that it leads; the highest term wins, should two say so. */
+    /** Returns the number of the node that claims to lead. If two do, the higher term wins. */
     private OptionalInt leader() {
         int leader = 0;
         long term = -1;

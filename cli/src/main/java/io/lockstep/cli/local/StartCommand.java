@@ -15,13 +15,13 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "start",
-        description = "Starts a node of the local cluster again, or all that do not run.",
+        description = "Restarts one stopped node of the local cluster, or all of them.",
         footer = {"", "Examples:", "  kv start 2", "  kv start all"})
 final class StartCommand implements Callable<Integer> {
     @Mixin
     ClusterOptions cluster = new ClusterOptions();
 
-    @Parameters(index = "0", paramLabel = "NODE", description = "1, 2, ... or all.")
+    @Parameters(index = "0", paramLabel = "NODE", description = "The number of the node, or \"all\".")
     String node = "";
 
     @Option(
@@ -29,8 +29,8 @@ final class StartCommand implements Callable<Integer> {
             paramLabel = "TIME",
             defaultValue = "60s",
             converter = DurationConverter.class,
-            description = "How long to wait until it serves. Default: 60s.")
-    Duration patience = Duration.ofSeconds(60);
+            description = "How long to wait until the node serves requests. Default: 60s.")
+    Duration timeout = Duration.ofSeconds(60);
 
     private final Console console;
 
@@ -58,7 +58,7 @@ final class StartCommand implements Callable<Integer> {
             }
             try (Readiness readiness = ClusterOptions.readiness(local, console);
                     Progress unused = Progress.of(console, "waiting for the nodes")) {
-                readiness.await(started, patience, console);
+                readiness.await(started, timeout, console);
             }
         }
         return CommandFailed.DONE;

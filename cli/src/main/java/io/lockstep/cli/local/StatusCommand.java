@@ -19,8 +19,15 @@ import picocli.CommandLine.Mixin;
 
 @Command(
         name = "status",
-        description = "How the nodes of the local cluster are; where there is none, those of LOCKSTEP_ENDPOINTS.",
-        footer = {"", "Exit code 1 if a node does not answer.", "", "Examples:", "  kv status"})
+        description = "Shows the state of each node of the local cluster.",
+        footer = {
+            "",
+            "Without a local cluster, shows the members of the cluster in LOCKSTEP_ENDPOINTS. The exit code is 1 if a"
+                    + " node does not answer.",
+            "",
+            "Examples:",
+            "  kv status"
+        })
 final class StatusCommand implements Callable<Integer> {
     @Mixin
     ClusterOptions cluster = new ClusterOptions();
@@ -61,7 +68,7 @@ final class StatusCommand implements Callable<Integer> {
         return allAnswer ? CommandFailed.DONE : CommandFailed.FAILED;
     }
 
-    /** On a server, or in its container, nobody has started a local cluster, and the environment says which one is meant. */
+    /** Whether the environment names a cluster and there is no local one, as on a server or in its container. */
     private boolean isElsewhere() throws IOException {
         return cluster.directory == null
                 && cluster.named(console).isEmpty()

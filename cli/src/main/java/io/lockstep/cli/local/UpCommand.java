@@ -24,18 +24,18 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "up",
-        description = "Starts a cluster on this machine: three processes that keep everything under .lockstep.",
+        description = "Starts a cluster on this machine, by default three nodes with their data in .lockstep.",
         footer = {
             "",
-            "Client ports are 2379, 22379, 32379 (and 42379, 52379); peer ports one above each. A second call starts",
-            "what does not run.",
+            "The client ports are 2379, 22379 and 32379, and with five nodes also 42379 and 52379. Each peer port is"
+                    + " the client port plus one. If the cluster exists, the command starts its stopped nodes.",
             "",
-            "With --site it starts another cluster on free ports above 12379, which follows the first one: a standby.",
+            "With --site, the command starts a second cluster as a standby of the first, on free ports from 12379 up.",
             "",
             "Examples:",
             "  kv up",
             "  kv up --nodes 5",
-            "  kv up --site b                         and try: kv get greeting --site b --consistency stale",
+            "  kv up --site b                         a standby; try: kv get greeting --site b --consistency stale",
             "  kv up --client-ports 5000,5010,5020 --dir /tmp/other"
         })
 final class UpCommand implements Callable<Integer> {
@@ -46,7 +46,7 @@ final class UpCommand implements Callable<Integer> {
     @Mixin
     ClusterOptions cluster = new ClusterOptions();
 
-    @Option(names = "--nodes", paramLabel = "N", description = "1, 3 or 5. Default: 3.")
+    @Option(names = "--nodes", paramLabel = "N", description = "The number of nodes: 1, 3 or 5. Default: 3.")
     @Nullable
     Integer nodes;
 
@@ -54,7 +54,7 @@ final class UpCommand implements Callable<Integer> {
             names = "--client-ports",
             paramLabel = "PORT[,...]",
             split = ",",
-            description = "One for each node; its peer port is one above.")
+            description = "The client port of each node. Its peer port is the next higher port.")
     @Nullable
     List<Integer> clientPorts;
 
@@ -63,8 +63,8 @@ final class UpCommand implements Callable<Integer> {
             paramLabel = "TIME",
             defaultValue = "60s",
             converter = DurationConverter.class,
-            description = "How long to wait until every node serves. Default: 60s.")
-    Duration patience = Duration.ofSeconds(60);
+            description = "How long to wait until every node serves requests. Default: 60s.")
+    Duration timeout = Duration.ofSeconds(60);
 
     private final Console console;
 
@@ -88,9 +88,9 @@ final class UpCommand implements Callable<Integer> {
             }
             try (Readiness readiness = ClusterOptions.readiness(local, console);
                     Progress unused = Progress.of(console, "waiting for the nodes")) {
-                readiness.await(started.isEmpty() ? local.nodes() : started, patience, console);
+                readiness.await(started.isEmpty() ? local.nodes() : started, timeout, console);
                 if (isNew) {
-                    awaitFeatureLevel(readiness, patience);
+                    awaitFeatureLevel(readiness, timeout);
                 }
             }
             console.say("");
@@ -102,16 +102,16 @@ final class UpCommand implements Callable<Integer> {
                         + site.typed("down"));
             } else {
                 try (Progress unused = Progress.of(console, "copying the keys")) {
-                    new LocalStandby(site, console).follow(patience);
+                    new LocalStandby(site, console).follow(timeout);
                 }
             }
         }
         return CommandFailed.DONE;
     }
 
-    /** A new cluster takes its feature level just after it serves. Until then its status would speak of an upgrade. */
-    private static void awaitFeatureLevel(Readiness readiness, Duration patience) {
-        long deadline = System.nanoTime() + patience.toNanos();
+    /** A new cluster sets its feature level just after it starts serving. Until then its status reports an upgrade. */
+    private static void awaitFeatureLevel(Readiness readiness, Duration timeout) {
+        long deadline = System.nanoTime() + timeout.toNanos();
         while (System.nanoTime() - deadline < 0 && !hasLevel(readiness.statuses())) {
             LockSupport.parkNanos(LEVEL_PAUSE_NANOS);
         }

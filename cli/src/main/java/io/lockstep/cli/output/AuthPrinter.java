@@ -9,11 +9,11 @@ import io.lockstep.api.auth.Permission;
 import io.lockstep.client.KeyRange;
 import java.util.List;
 
-/** Answers about users, roles and permissions, as etcdctl prints them. */
+/** Prints responses about users, roles and permissions as etcdctl does. */
 public record AuthPrinter(Format format) {
     private static final ByteString OPEN_END = ByteString.copyFrom(new byte[1]);
 
-    /** Of a change: one line says what was done. */
+    /** Prints the response to a change. In the simple format, that is the line {@code what}. */
     public void done(Text out, ResponseHeader header, String what) {
         switch (format) {
             case simple -> out.line(what);
@@ -104,7 +104,7 @@ public record AuthPrinter(Format format) {
         }
     }
 
-    /** The range that a key begins, as etcdctl writes it, the missing bracket too. */
+    /** Formats a key range as etcdctl does, which omits the closing bracket of an open-ended range. */
     public static String keys(ByteString key, ByteString end) {
         if (end.isEmpty()) {
             return key.toStringUtf8();

@@ -7,17 +7,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How two sites compare at one revision.
+ * The result of comparing two sites at one revision.
  *
- * @param keys how many were compared; 0 if hashes were enough
- * @param different how many of them differ
- * @param first of those that differ
- * @param sameHistory whether earlier versions are alike too, as far as that is known
+ * @param keys how many keys were compared; 0 if the hashes were enough
+ * @param different how many keys differ
+ * @param first the first few keys that differ
+ * @param sameHistory false if earlier versions of the keys are known to differ
  */
 public record Compared(long revision, long keys, long different, List<Pair> first, boolean sameHistory) {
     private static final int LONGEST_VALUE = 60;
 
-    /** What both sites have at one key; at least one of them has it. */
+    /** One key at both sites. At most one side is null. */
     public record Pair(@Nullable KeyValue here, @Nullable KeyValue there) {
         public boolean isEqual() {
             return here != null && here.equals(there);
@@ -33,7 +33,7 @@ public record Compared(long revision, long keys, long different, List<Pair> firs
         return different == 0 && sameHistory;
     }
 
-    /** @param here what people call the first site */
+    /** @param here the display name of the first site */
     public void print(Text out, Format format, String here, String there) {
         switch (format) {
             case simple -> lines(out, here, there);

@@ -9,7 +9,7 @@ import com.google.protobuf.ByteString;
  * @param ttlSeconds the time that its lease was granted for; 0 without a lease
  */
 public record ExportedKey(ByteString key, ByteString value, long lease, long ttlSeconds) {
-    /** Of key and value, in bytes. */
+    /** Returns the size of the key and the value together, in bytes. */
     public int size() {
         return key.size() + value.size();
     }

@@ -17,7 +17,7 @@ import io.lockstep.api.mvcc.Event;
 import io.lockstep.api.mvcc.KeyValue;
 import java.util.List;
 
-/** Every field on a line of its own. */
+/** The format {@code -w fields}, which prints each field on its own line. */
 record FieldsPrinter() implements Printer {
     @Override
     public void get(Text out, RangeResponse answer) {

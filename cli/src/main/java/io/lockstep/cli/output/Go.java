@@ -5,7 +5,7 @@ import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.Locale;
 
-/** Values as Go prints them, which is what etcdctl's users and scripts know. */
+/** Formats values as Go does, since etcdctl's users and scripts expect that. */
 public final class Go {
     private static final String[] SIZES = {"B", "kB", "MB", "GB", "TB", "PB", "EB"};
 
@@ -23,7 +23,7 @@ public final class Go {
         return text.toString();
     }
 
-    /** As {@code %q}: what does not print, or is not UTF-8, is escaped. */
+    /** Quotes like Go's {@code %q}, which escapes unprintable characters and invalid UTF-8. */
     public static String quote(ByteString bytes) {
         StringBuilder text = new StringBuilder(bytes.size() + 2).append('"');
         for (int at = 0; at < bytes.size(); ) {
@@ -44,7 +44,7 @@ public final class Go {
         return quote(ByteString.copyFromUtf8(text));
     }
 
-    /** How many bytes the valid UTF-8 sequence at this place has; 0: there is none. */
+    /** Returns the length of the UTF-8 sequence at this offset, or 0 if it is invalid. */
     private static int sequenceLength(ByteString bytes, int at) {
         int first = bytes.byteAt(at) & 0xff;
         int length = first < 0x80 ? 1 : first < 0xc2 ? 0 : first < 0xe0 ? 2 : first < 0xf0 ? 3 : first < 0xf5 ? 4 : 0;
@@ -96,7 +96,7 @@ public final class Go {
         };
     }
 
-    /** 1.234567ms, 12.5µs, 1m3.2s: the unit that leaves a digit before the point, no zeros at the end. */
+    /** Formats a duration like 1.234567ms, 12.5µs or 1m3.2s, without trailing zeros. */
     static String duration(long nanos) {
         if (nanos < 1_000) {
             return nanos == 0 ? "0s" : nanos + "ns";
@@ -120,7 +120,7 @@ public final class Go {
         return value.scale() < 0 ? value.setScale(0, RoundingMode.UNNECESSARY).toPlainString() : value.toPlainString();
     }
 
-    /** 20 kB, 1.2 MB: powers of 1000, one digit after the point below ten. */
+    /** Formats a size like 20 kB or 1.2 MB: in powers of 1000, with one decimal for numbers below ten. */
     public static String size(long bytes) {
         if (bytes < 10) {
             return bytes + " B";

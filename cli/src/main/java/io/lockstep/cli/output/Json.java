@@ -7,7 +7,7 @@ import java.util.Locale;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** A JSON object that grows; zero values, empty texts and empty lists are left out. Escapes what Go's encoder escapes. */
+/** Builds a JSON object as Go's encoder would. Zeros, empty strings and empty lists are omitted. */
 final class Json {
     private final StringBuilder fields = new StringBuilder();
 
@@ -43,7 +43,7 @@ final class Json {
         return value.isEmpty() ? this : raw(name, quote(value));
     }
 
-    /** Readable if it is text; else in base 64, under a name that says so. Also if empty. */
+    /** Adds valid UTF-8 as a string, and other bytes as base64 in {@code name_base64}. An empty value is added too. */
     Json textOrBytes(String name, ByteString value) {
         return value.isValidUtf8() ? raw(name, quote(value.toStringUtf8())) : raw(name + "_base64", quote(value));
     }
@@ -56,7 +56,7 @@ final class Json {
         return values.stream().map(toJson).map(Object::toString).collect(Collectors.joining(",", "[", "]"));
     }
 
-    /** In base 64. */
+    /** Returns the bytes as a quoted base64 string. */
     static String quote(ByteString value) {
         return '"' + Base64.getEncoder().encodeToString(value.toByteArray()) + '"';
     }

@@ -18,10 +18,10 @@ import io.lockstep.api.mvcc.KeyValue;
 import java.util.List;
 
 /**
- * JSON with etcdctl's names, which are those of Go's structs: snake case in some messages, camel case in others, numbers as
- * numbers, bytes in base 64, zero values left out.
+ * The format {@code -w json}. Like etcdctl it uses the field names of Go's structs, which mix snake case and camel
+ * case. Numbers are not quoted, bytes are base64, and zero values are omitted.
  *
- * @param hex ids of {@code member list} as hexadecimal strings, as etcdctl has it there and nowhere else
+ * @param hex whether {@code member list} prints ids in hexadecimal; etcdctl does that for no other command
  */
 record JsonPrinter(boolean hex) implements Printer {
     @Override
@@ -44,7 +44,7 @@ record JsonPrinter(boolean hex) implements Printer {
         out.line(txn(answer).toString());
     }
 
-    /** In the words of Go's client library, unlike all else. */
+    /** For watches, etcdctl prints the field names of its Go client instead of those of the protobuf message. */
     @Override
     public void watch(Text out, WatchResponse answer) {
         out.line(new Json()
@@ -73,7 +73,7 @@ record JsonPrinter(boolean hex) implements Printer {
         Json json = hex ? new Json().text("ID", Go.id(member.getID())) : new Json().unsigned("ID", member.getID());
         return json.text("name", member.getName())
                 .texts("peerURLs", member.getPeerURLsList())
-                // Sic: the hexadecimal form spells this one differently.
+                // etcdctl spells this field differently in the hexadecimal form.
                 .texts(hex ? "clientURLS" : "clientURLs", member.getClientURLsList())
                 .flag("isLearner", member.getIsLearner());
     }

@@ -10,7 +10,7 @@ import io.lockstep.api.LeaseTimeToLiveResponse;
 import java.util.List;
 import java.util.Locale;
 
-/** Answers about leases, as etcdctl prints them: its JSON spells the fields in three different ways. */
+/** Prints responses about leases as etcdctl does, including its three different spellings of JSON fields. */
 public record LeasePrinter(Format format) {
     public void granted(Text out, LeaseGrantResponse answer) {
         switch (format) {
@@ -39,7 +39,7 @@ public record LeasePrinter(Format format) {
         }
     }
 
-    /** @param keys whether they were asked for */
+    /** @param keys whether the user asked for the attached keys */
     public void timeToLive(Text out, LeaseTimeToLiveResponse answer, boolean keys) {
         switch (format) {
             case simple -> simpleTimeToLive(out, answer, keys);
@@ -119,7 +119,7 @@ public record LeasePrinter(Format format) {
         }
     }
 
-    /** In every format alike. */
+    /** Reports that the lease has ended. The line is the same in every format. */
     public static void over(Text out, long id) {
         out.line("lease " + id(id) + " expired or revoked.");
     }

@@ -6,11 +6,11 @@ import io.lockstep.api.ResponseHeader;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Answers to changes of members, as etcdctl prints them; the variables are those of our node. */
+/** Prints responses to membership changes as etcdctl does, but with {@code LOCKSTEP_} variables. */
 public record MemberPrinter(Format format) {
     /**
-     * @param name of the new member, which only the person who adds it knows
-     * @param peerUrls as they were asked for
+     * @param name the new member's name, which the cluster does not know yet
+     * @param peerUrls the peer URLs as the user gave them
      */
     public void added(Text out, MemberAddResponse answer, String name, List<String> peerUrls) {
         switch (format) {
@@ -36,7 +36,7 @@ public record MemberPrinter(Format format) {
         out.line("LOCKSTEP_" + name + "=" + Go.quote(value));
     }
 
-    /** Leaves out other members that have not started: they have no name yet, and can't be asked. */
+    /** Returns the initial cluster. It omits other members that have not started, since they have no name yet. */
     private static String cluster(MemberAddResponse answer, String name) {
         return answer.getMembersList().stream()
                 .filter(member -> !member.getName().isEmpty()
@@ -47,7 +47,7 @@ public record MemberPrinter(Format format) {
                 .collect(Collectors.joining(","));
     }
 
-    /** @param what like "removed from" */
+    /** @param what the verb for the message, such as "removed from" */
     public void changed(Text out, ResponseHeader header, List<Member> members, long id, String what) {
         switch (format) {
             case simple -> out.line("Member " + Go.id(id) + " " + what + " cluster " + Go.id(header.getClusterId()));

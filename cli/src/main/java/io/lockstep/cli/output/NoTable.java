@@ -1,6 +1,6 @@
 package io.lockstep.cli.output;
 
-/** A format was asked for an answer that does not come in it: a table where there are no columns, for one. */
+/** Thrown if a response can't be printed in the requested format, such as a single value as a table. */
 public final class NoTable extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

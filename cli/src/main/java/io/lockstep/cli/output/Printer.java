@@ -40,7 +40,7 @@ public sealed interface Printer permits SimplePrinter, JsonPrinter, FieldsPrinte
 
     void alarms(Text out, AlarmResponse answer);
 
-    /** Leadership went from one member to another. */
+    /** Prints the result of a leadership transfer. */
     void moved(Text out, long from, long to, MoveLeaderResponse answer);
 
     void status(Text out, List<EndpointStatus> answers);

@@ -4,8 +4,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Other people's text on its way to a terminal, which would obey the codes in it: they could hide text, or write more. What
- * acts is shown as Java and JSON write it: {@code \n}, <code>&#92;u001b</code>.
+ * Escapes control characters in untrusted text before it reaches a terminal, where they could hide or forge output.
+ * They are written as in Java and JSON: {@code \n}, <code>&#92;u001b</code>.
  */
 public final class Shown {
     private static final String ACTS = "[\\p{Cc}\\u2028\\u2029\\u202a-\\u202e\\u2066-\\u2069&&[^\\t";
@@ -14,12 +14,12 @@ public final class Shown {
 
     private Shown() {}
 
-    /** A name, a key, a message: it can't begin a new line. */
+    /** Escapes a name, key or message, including its line breaks. */
     public static String line(String text) {
         return show(IN_A_LINE, text);
     }
 
-    /** A value, which may have lines. */
+    /** Escapes a value, but keeps its line breaks. */
     static String lines(String text) {
         return show(IN_LINES, text);
     }

@@ -16,7 +16,7 @@ import io.lockstep.api.mvcc.Event;
 import io.lockstep.api.mvcc.KeyValue;
 import java.util.List;
 
-/** Lines for eyes and for pipes: keys and values one below the other. */
+/** The default format, which prints each key and each value on its own line. */
 record SimplePrinter(boolean hex, boolean valueOnly) implements Printer {
     @Override
     public void get(Text out, RangeResponse answer) {
@@ -79,7 +79,7 @@ record SimplePrinter(boolean hex, boolean valueOnly) implements Printer {
         memberRows(answer).forEach(row -> out.line(String.join(", ", row)));
     }
 
-    /** The blank at the end is etcdctl's. */
+    /** Each line ends with a space, as in etcdctl. */
     @Override
     public void alarms(Text out, AlarmResponse answer) {
         answer.getAlarmsList()

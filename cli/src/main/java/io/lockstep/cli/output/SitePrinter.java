@@ -9,7 +9,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** How sites stand to each other: one line for each, or JSON. */
+/** Prints the status of sites, as one line for each site or as JSON. */
 public record SitePrinter(Format format) {
     public void status(Text out, SiteView site) {
         switch (format) {
@@ -30,7 +30,7 @@ public record SitePrinter(Format format) {
         }
     }
 
-    /** Like "b follows a: revision 88,112, 0 behind, at most 41 ms stale". */
+    /** Returns a line such as "b follows a: revision 88,112, 0 behind, at most 41 ms stale". */
     public static String line(SiteView site) {
         SiteStatus status = site.status();
         String revision = "revision " + number(status.revision());
@@ -65,7 +65,7 @@ public record SitePrinter(Format format) {
         return " when last heard, " + ago(ago);
     }
 
-    /** Like "2.1 s ago". */
+    /** Returns a text such as "2.1 s ago". */
     public static String ago(Duration duration) {
         return String.format(Locale.ROOT, "%,.1f s ago", duration.toMillis() / 1000.0);
     }

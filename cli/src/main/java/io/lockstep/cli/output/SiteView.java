@@ -7,15 +7,15 @@ import java.util.OptionalLong;
 import java.util.stream.Stream;
 
 /**
- * How a site stands to others, for a person.
+ * A site's status, prepared for display.
  *
- * @param name what the person calls it
- * @param other the name of the site that it follows or that has taken over from it; empty: there is none
- * @param status as the member knows it that knows most
- * @param stalenessMillis what that member proves; empty: nothing
- * @param standbys of a site that leads: those that answer
- * @param silent the names of those that don't
- * @param refusals a sentence for each that answers, but refuses the caller
+ * @param name the site's display name
+ * @param other the name of the site that this one follows or was superseded by; empty if there is none
+ * @param status the status from the best-informed member
+ * @param stalenessMillis the bound on staleness that this member has proven, if any
+ * @param standbys for a leading site, the standbys that answered
+ * @param silent the names of the standbys that did not answer
+ * @param refusals a message for each standby that refused the caller's credentials
  */
 public record SiteView(
         String name,
@@ -25,7 +25,7 @@ public record SiteView(
         List<SiteView> standbys,
         List<String> silent,
         List<String> refusals) {
-    /** Why somebody should look at it; empty: all is well. */
+    /** Returns the problem that needs an operator's attention, or an empty string if there is none. */
     public String problem() {
         return switch (status.role()) {
             case LEADS -> status.problem().orElseGet(this::problemOfStandbys);
@@ -59,7 +59,7 @@ public record SiteView(
                 .orElse("");
     }
 
-    /** What somebody should know before a promotion. */
+    /** Returns the warnings that an operator should read before a promotion. */
     List<String> warnings() {
         return Stream.concat(
                         Stream.of(unregistered()), status.warnings().stream().map(text -> name + ": " + text))

@@ -11,7 +11,7 @@ import io.lockstep.api.WatchResponse;
 import io.lockstep.text.TextTable;
 import java.util.List;
 
-/** Frames around columns, for answers that have columns. */
+/** The format {@code -w table}, for responses that have columns. */
 record TablePrinter() implements Printer {
     @Override
     public void get(Text out, RangeResponse answer) {

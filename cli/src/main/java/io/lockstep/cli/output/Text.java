@@ -7,20 +7,20 @@ import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 
-/** What a command prints. Into files and pipes keys, values and names go as they are; a terminal gets nothing that acts. */
+/** A buffer for a command's output. Control characters are escaped for a terminal, but not for files and pipes. */
 public final class Text {
-    /** What to say where nobody reads on. */
+    /** The error message for a failed write to standard output. */
     public static final String LOST = "standard output is closed, or full: not all was written";
 
     private final ByteArrayOutputStream bytes = new ByteArrayOutputStream(256);
     private final boolean terminal;
 
-    /** @param terminal whether it is printed at one */
+    /** @param terminal whether the output goes to a terminal */
     public Text(boolean terminal) {
         this.terminal = terminal;
     }
 
-    /** As {@link #add} would print it. */
+    /** Returns the text as {@link #add} would print it. */
     String shown(String text) {
         return terminal ? Shown.line(text) : text;
     }
@@ -33,7 +33,7 @@ public final class Text {
         return terminal ? write(Shown.line(name.toStringUtf8())) : write(name);
     }
 
-    /** A value may have lines, also at a terminal. */
+    /** Adds a value. Its line breaks are kept even at a terminal. */
     Text addLines(ByteString value) {
         return terminal ? write(Shown.lines(value.toStringUtf8())) : write(value);
     }
@@ -59,7 +59,7 @@ public final class Text {
     public void writeTo(OutputStream out) throws IOException {
         bytes.writeTo(out);
         out.flush();
-        // It keeps its failures to itself.
+        // A PrintStream does not throw when a write fails.
         if (out instanceof PrintStream stream && stream.checkError()) {
             throw new IOException(LOST);
         }

@@ -23,7 +23,7 @@ public final class HistoryWatch implements WatchListener, AutoCloseable {
 
     private final Watch watch;
 
-    /** On all keys, with their previous values. */
+    /** Watches all keys, with their previous values. */
     public HistoryWatch(KvClient site, long firstRevision) {
         this(
                 site,
@@ -39,7 +39,7 @@ public final class HistoryWatch implements WatchListener, AutoCloseable {
         watch = site.raw().watch(request, this);
     }
 
-    /** A watch that has caught up then gets an answer without events. */
+    /** Requests a progress notification. A watch that has caught up then gets a response without events. */
     public void askProgress() {
         watch.askProgress();
     }

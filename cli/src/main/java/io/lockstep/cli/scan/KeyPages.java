@@ -13,12 +13,12 @@ import io.lockstep.proto.range.RangeEnds;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** The keys of a range at one revision, in their order, page by page: the next page travels while this one is in use. */
+/** Reads the keys of a range at one revision, page by page. It fetches the next page while the caller uses one. */
 public final class KeyPages {
-    /** In etcd's API: as the beginning of a range the first key, as its end no end. */
+    /** In etcd's API this is the smallest key, and as a range end it means that the range has no end. */
     public static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
 
-    /** A page should have about so many bytes, whatever the size of the values. */
+    /** The target size of a page. The number of keys in a page adapts to the size of the values. */
     private static final long PAGE_BYTES = 4L << 20;
 
     private static final int FIRST_PAGE = 100;
@@ -32,7 +32,7 @@ public final class KeyPages {
     private boolean isComplete;
     private CompletableFuture<RangeResponse> next;
 
-    /** Of all keys. */
+    /** Reads all keys. */
     public KeyPages(KvClient client, long revision) {
         this(client, revision, KeyRange.from(ZERO));
     }
@@ -45,13 +45,13 @@ public final class KeyPages {
         this.next = ask();
     }
 
-    /** A read at a revision that is known to be committed. */
+    /** Builds a read at a revision that is known to be committed. */
     public static RangeRequest.Builder at(long revision, KeyRange range) {
         return RangeRequest.newBuilder()
                 .setKey(range.key())
                 .setRangeEnd(range.end())
                 .setRevision(revision)
-                .setMinRevision(revision); // any member that has it may answer; an etcd does not know the field
+                .setMinRevision(revision); // any member with this revision may answer; etcd ignores the field
     }
 
     private CompletableFuture<RangeResponse> ask() {
@@ -65,7 +65,7 @@ public final class KeyPages {
                         && ByteString.unsignedLexicographicalComparator().compare(ranges.end(), end) >= 0);
     }
 
-    /** Values may be far larger than those of the page before, and the page more than a member can send. */
+    /** Waits for the next page. If the page is too large for the server to send, retries with fewer keys. */
     private RangeResponse await() {
         while (true) {
             try {
@@ -80,7 +80,7 @@ public final class KeyPages {
         }
     }
 
-    /** Empty: there are no more. */
+    /** Returns the next page, or an empty list at the end. */
     public List<KeyValue> next() {
         List<KeyValue> pairs = List.of();
         while (pairs.isEmpty() && !isComplete) {

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Goes through the keys of two stores side by side. Holds some pages of each, whatever the stores have. */
+/** Merges the sorted keys of two stores into pairs. It holds only a few pages of each store in memory. */
 public final class KeyPairs {
     private static final Comparator<ByteString> ORDER = ByteString.unsignedLexicographicalComparator();
 
@@ -21,7 +21,7 @@ public final class KeyPairs {
         this.there = new Cursor(there);
     }
 
-    /** Empty: there are no more. */
+    /** Returns the next pair, or empty at the end. */
     public Optional<Compared.Pair> next() {
         KeyValue one = here.peek();
         KeyValue other = there.peek();

@@ -8,13 +8,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/** Asks for many leases, some at a time. */
+/** Looks up many leases, with a bounded number of calls in flight. */
 public final class LeaseLookup {
     private static final int AT_ONCE = 100;
 
     private LeaseLookup() {}
 
-    /** By their ids. A lease that does not exist has a negative TTL. */
+    /** Returns the responses by lease id. A lease that does not exist has a negative TTL. */
     public static Map<Long, LeaseTimeToLiveResponse> of(KvClient client, List<Long> ids) {
         Map<Long, LeaseTimeToLiveResponse> leases = new LinkedHashMap<>();
         for (int from = 0; from < ids.size(); from += AT_ONCE) {

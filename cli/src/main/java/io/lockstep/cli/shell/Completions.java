@@ -25,10 +25,10 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
-/** What the next word of a line in the shell may be: a command, an option, its value, or a key of the cluster. */
+/** Completes a word in the shell: a command, an option, an option's value, or a key in the cluster. */
 final class Completions {
-    private static final int MOST_KEYS = 100;
-    private static final Duration PATIENCE = Duration.ofMillis(500);
+    private static final int MAX_KEYS = 100;
+    private static final Duration TIMEOUT = Duration.ofMillis(500);
     private static final Set<String> KEYS = Set.of("KEY", "END", "PREFIX");
 
     private final Console console;
@@ -130,16 +130,16 @@ final class Completions {
         return new Editor.Completions(List.copyOf(found), true, true);
     }
 
-    /** What the member at hand has, at most so many, and nothing if it does not answer at once. */
+    /** Looks up matching keys with a stale read. Offers none if the member does not answer quickly. */
     private Editor.Completions keys(String begun) {
         GetOptions options = GetOptions.DEFAULT
                 .consistency(Consistency.stale())
                 .withPrefix()
                 .keysOnly()
-                .limit(MOST_KEYS);
+                .limit(MAX_KEYS);
         try {
             RangeResponse answer = Waiting.on(shared.client(console, shared.options(), true)
-                    .withTimeout(PATIENCE)
+                    .withTimeout(TIMEOUT)
                     .raw()
                     .range(options.toRequest(ByteString.copyFromUtf8(begun))));
             List<String> keys = new ArrayList<>();
@@ -155,7 +155,7 @@ final class Completions {
         }
     }
 
-    /** Whether a person can type it as a word: one that begins like an option cannot stand where options stand. */
+    /** Whether the key can be typed as a plain word. A key that begins with a dash would be read as an option. */
     private static boolean isTyped(String key) {
         return !key.startsWith("-") && key.chars().noneMatch(Character::isISOControl);
     }

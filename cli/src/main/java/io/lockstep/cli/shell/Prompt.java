@@ -15,11 +15,11 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** What stands before each line: whom commands ask first, and whether somebody leads there. */
+/** The shell's prompt. It shows the first endpoint, and whether that member is the leader, has none or is down. */
 final class Prompt {
-    private static final Duration PATIENCE = Duration.ofMillis(300);
-    /** The first one also connects. */
-    private static final Duration FIRST_PATIENCE = Duration.ofSeconds(2);
+    private static final Duration TIMEOUT = Duration.ofMillis(300);
+    /** The first prompt gets more time, because it also opens the connection. */
+    private static final Duration FIRST_TIMEOUT = Duration.ofSeconds(2);
 
     private final Console console;
     private final ShellSession shared;
@@ -30,24 +30,24 @@ final class Prompt {
         this.shared = shared;
     }
 
-    /** Takes no longer than a blink, whatever the server does. Called by the one thread that reads lines. */
+    /** Returns the prompt within a short timeout, even if the server hangs. Called by the thread that reads lines. */
     String text() {
-        Duration patience = isFirst ? FIRST_PATIENCE : PATIENCE;
+        Duration timeout = isFirst ? FIRST_TIMEOUT : TIMEOUT;
         isFirst = false;
         try {
             Connection options = shared.options();
             Map.Entry<String, Endpoint> first =
                     options.endpoints(console).entrySet().iterator().next();
-            KvClient client = shared.client(console, options, true).withTimeout(patience);
-            return "kv " + first.getKey() + state(client.maintenance().status(first.getValue()), patience) + "> ";
+            KvClient client = shared.client(console, options, true).withTimeout(timeout);
+            return "kv " + first.getKey() + state(client.maintenance().status(first.getValue()), timeout) + "> ";
         } catch (CommandFailed | ClientException wrongOptions) {
-            return "kv> "; // each command will say what is wrong with them
+            return "kv> "; // the next command reports the invalid options
         }
     }
 
-    private static String state(CompletableFuture<StatusResponse> asked, Duration patience) {
+    private static String state(CompletableFuture<StatusResponse> asked, Duration timeout) {
         try {
-            StatusResponse status = asked.get(2 * patience.toMillis(), TimeUnit.MILLISECONDS);
+            StatusResponse status = asked.get(2 * timeout.toMillis(), TimeUnit.MILLISECONDS);
             long self = status.getHeader().getMemberId();
             return status.getLeader() == 0 ? " (no leader)" : status.getLeader() == self ? " (leader)" : "";
         } catch (ExecutionException refusedOrAway) {

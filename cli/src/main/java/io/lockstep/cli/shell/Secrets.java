@@ -3,11 +3,11 @@ package io.lockstep.cli.shell;
 import io.lockstep.cli.input.Words;
 import java.util.List;
 
-/** Lines that hold a password: they are not remembered. */
+/** Detects lines that contain a password, which must stay out of the shell's history. */
 final class Secrets {
     private Secrets() {}
 
-    /** One that cannot be read is taken for one that holds a password. */
+    /** Whether the line may contain a password. A line that can't be parsed is assumed to contain one. */
     static boolean areIn(String line) {
         Words read = Words.read(line);
         if (!read.open().isEmpty()) {

@@ -20,8 +20,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads lines and runs the commands that they are. At a terminal each runs on a thread of its own, which Ctrl-C
- * interrupts; one that does not end then is left behind.
+ * Reads lines and runs each as a command. At a terminal each command runs on its own thread, which Ctrl-C interrupts. A
+ * command that ignores the interrupt is abandoned.
  */
 final class Shell {
     private static final long GRACE_SECONDS = 5;
@@ -31,12 +31,12 @@ final class Shell {
     private final Prompt prompt;
     private final boolean stop;
     private final Optional<Editor> terminal;
-    /** The thread that a command runs on: set by the one that reads lines, interrupted by the one that Ctrl-C comes on. */
+    /** The running command's thread. The thread that reads lines sets it, and JLine's signal thread interrupts it. */
     private final AtomicReference<@Nullable Thread> running = new AtomicReference<>();
-    /** When Ctrl-C came while this command runs; 0: it has not. Written on JLine's thread, read on the one of lines. */
+    /** When Ctrl-C interrupted this command, or 0. JLine's signal thread writes it, and the reading thread reads it. */
     private volatile long interruptedNanos;
 
-    /** @param stop end at the first command that fails */
+    /** @param stop whether to exit at the first command that fails */
     Shell(Lines lines, Console console, ShellSession shared, boolean stop, Optional<Editor> terminal) {
         this.lines = lines;
         this.console = console;
@@ -46,7 +46,7 @@ final class Shell {
         terminal.ifPresent(editor -> editor.onInterrupt(this::interrupt));
     }
 
-    /** @return 0, or the code of the first command that failed; at a terminal of the last one */
+    /** Returns the exit code of the last command at a terminal, and of the first failed command in a script. */
     int run() throws IOException {
         int result = CommandFailed.DONE;
         while (true) {
@@ -79,7 +79,7 @@ final class Shell {
         }
     }
 
-    /** A whole one: a script's line goes on while a quote is open; a terminal sees to that itself. */
+    /** Reads one command. In a script it joins lines while a quote is open; at a terminal the editor does that. */
     private Optional<String> next() throws IOException {
         Optional<String> line = lines.next(terminal.isPresent() ? prompt.text() : "");
         if (line.isEmpty() || terminal.isPresent()) {
@@ -101,7 +101,7 @@ final class Shell {
         return Optional.of(whole.toString());
     }
 
-    /** Who types "kv get" means "get". */
+    /** Drops a leading "kv", which users type out of habit. */
     private static List<String> withoutName(List<String> words) {
         return !words.isEmpty() && words.get(0).equals("kv") ? words.subList(1, words.size()) : words;
     }
@@ -116,7 +116,7 @@ final class Shell {
                 return code;
             }
         } catch (NumberFormatException bad) {
-            // Told below.
+            // The error is thrown below.
         }
         throw CommandFailed.usage("write exit, or exit and a number up to 255");
     }
@@ -129,7 +129,7 @@ final class Shell {
         Thread thread = new Thread(() -> complete(code, words), "kv-command");
         thread.setDaemon(true);
         interruptedNanos = 0;
-        running.set(thread); // before it begins, or Ctrl-C could come between and be lost
+        running.set(thread); // before the start, or an early Ctrl-C would be lost
         thread.start();
         try {
             return await(code);
@@ -141,23 +141,23 @@ final class Shell {
     private void complete(CompletableFuture<Integer> code, String[] words) {
         try {
             if (interruptedNanos != 0) {
-                Thread.currentThread().interrupt(); // one that has not begun can't be interrupted
+                Thread.currentThread().interrupt(); // an interrupt before the thread's start has no effect
             }
             code.complete(Kv.run(words, console));
-        } catch (Throwable unforeseen) { // nothing that a command does ends the shell
+        } catch (Throwable unforeseen) { // a failing command must not end the shell
             console.error("this should not happen, please report it: " + unforeseen);
             code.complete(CommandFailed.FAILED);
         }
     }
 
-    /** For as long as it takes, but not much longer than Ctrl-C. */
+    /** Waits for the command without a limit, but for only a few seconds after Ctrl-C. */
     private int await(CompletableFuture<Integer> code) {
         while (true) {
             try {
                 return code.get(1, TimeUnit.SECONDS);
             } catch (TimeoutException stillRuns) {
                 if (givenUp()) {
-                    console.error("it does not end, and is left behind");
+                    console.error("the command ignores Ctrl-C, and is left running in the background");
                     return CommandFailed.INTERRUPTED;
                 }
             } catch (ExecutionException impossible) {

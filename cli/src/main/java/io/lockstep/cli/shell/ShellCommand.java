@@ -20,23 +20,24 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "shell",
-        description = "A prompt for all commands, with one connection, completion and history.",
+        description = "Starts an interactive prompt for all commands, with completion and history.",
         footer = {
             "",
-            "Commands are typed without \"kv\"; options given here hold for all of them. Words are quoted as in a shell.",
-            "Tab completes commands, options and keys; Ctrl-C ends the running command; Ctrl-D or exit leaves.",
-            "Without a terminal commands are read from standard input; the exit code is that of the first that failed.",
+            "Type commands without \"kv\", and quote words as in a Unix shell. The commands share one connection, and"
+                + " the options given here apply to all of them. Tab completes commands, options and keys. Ctrl-C"
+                + " interrupts the running command; Ctrl-D or exit leaves the shell. Without a terminal, commands are"
+                + " read from standard input, and the exit code is that of the first command that failed.",
             "",
             "Examples:",
             "  kv shell",
             "  kv shell --user root                   asks for the password once",
-            "  kv shell --stop < commands.txt         up to the first command that fails"
+            "  kv shell --stop < commands.txt         stops at the first command that fails"
         })
 final class ShellCommand implements Callable<Integer> {
     @Mixin
     Connection connection = new Connection();
 
-    @Option(names = "--stop", description = "End when a command fails, with its exit code.")
+    @Option(names = "--stop", description = "Exit at the first command that fails, with its exit code.")
     boolean stop;
 
     private final Console console;
@@ -46,7 +47,7 @@ final class ShellCommand implements Callable<Integer> {
         this(console, null);
     }
 
-    /** @param terminal to be used instead of the process's */
+    /** @param terminal replaces the process's terminal, for tests */
     ShellCommand(Console console, @Nullable Terminal terminal) {
         this.console = console;
         this.given = terminal;
@@ -93,7 +94,7 @@ final class ShellCommand implements Callable<Integer> {
         }
     }
 
-    /** The password is asked for once, now. */
+    /** Creates the session. A missing password is asked for now, so that no later command has to ask. */
     private ShellSession shared(Optional<Prompter> prompter) {
         ShellSession shared = new ShellSession(connection, prompter);
         Console asking = console.within(shared, console.in());

@@ -83,8 +83,9 @@ final class LostChanges {
     }
 
     /**
-     * Returns a revision that includes every acknowledged write. A site that does not lead refuses linearizable reads of
-     * keys, but a member that has answered one of the member list is just as current.
+     * Returns a revision that includes every acknowledged write. A site that does not lead refuses linearizable reads
+     * of keys. So this reads the member list linearizably, which brings that member up to date, and then asks that
+     * member for its revision.
      */
     private static long newest(KvClient site) {
         long current = Waiting.on(site.cluster().members(Consistency.linearizable()))
@@ -109,7 +110,7 @@ final class LostChanges {
         return answers.stream().mapToLong(ResponseHeader::getRevision).max().orElseThrow();
     }
 
-    /** Returns the compact revision if that is why nothing was listed, and otherwise 0. */
+    /** Lists changes from the history. Returns 0, or the compact revision if compaction prevented the listing. */
     private long fromHistory(long after, long newest) {
         if (after >= newest) {
             return 0;
@@ -131,7 +132,7 @@ final class LostChanges {
         return 0;
     }
 
-    /** Returns the last revision that is listed now. */
+    /** Prints the events, and returns the last revision that has been printed. */
     private long list(List<Event> events, long before, long newest) {
         TreeMap<Long, List<Event>> revisions = events.stream()
                 .collect(Collectors.groupingBy(
@@ -203,7 +204,7 @@ final class LostChanges {
     }
 
     private void compare(@Nullable KeyValue here, @Nullable KeyValue there) {
-        // What the other site has not changed since then is what this one had before.
+        // If the other site has not changed the key since the shared revision, it still has the previous value.
         Optional<Value> before = Optional.ofNullable(there)
                 .filter(key -> key.getModRevision() <= shared)
                 .map(Value::of);
@@ -219,7 +220,7 @@ final class LostChanges {
     }
 
     private void print(LostChange change) {
-        // What is escaped for a terminal is the same JSON, so every output gets it.
+        // Escaping for a terminal does not change the meaning of JSON, so it is always on.
         Text line = new Text(true);
         change.print(line);
         try {

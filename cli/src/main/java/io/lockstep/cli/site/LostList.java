@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Reads and checks a whole list of {@code kv site lost}, also one that an editor or Windows has saved. */
+/** Reads and validates the output of {@code kv site lost}. It accepts the encodings and line ends of Windows too. */
 final class LostList {
     private final JsonFields fields;
 
@@ -25,7 +25,7 @@ final class LostList {
         this.fields = fields;
     }
 
-    /** @throws IllegalArgumentException with the line and what is wrong with it */
+    /** @throws IllegalArgumentException if a line is invalid; the message has its number and the reason */
     static List<LostChange> read(byte[] file) {
         JsonObjects objects = new JsonObjects(new ByteArrayInputStream(file));
         List<LostChange> changes = new ArrayList<>();

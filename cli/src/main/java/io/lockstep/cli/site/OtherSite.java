@@ -11,35 +11,40 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** How a command that needs two sites reaches the second one. */
+/** The options with which a command connects to a second site. */
 final class OtherSite {
     @Option(
             names = "--other-endpoints",
             paramLabel = "HOST:PORT[,...]",
-            description = "Client ports of the other site. Default: those that this site knows.")
+            description = "The client addresses of the other site. Default: the addresses that this site has stored.")
     @Nullable
     String endpoints;
 
     @Option(
             names = "--other-user",
             paramLabel = "NAME[:PASSWORD]",
-            description = "Who calls there. This and the files below are, by default, those for this site.")
+            description = "The user to log in as at the other site. Default: the same as at this site.")
     @Nullable
     String user;
 
-    @Option(names = "--other-cacert", paramLabel = "FILE", description = "Who signed the certificates there.")
+    @Option(
+            names = "--other-cacert",
+            paramLabel = "FILE",
+            description =
+                    "The CA certificate for the other site. Without any of the three files, those of this site are"
+                            + " used.")
     @Nullable
     String ca;
 
-    @Option(names = "--other-cert", paramLabel = "FILE", description = "The client's certificate for there.")
+    @Option(names = "--other-cert", paramLabel = "FILE", description = "The client certificate for the other site.")
     @Nullable
     String certificate;
 
-    @Option(names = "--other-key", paramLabel = "FILE", description = "Its key.")
+    @Option(names = "--other-key", paramLabel = "FILE", description = "The private key of --other-cert.")
     @Nullable
     String key;
 
-    /** The site that this one follows, or that has taken over from it, or its only standby. */
+    /** Connects to {@code --other-endpoints}, or else to this site's source, successor or only standby. */
     KvClient open(SiteStatus here, Connection connection, Console console) {
         return open(endpoints == null ? endpoints(known(here)) : endpoints, connection, console);
     }
@@ -60,7 +65,7 @@ final class OtherSite {
                 .collect(Collectors.joining(","));
     }
 
-    /** One that is known from the record of this one. */
+    /** Connects to a site that is listed in this site's status. */
     KvClient open(Site other, Connection connection, Console console) {
         return open(endpoints(other), connection, console);
     }

@@ -23,7 +23,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The changes that a site would lose by becoming a copy of another one. In doubt, that is everything that it has. */
+/** The changes that a site would lose by becoming a copy of another site. If unknown, all of its keys count. */
 final class OwnChanges implements AutoCloseable {
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss.SSS'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
@@ -33,7 +33,7 @@ final class OwnChanges implements AutoCloseable {
     private final Optional<KvClient> source;
     private final Console console;
 
-    /** @param opens connects to the other site; the members of this one may reach it even if this command can't */
+    /** @param opens connects to the other site, which may be unreachable from here although the members reach it */
     OwnChanges(KvClient site, Supplier<KvClient> opens, Console console) {
         this.site = site;
         this.source = ifItAnswers(opens);

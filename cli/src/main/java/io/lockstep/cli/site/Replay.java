@@ -17,7 +17,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Reads the keys of lost changes at the leading site, and writes them on the condition that they still are as read. */
+/**
+ * Reads the keys of lost changes at the leading site, and writes the changes only if those keys are still unchanged.
+ */
 final class Replay {
     private static final int READS_AT_ONCE = 100;
 

@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which lost changes are written back. Pure: it gets the list and the keys as they are at the leading site.
+ * Decides which lost changes are written back. Its only inputs are the list and the leading site's current keys.
  *
  * <p><b>Rule.</b> A key is unchanged if it has the value that its first lost change replaced, from a revision before that
  * change. Only such keys are written. A revision is written whole or not at all, and if it is not, neither are the later
@@ -47,7 +47,7 @@ final class ReplayPlan {
     private final List<List<LostChange>> revisions = new ArrayList<>();
     private final List<List<List<LostChange>>> groups = new ArrayList<>();
 
-    /** @param current those of the list's keys that exist at the leading site */
+    /** @param current the list's keys that exist at the leading site, with their current values */
     ReplayPlan(List<LostChange> list, Map<ByteString, KeyValue> current) {
         this.current = current;
         List<LostChange> changes = list.stream()
@@ -84,7 +84,7 @@ final class ReplayPlan {
         return groups;
     }
 
-    /** @param newest stands in for the revision of a deletion that has none */
+    /** @param newest the revision to assume for a deletion whose revision is unknown */
     private void judge(List<LostChange> ofKey, @Nullable KeyValue now, long newest) {
         LostChange first = ofKey.get(0);
         long revision =
@@ -92,7 +92,7 @@ final class ReplayPlan {
         boolean unchanged = !first.previousUnknown()
                 && has(now, first.previous())
                 && (now == null || now.getModRevision() < revision);
-        // A list of release 0.2.0 names no leases, so its deletion of such a key may be an expiry.
+        // A list from release 0.2.0 has no leases, so a deletion of a key that has a lease here may be an expiry.
         boolean unlistedLease = unchanged
                 && now != null
                 && now.getLease() != first.previous().map(Value::lease).orElse(0L);

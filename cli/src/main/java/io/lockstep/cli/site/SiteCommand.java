@@ -27,11 +27,11 @@ abstract class SiteCommand extends ClientCommand {
             return CommandFailed.DONE;
         } catch (UnknownOutcome unknown) {
             throw new CommandFailed(unknown.reason() + "; " + advice(client, "status")
-                    + " shows how the sites stand, and what to do. It is safe to repeat this command");
+                    + " shows the state of the sites, and what to do. It is safe to repeat this command");
         }
     }
 
-    /** A script must not take a cluster that was never a standby, or was wiped, for one that has taken over. */
+    /** Fails for a cluster that was never a standby or was wiped, so that a script does not think it has taken over. */
     static void requireRelated(SiteView leading) {
         if (leading.status().epoch() == 0 && leading.status().standbys().isEmpty()) {
             throw new CommandFailed(

@@ -18,15 +18,15 @@ import picocli.CommandLine.Option;
         description = "Makes this standby independent: it accepts writes, and its source continues to lead.",
         footer = {
             "",
-            "Use it for a drill, or to split off a copy. Nothing that is written here reaches the source. If the source is",
-            "lost, use \"kv site promote\" instead, which also stops the source when it returns.",
+            "Use it for a drill, or to split off a copy. Nothing that is written here reaches the source. If the"
+                    + " source is lost, use \"kv site promote\" instead, which also stops the source when it returns.",
             "",
             "Examples:",
             "  kv site detach --site b",
             "  kv site follow a --site b --force      after the drill: b is a standby again"
         })
 final class SiteDetachCommand extends SiteCommand {
-    @Option(names = "--yes", description = "Don't ask at a terminal whether to continue.")
+    @Option(names = "--yes", description = "Don't ask for confirmation.")
     boolean yes;
 
     SiteDetachCommand(Console console) {

@@ -25,50 +25,52 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "follow",
-        description = "Makes this site a standby of another one: it becomes a copy, and accepts no writes of its own.",
+        description = "Makes this site a standby: a read-only copy that follows another site.",
         footer = {
             "",
-            "The other site may also be an etcd 3.4 or newer. The members of this site connect to it with the",
-            "--site-... settings of \"kv node\".",
+            "The other site may also be an etcd 3.4 or newer. The members of this site connect to it with the"
+                    + " --site-... settings of \"kv node\".",
             "",
-            "With --force, this site stops accepting writes, and the changes that only it has are saved in a file before",
-            "they are deleted. \"kv site replay\" writes such a file back.",
+            "With --force, this site stops accepting writes, and the changes that only it has are saved in a file"
+                    + " before they are deleted. \"kv site replay\" writes such a file back.",
             "",
             "Examples:",
             "  kv site follow 10.0.0.1:2379,10.0.0.2:2379 --endpoints 10.1.0.1:2379 --with-users",
-            "  kv site follow b --site a --force      sites of \"kv up\""
+            "  kv site follow b --site a --force      makes local site a follow local site b"
         })
 final class SiteFollowCommand extends SiteCommand {
     @Parameters(
             index = "0",
             paramLabel = "HOST:PORT[,...]",
             description =
-                    "Client ports of the other site, as the members of this one reach them; or the name of a site of"
-                            + " \"kv up\".")
+                    "The client addresses of the site to follow, as this site's members reach them, or the name of a"
+                            + " local site.")
     String source = "";
 
-    @Option(names = "--force", description = "Follow although this site has changes that the other one lacks.")
+    @Option(names = "--force", description = "Follow even if this site has changes that the other site lacks.")
     boolean force;
 
     @Option(
             names = "--save",
             paramLabel = "FILE",
-            description = "Where --force saves those changes. Default: lost-TIME.jsonl in this folder.")
+            description =
+                    "The file in which --force saves this site's own changes. Default: lost-TIME.jsonl in the current"
+                            + " folder.")
     @Nullable
     String save;
 
-    @Option(names = "--discard", description = "With --force: delete those changes without saving them.")
+    @Option(names = "--discard", description = "With --force, delete this site's own changes without saving them.")
     boolean discard;
 
-    @Option(names = "--yes", description = "Don't ask at a terminal before changes are deleted.")
+    @Option(names = "--yes", description = "Don't ask for confirmation before changes are deleted.")
     boolean yes;
 
     @Option(
             names = "--with-users",
-            description = "Take users and roles from the other site from now on. They replace this site's own.")
+            description = "Also replicate users and roles from the other site. They replace this site's own.")
     boolean withUsers;
 
-    @Option(names = "--own-users", description = "Stop taking users and roles from the other site.")
+    @Option(names = "--own-users", description = "Stop replicating users and roles from the other site.")
     boolean ownUsers;
 
     @Mixin
@@ -134,7 +136,7 @@ final class SiteFollowCommand extends SiteCommand {
         Waiting.on(client.sites().follow(endpoints(), options));
         SiteLook look = new SiteLook(console());
         out.line(look.name(client.endpoints()) + " follows " + look.name(endpoints()) + " from now on: "
-                + advice(client, "status") + " says how far it is");
+                + advice(client, "status") + " shows its progress");
         if (withUsers) {
             out.line("Its users and roles replace those of this site.");
         }
@@ -164,7 +166,7 @@ final class SiteFollowCommand extends SiteCommand {
         try {
             Waiting.on(client.sites().follow(endpoints(), keep));
         } catch (DefiniteFailure refused) {
-            // That is the answer of release 0.2.0, which can't stop its writes without following.
+            // Release 0.2.0 gives this answer, because it can't stop its writes without following.
             if (!refused.reason().contains("has keys of its own")) {
                 throw refused;
             }

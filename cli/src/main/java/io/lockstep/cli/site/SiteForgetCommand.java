@@ -15,17 +15,22 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "forget",
-        description = "Makes the leading site forget a standby, or a lost site, that is gone for good.",
+        description =
+                "Removes a standby, or a lost site, from the leading site's records. Use it when that site is gone for"
+                        + " good.",
         footer = {
             "",
-            "One that still follows comes back by itself.",
+            "A standby that is still running registers again by itself.",
             "",
             "Examples:",
             "  kv site forget b",
             "  kv site forget 10.1.0.1:2379           as \"kv site status\" names it"
         })
 final class SiteForgetCommand extends SiteCommand {
-    @Parameters(index = "0", paramLabel = "SITE", description = "Its name, or the client port of one of its members.")
+    @Parameters(
+            index = "0",
+            paramLabel = "SITE",
+            description = "The site's name, or the client address of one of its members.")
     String standby = "";
 
     SiteForgetCommand(Console console) {

@@ -27,9 +27,9 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
-/** Finds out how a site stands to others: by the member that knows most, which is the one that copies the changes. */
+/** Reads a site's status from its best-informed member. At a standby, that is the member that copies the changes. */
 public final class SiteLook {
-    private static final Duration PATIENCE = Duration.ofSeconds(2);
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
     private static final Comparator<SiteStatus> KNOWS_MORE = Comparator.comparingLong(SiteStatus::epoch)
             .thenComparing(site -> site.link().filter(SiteStatus.Link::copies).isPresent())
@@ -42,7 +42,7 @@ public final class SiteLook {
         this.console = console;
     }
 
-    /** Empty: none of these members answers, or knows of sites. */
+    /** Returns the best-informed status, or empty if no member answers or supports sites. */
     public static CompletableFuture<Optional<SiteStatus>> ask(KvClient client, Collection<Endpoint> members) {
         CompletableFuture<Optional<SiteStatus>> best = CompletableFuture.completedFuture(Optional.empty());
         for (Endpoint member : members) {
@@ -59,12 +59,12 @@ public final class SiteLook {
 
     /** @throws ClientException if no member answers */
     public SiteView of(KvClient client) {
-        KvClient quick = client.withTimeout(PATIENCE);
+        KvClient quick = client.withTimeout(TIMEOUT);
         Set<Endpoint> members = new LinkedHashSet<>(client.endpoints());
         try {
             members.addAll(Members.of(quick).values());
         } catch (ClientException | IllegalArgumentException unknown) {
-            // The endpoints do.
+            // Without the member list, only the given endpoints are asked.
         }
         SiteStatus site = Waiting.on(ask(quick, members))
                 .orElseGet(() -> Waiting.on(client.sites().status()));
@@ -92,14 +92,14 @@ public final class SiteLook {
                 .findFirst();
     }
 
-    /** Of a site that leads, with those that follow it. */
+    /** Adds the status of each standby to the view of a leading site. */
     SiteView withStandbys(SiteView site, OtherSite access, Connection connection) {
         List<SiteView> standbys = new ArrayList<>();
         List<String> silent = new ArrayList<>();
         List<String> refusals = new ArrayList<>();
         for (Site standby : site.status().standbys()) {
             try (KvClient client = access.open(standby, connection, console)) {
-                standbys.add(of(client.withTimeout(PATIENCE)));
+                standbys.add(of(client.withTimeout(TIMEOUT)));
             } catch (ClientException failed) {
                 String name = name(standby.endpoints());
                 if (Explain.isRefusedCaller(failed)) {
@@ -120,7 +120,7 @@ public final class SiteLook {
                 List.copyOf(refusals));
     }
 
-    /** What people call a site: by its name if "kv up" made it here, else by its first member. */
+    /** Returns a site's display name: its local name if {@code kv up} created it, or else its first endpoint. */
     public String name(List<Endpoint> endpoints) {
         try {
             for (LocalSite site : LocalSite.all(console.resolve(ClusterFile.FOLDER))) {
@@ -130,7 +130,7 @@ public final class SiteLook {
                 }
             }
         } catch (IOException | CommandFailed unreadable) {
-            // Then it has no name here.
+            // The site has no local name, so its endpoint is used.
         }
         return endpoints.isEmpty() ? "a site" : endpoints.get(0).toString();
     }

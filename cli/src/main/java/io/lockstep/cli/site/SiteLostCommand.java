@@ -20,18 +20,17 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "lost",
-        description =
-                "On a site that was lost and runs again: every change that the site that took over never received.",
+        description = "Lists the changes that a failed site accepted, but that the promoted site never received. Run it"
+                + " against the failed site once it is back.",
         footer = {
             "",
-            "Each change is a line of JSON with revision, type, key, value and previous_value. Keys and values that",
-            "are not text are in key_base64, value_base64 and previous_value_base64. Keys with a lease also have lease",
-            "or previous_lease, and a deletion at the end of a lease has \"expired\":true.",
-            "The list is complete if the exit code is 0. \"kv site replay\" writes it to the site that leads.",
+            "Each change is a line of JSON with revision, type, key, value and previous_value. Keys and values that"
+                + " are not UTF-8 are in key_base64, value_base64 and previous_value_base64. Keys with a lease also"
+                + " have lease or previous_lease, and a deletion at the end of a lease has \"expired\":true. The list"
+                + " is complete if the exit code is 0. \"kv site replay\" writes it to the site that leads.",
             "",
-            "Where this site has compacted its history, only the last change of each key can be found: a note says up"
-                    + " to",
-            "which revision, and deletions there have no revision.",
+            "For revisions that this site has compacted, only the last change of each key is listed, and deletions"
+                    + " have no revision. A note on standard error says up to which revision this applies.",
             "",
             "Examples:",
             "  kv site lost --site a > lost.jsonl",
@@ -44,9 +43,8 @@ final class SiteLostCommand extends ClientCommand {
     @Option(
             names = "--since",
             paramLabel = "REVISION",
-            description =
-                    "The last revision that both sites have, as \"kv site promote\" printed it. Default: the site that"
-                            + " took over is asked.")
+            description = "The last revision that both sites have, as \"kv site promote\" printed it. Default: ask the"
+                    + " promoted site.")
     long since;
 
     SiteLostCommand(Console console) {
@@ -134,7 +132,10 @@ final class SiteLostCommand extends ClientCommand {
         return CommandFailed.DONE;
     }
 
-    /** Without timelines, sites remember only the newest promotion. Fails rather than guesses: an empty list says that nothing was lost. */
+    /**
+     * Without timelines, sites remember only the newest promotion. If the shared revision is uncertain, this fails,
+     * because a wrongly empty list would claim that nothing was lost.
+     */
     private static long sharedRevision(SiteStatus here, SiteStatus there, String name) {
         if (there.sharedRevision() != here.revision()) {
             throw new CommandFailed(name + " does not know the last revision that came from this site:"

@@ -17,25 +17,26 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "promote",
-        description = "Makes this site lead with the data that it has, because the one that it follows is lost.",
+        description =
+                "Makes this standby the leading site after its source has failed. Changes that it has not received are"
+                        + " lost.",
         footer = {
             "",
-            "First says what is missing here. Refused while the other site still answers: then use \"kv site switch\","
-                    + " which",
-            "loses nothing.",
+            "The command first reports how many revisions are missing. It is refused while the source still answers;"
+                    + " in that case use \"kv site switch\", which loses nothing.",
             "",
             "Examples:",
             "  kv site promote --site b",
-            "  kv site lost --site a                  later, when a runs again: what b never received"
+            "  kv site lost --site a                  once a is back: lists what b never received"
         })
 final class SitePromoteCommand extends SiteCommand {
     @Option(
             names = "--force",
-            description =
-                    "Even if the other site answers, if nothing has arrived from it, or while it is being copied; an unfinished copy is undone.")
+            description = "Promote even if the source answers, if nothing has arrived from it, or if a full copy is in"
+                    + " progress. An unfinished copy is undone.")
     boolean force;
 
-    @Option(names = "--yes", description = "Don't ask at a terminal whether to continue.")
+    @Option(names = "--yes", description = "Don't ask for confirmation.")
     boolean yes;
 
     SitePromoteCommand(Console console) {
@@ -53,7 +54,7 @@ final class SitePromoteCommand extends SiteCommand {
         long revision = site.status().revision();
         long newest = site.status().link().map(link -> link.newestRevision()).orElse(0L);
         Optional<Duration> heard = site.status().link().flatMap(link -> link.heardAgo());
-        // A source that answers and yet is not followed may have another history, so its revision says nothing.
+        // A source that answers but can't be followed may have a different history, so its revision is not comparable.
         boolean isRefused = site.status()
                 .link()
                 .filter(link -> link.connected() && link.problem().isPresent())
@@ -66,7 +67,7 @@ final class SitePromoteCommand extends SiteCommand {
                                         + " answers, but its changes don't arrive: what is missing after revision "
                                         + SitePrinter.number(revision) + " is not known"
                                 : missing(site.other(), newest, revision, heard)));
-        if (!yes && !Question.isAgreed("Have " + site.name() + " lead without that?", console())) {
+        if (!yes && !Question.isAgreed("Promote " + site.name() + " without the missing changes?", console())) {
             throw new CommandFailed("nothing was changed");
         }
         Promoted done = Waiting.on(client.sites().promote(force));
@@ -75,7 +76,9 @@ final class SitePromoteCommand extends SiteCommand {
                 + " it has the changes of " + site.other());
     }
 
-    /** Like "a was at revision 89,315 when last heard, 2.1 s ago; 1,203 revisions are missing here". */
+    /**
+     * Returns a line such as "a was at revision 89,315 when last heard, 2.1 s ago; 1,203 revisions are missing here".
+     */
     private static String missing(String source, long newest, long here, Optional<Duration> heard) {
         if (newest == 0 || heard.isEmpty()) {
             return source + " has not been heard since the members here started: what is missing after revision "

@@ -32,12 +32,14 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "replay",
         description =
-                "Writes the output of \"kv site lost\" to the site that leads, where the keys are unchanged since.",
+                "Applies the output of \"kv site lost\" to the leading site, except for keys that have changed there"
+                        + " since.",
         footer = {
             "",
-            "The whole file is checked first. A transaction is written whole or not at all. Changes of keys that have",
-            "changed here are listed as conflicts, and the exit code is 1. Keys with a lease and the ends of leases are",
-            "listed and skipped. The command can be run again, for example after an interruption.",
+            "The whole file is checked first. A transaction is written whole or not at all. Keys that have changed at"
+                + " the leading site are listed as conflicts, and the exit code is then 1. Keys with a lease, and"
+                + " deletions by an expired lease, are listed and skipped. The command can be run again, for example"
+                + " after an interruption.",
             "",
             "Examples:",
             "  kv site replay lost.jsonl --site b --dry-run",
@@ -48,7 +50,10 @@ final class SiteReplayCommand extends ClientCommand {
     private static final int MAX_BYTES =
             (int) Math.min(1 << 30, Runtime.getRuntime().maxMemory() / 10);
 
-    @Parameters(index = "0", paramLabel = "FILE", description = "The list; \"-\" is standard input.")
+    @Parameters(
+            index = "0",
+            paramLabel = "FILE",
+            description = "The output of \"kv site lost\", or \"-\" for standard input.")
     String file = "";
 
     @Option(names = "--dry-run", description = "Only show what would happen.")

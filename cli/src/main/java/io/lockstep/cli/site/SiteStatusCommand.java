@@ -12,15 +12,14 @@ import picocli.CommandLine.Mixin;
 
 @Command(
         name = "status",
-        description = "Which site leads, which ones follow it, and how far they are.",
+        description = "Shows which site leads, which sites follow it, and how far they are behind.",
         footer = {
             "",
-            "Exit code 1 if something is wrong: a site does not answer, no changes arrive, or another site has taken"
-                    + " over.",
+            "The exit code is 1 if a site does not answer, if no changes arrive, or if another site has taken over.",
             "",
             "Examples:",
             "  kv site status --site b                b follows a: revision 88,112, 0 behind, at most 41 ms stale",
-            "  kv site status                         of a site that leads, with its standbys",
+            "  kv site status                         at the leading site, also shows its standbys",
             "  kv site status -w json"
         })
 final class SiteStatusCommand extends ClientCommand {

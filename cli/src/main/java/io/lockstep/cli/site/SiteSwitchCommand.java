@@ -24,15 +24,14 @@ import picocli.CommandLine.Option;
                 "Makes this standby the leading site. The old leading site becomes its standby. No write is lost.",
         footer = {
             "",
-            "Writes are refused for a moment: the command says for how long. After a failure run it again: it"
-                    + " continues a",
-            "switch that has begun, and does nothing if this site leads already. An etcd can't be asked to stop: stop"
-                    + " its",
-            "writers first, and this site takes over once nothing has changed there for five seconds.",
+            "Writes are refused for a moment, and the command reports for how long. If it fails, run it again: it"
+                    + " resumes an unfinished switch, and does nothing if this site already leads. If the source is an"
+                    + " etcd, stop its writers first; this site takes over once the etcd has had no change for five"
+                    + " seconds.",
             "",
             "Examples:",
             "  kv site switch --site b                b takes over",
-            "  kv site switch --abort                 a switch is stuck: the site that has yielded leads again",
+            "  kv site switch --abort                 cancels a stuck switch; the old leading site leads again",
             "  kv site switch --endpoints 10.1.0.1:2379 --user root --other-user root:secret"
         })
 final class SiteSwitchCommand extends SiteCommand {
@@ -44,10 +43,10 @@ final class SiteSwitchCommand extends SiteCommand {
             paramLabel = "TIME",
             defaultValue = "60s",
             converter = DurationConverter.class,
-            description = "How long to wait until this site has everything and leads. Default: 60s.")
-    Duration patience = Duration.ofSeconds(60);
+            description = "How long to wait for this site to catch up and take over. Default: 60s.")
+    Duration timeout = Duration.ofSeconds(60);
 
-    @Option(names = "--abort", description = "Take back an unfinished switch. Works at either of its two sites.")
+    @Option(names = "--abort", description = "Cancel an unfinished switch. Works at either of the two sites.")
     boolean abort;
 
     SiteSwitchCommand(Console console) {
@@ -77,7 +76,7 @@ final class SiteSwitchCommand extends SiteCommand {
             return;
         }
         try (KvClient source = other.open(site.status(), connection, console())) {
-            Switched done = Waiting.on(client.sites().takeOver(source, patience));
+            Switched done = Waiting.on(client.sites().takeOver(source, timeout));
             out.line(site.name() + " leads from revision " + SitePrinter.number(done.revision()) + " on"
                     + done.withoutWrites()
                             .map(pause -> "; no site took writes for " + pause.toMillis() + " ms")

@@ -17,16 +17,16 @@ import picocli.CommandLine.Mixin;
 
 @Command(
         name = "verify",
-        description = "Compares this site with the other one at the same revision, also under load.",
+        description = "Checks that two sites have the same data at one revision. Writes may continue meanwhile.",
         footer = {
             "",
-            "Two Lockstep sites whose history is equally compacted compare a hash each. Otherwise every key is"
-                    + " compared, with",
-            "its value, versions, revisions and lease. Exit code 1 if they differ; the first differences are shown.",
+            "Two Lockstep sites with the same compact revision are compared by hash. Otherwise every key is compared,"
+                    + " with its value, version, revisions and lease. If the sites differ, the first differences are"
+                    + " printed and the exit code is 1.",
             "",
             "Examples:",
             "  kv site verify --site b",
-            "  kv site verify --other-endpoints etcd-1:2379",
+            "  kv site verify --other-endpoints etcd-1:2379"
         })
 final class SiteVerifyCommand extends ClientCommand {
     @Mixin
@@ -49,13 +49,13 @@ final class SiteVerifyCommand extends ClientCommand {
         }
     }
 
-    /** Two sites that have parted may still agree at the revision that is compared. */
+    /** Fails if the histories have diverged, since such sites may still agree at the compared revision. */
     private static void requireSameHistory(KvClient client, SiteStatus here, KvClient there) {
         Comparison comparison;
         try {
             comparison = Waiting.on(client.sites().compare(there));
         } catch (ClientException noTimelines) {
-            return; // an etcd has none, and any other failure shows again when the keys are compared
+            return; // etcd has no timelines, and any other failure recurs when the keys are compared
         }
         boolean differs = switch (comparison.kind()) {
             case PARTED -> true;

@@ -18,11 +18,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Whether two sites have the same at one revision, also while they are written to. Two Lockstep sites whose history is equally
- * compacted answer with a hash each. Otherwise, and to name what differs, all keys are compared.
+ * Compares two sites at one revision, even while they are written to. Two Lockstep sites with the same compact revision
+ * are compared by hash. Otherwise, or if the hashes differ, all keys are compared.
  */
 final class StoreComparison {
-    /** A busy store may compact the revision meanwhile. */
+    /** The number of attempts, since a busy store may compact the revision during the comparison. */
     private static final int TRIES = 3;
 
     private static final int MOST_NAMED = 10;
@@ -97,7 +97,7 @@ final class StoreComparison {
         return new Compared(revision, keys, different, List.copyOf(first), !comparable);
     }
 
-    /** An etcd computes its hash in another way. */
+    /** Only Lockstep's hashes are comparable, since etcd computes its hash differently. */
     private static boolean isLockstep(KvClient site) {
         try {
             Waiting.on(site.sites().status());
@@ -107,13 +107,13 @@ final class StoreComparison {
         }
     }
 
-    /** Of the first member that has the revision already. */
+    /** Returns the hash from the first member that has reached the revision. */
     private static Optional<HashKVResponse> hash(KvClient site, long revision) {
         for (Endpoint member : site.endpoints()) {
             try {
                 return Optional.of(Waiting.on(site.maintenance().hashKv(member, revision)));
             } catch (ClientException behindOrAway) {
-                // Another one may have it; without any, the keys are compared.
+                // Another member may have the revision. If none has, the keys are compared.
             }
         }
         return Optional.empty();

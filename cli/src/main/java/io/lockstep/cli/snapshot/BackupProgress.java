@@ -5,7 +5,7 @@ import io.lockstep.cli.command.Progress;
 import io.lockstep.node.backup.ReadListener;
 import io.lockstep.node.restore.BackupCommands;
 
-/** Runs {@code kv snapshot status} or {@code restore} of the server's code, and shows how far it is. */
+/** Runs the server's {@code kv snapshot status} or {@code kv snapshot restore}, and shows its progress. */
 public final class BackupProgress implements ReadListener {
     private final Progress progress;
     private String step = "";

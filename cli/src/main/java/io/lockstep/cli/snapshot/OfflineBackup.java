@@ -8,8 +8,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /**
- * Saves a backup from a stopped member's data directory. Uses the server's classes, which {@link SnapshotSaveCommand} must
- * not name: the shell runs that command without them.
+ * Saves a backup from a stopped member's data directory. It is separate from {@link SnapshotSaveCommand} because it
+ * needs the server's classes, and the shell loads that command without them.
  */
 final class OfflineBackup {
     private OfflineBackup() {}

@@ -15,8 +15,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "import",
         description =
-                "Copies all keys of a running etcd, at one revision, into a backup from which a cluster is restored."
-                        + " Revisions, versions and leases stay; users and roles are not copied.",
+                "Copies all keys of a running etcd into a backup, from which a cluster can be restored. Revisions,"
+                        + " versions and leases are preserved; users and roles are not copied.",
         footer = {
             "",
             "Examples:",
@@ -24,7 +24,10 @@ import picocli.CommandLine.Parameters;
             "  kv snapshot import backup.db --endpoints https://etcd:2379 --cacert ca.crt --user root"
         })
 final class SnapshotImportCommand extends ClientCommand {
-    @Parameters(index = "0", paramLabel = "FILE", description = "Where the backup goes; \"-\" is standard output.")
+    @Parameters(
+            index = "0",
+            paramLabel = "FILE",
+            description = "The file to write the backup to, or \"-\" for standard output.")
     String file = "";
 
     SnapshotImportCommand(Console console) {

@@ -34,14 +34,18 @@ import picocli.CommandLine.Parameters;
 final class SnapshotSaveCommand extends ClientCommand {
     private static final Pattern WITHOUT_MAJORITY = Pattern.compile("no leader|timed out|(?i:deadline)");
 
-    @Parameters(index = "0", paramLabel = "FILE", description = "Where the backup goes; \"-\" is standard output.")
+    @Parameters(
+            index = "0",
+            paramLabel = "FILE",
+            description = "The file to write the backup to, or \"-\" for standard output.")
     String file = "";
 
     @Option(
             names = "--data-dir",
             paramLabel = "DIR",
-            description = "Read a stopped member's data directory, with all that its log holds. Needs no server and no"
-                    + " user.")
+            description =
+                    "Read the data directory of a stopped member, including its whole log. Needs neither a running"
+                            + " server nor a user.")
     @Nullable
     String dataDirectory;
 

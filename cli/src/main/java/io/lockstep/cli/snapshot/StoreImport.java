@@ -26,15 +26,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Copies what a store with etcd's API has at one revision into a backup, by calls that any user with permission to read may
- * make. Uses the server's classes, which {@link SnapshotImportCommand} must not name: the shell lists that command without them.
+ * Copies the keys of any etcd v3 server at one revision into a backup, using only read permission. It is separate from
+ * {@link SnapshotImportCommand} because it needs the server's classes, and the shell loads that command without them.
  */
 final class StoreImport {
-    /** A busy store may compact the revision while it is being copied. */
+    /** The number of attempts, since a busy store may compact the revision during the copy. */
     private static final int TRIES = 3;
 
-    /** A store whose revisions were skipped, by a restore for instance, may have no change at the newest one. */
-    private static final long CHANGES_PATIENCE_SECONDS = 10;
+    /** How long to wait for the newest revision's changes. There are none if a restore has skipped revisions. */
+    private static final long CHANGES_TIMEOUT_SECONDS = 10;
 
     private final KvClient client;
     private final BackupBuilder.Origin origin;
@@ -49,8 +49,8 @@ final class StoreImport {
     /**
      * Copies all keys at the newest revision.
      *
-     * @param folder has room for all of them while they are copied
-     * @return what was done, for a person
+     * @param folder a folder with enough space for all keys
+     * @return a summary for the user
      */
     static String save(KvClient client, OutputFile target, Path folder, Console console) throws IOException {
         for (int left = TRIES - 1; ; left--) {
@@ -75,7 +75,7 @@ final class StoreImport {
         }
     }
 
-    /** At the newest revision. */
+    /** Starts an import at the store's newest revision. */
     private static StoreImport at(KvClient client) {
         ResponseHeader now = Waiting.on(client.raw()
                         .range(RangeRequest.newBuilder()
@@ -87,7 +87,7 @@ final class StoreImport {
                 client, new BackupBuilder.Origin(now.getClusterId(), now.getMemberId(), now.getRevision()));
     }
 
-    /** @return how many keys there are */
+    /** Copies keys, changes and leases, and returns the number of keys. */
     private long into(BackupBuilder backup, Progress progress) {
         CompletableFuture<List<Event>> changes = new CompletableFuture<>();
         WatchCreateRequest everything = WatchCreateRequest.newBuilder()
@@ -98,7 +98,7 @@ final class StoreImport {
         try (Watch watch = client.raw().watch(everything, new Changes(origin.revision(), changes))) {
             changes.whenComplete((events, failure) -> watch.close());
             long keys = keys(backup, progress);
-            changes.completeOnTimeout(List.of(), CHANGES_PATIENCE_SECONDS, TimeUnit.SECONDS);
+            changes.completeOnTimeout(List.of(), CHANGES_TIMEOUT_SECONDS, TimeUnit.SECONDS);
             List<Event> events = Waiting.on(changes);
             if (events.isEmpty()) {
                 requireNoChanges();
@@ -114,11 +114,11 @@ final class StoreImport {
         long keys = count(origin.revision()); // refused if the store has compacted the revision
         if (hasNewestKey || (origin.revision() > 1 && countBefore().orElse(keys) != keys)) {
             throw new IllegalArgumentException("the store has not sent the changes of revision " + origin.revision()
-                    + " within " + CHANGES_PATIENCE_SECONDS + " s: try again");
+                    + " within " + CHANGES_TIMEOUT_SECONDS + " s: try again");
         }
     }
 
-    /** Empty if the previous revision is compacted. */
+    /** Counts the keys at the previous revision. Returns empty if that revision is compacted. */
     private OptionalLong countBefore() {
         try {
             return OptionalLong.of(count(origin.revision() - 1));
@@ -154,12 +154,12 @@ final class StoreImport {
     }
 
     private void leases(BackupBuilder backup) {
-        // One that has ended meanwhile has no TTL, gets the shortest, and ends here soon too.
+        // A lease that has ended meanwhile has no TTL. It gets the shortest one, and expires soon after the restore.
         LeaseLookup.of(client, List.copyOf(backup.leases()))
                 .forEach((id, lease) -> backup.grant(id, lease.getGrantedTTL()));
     }
 
-    /** Waits for the changes of one revision, the first that is watched: they come in one answer. */
+    /** Collects the changes of the first watched revision, which arrive in one response. */
     private record Changes(long revision, CompletableFuture<List<Event>> changes) implements WatchListener {
         @Override
         public void onAnswer(WatchResponse answer) {
@@ -172,7 +172,7 @@ final class StoreImport {
 
         @Override
         public void onCompacted(WatchResponse answer) {
-            changes.complete(List.of()); // the next read is refused for that
+            changes.complete(List.of()); // the next read fails and reports the compaction
         }
 
         @Override

@@ -5,7 +5,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** What an option that is on or off may be set to: the words that etcdctl takes, and no others. */
+/** Parses the value of a boolean option. It accepts exactly the values that etcdctl accepts. */
 public final class BooleanConverter implements ITypeConverter<Boolean> {
     private static final Set<String> ON = Set.of("1", "t", "T", "true", "TRUE", "True");
     private static final Set<String> OFF = Set.of("0", "f", "F", "false", "FALSE", "False");

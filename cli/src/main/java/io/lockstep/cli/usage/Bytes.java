@@ -8,9 +8,9 @@ import java.nio.file.Path;
 import java.util.Arrays;
 
 /**
- * Arguments as bytes. The JVM decodes arguments by the locale, which loses every byte that is no character there; keys and
- * values may be any bytes. So the kernel's own copy of the command line is read, and an argument is kept as a string
- * with one char per byte (ISO 8859-1) until it becomes a key, a value or a path.
+ * Preserves the exact bytes of arguments. Keys and values may be any bytes, but the JVM decodes arguments by the
+ * locale, and loses bytes that are invalid in it. So this class reads the kernel's copy of the command line. An
+ * argument stays a string with one char per byte (ISO 8859-1) until it becomes a key, a value or a path.
  */
 public final class Bytes {
     private static final int MAX_COMMAND_LINE_BYTES = 8 << 20;
@@ -18,9 +18,9 @@ public final class Bytes {
 
     private Bytes() {}
 
-    /** The process's arguments with one char per byte. */
+    /** Returns the process's arguments with one char per byte. */
     public static String[] ofArguments(String[] decoded) {
-        // Loops, no streams: this runs before every command.
+        // A stream would slow down the start of every command.
         boolean ascii = true;
         for (String text : decoded) {
             ascii &= isAscii(text);
@@ -61,12 +61,12 @@ public final class Bytes {
         return ByteString.copyFrom(argument, StandardCharsets.ISO_8859_1);
     }
 
-    /** An argument that is text, such as a path. */
+    /** Decodes an argument that is text, such as a path, as UTF-8. */
     public static String text(String argument) {
         return new String(argument.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8);
     }
 
-    /** An argument in a message: as text, in quotes, and not too long. */
+    /** Formats an argument for a message: decoded, shortened and in quotes. */
     public static String quoted(String argument) {
         return '"' + shortened(argument) + '"';
     }
@@ -78,7 +78,7 @@ public final class Bytes {
                 : text.substring(0, text.offsetByCodePoints(0, MAX_QUOTED_CHARS)) + "...";
     }
 
-    /** A text as an argument. */
+    /** Encodes text as UTF-8 with one char per byte. This is the inverse of {@link #text}. */
     public static String ofText(String text) {
         return new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
     }

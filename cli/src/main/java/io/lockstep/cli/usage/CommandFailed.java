@@ -1,16 +1,15 @@
 package io.lockstep.cli.usage;
 
-/** A command cannot do what it was asked. The message is the one line that the user sees. */
+/** Ends a command with an exit code. The message is the one line that the user sees. */
 public final class CommandFailed extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    /** Done as asked. */
     public static final int DONE = 0;
-    /** Well asked, but it failed. */
+    /** The arguments were valid, but the command failed. */
     public static final int FAILED = 1;
-    /** Wrongly asked. */
+    /** The arguments were invalid. */
     public static final int USAGE = 2;
-    /** Ended by Ctrl-C, as shells tell it. */
+    /** Ctrl-C interrupted the command. Shells report SIGINT like this. */
     public static final int INTERRUPTED = 130;
     /** The next program in the pipe has stopped reading, as {@code head} does. Shells report SIGPIPE like this. */
     public static final int UNREAD = 141;

@@ -6,12 +6,12 @@ import java.util.List;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** {@code --consistency}: our words, and etcdctl's. */
+/** Parses {@code --consistency}. It also accepts etcdctl's values {@code l} and {@code s}. */
 public final class ConsistencyConverter implements ITypeConverter<Consistency> {
     private static final String BOUNDED = "bounded:";
     private static final String REVISION = "revision:";
 
-    /** What completion offers. */
+    /** The values that completion offers. */
     public static final class Candidates implements Iterable<String> {
         @Override
         public Iterator<String> iterator() {
@@ -33,8 +33,8 @@ public final class ConsistencyConverter implements ITypeConverter<Consistency> {
             case "s", "stale", "serializable" -> Consistency.stale();
             default ->
                 throw new TypeConversionException(
-                        "is none of linearizable (l: sees every acknowledged write), stale (s: what the asked node has),"
-                                + " bounded:500ms (lags no more than that) and revision:42 (has at least that revision)");
+                        "is none of linearizable (l: sees every acknowledged write), stale (s: may be out of date),"
+                                + " bounded:500ms (at most 500 ms old) and revision:42 (at least at revision 42)");
         };
     }
 
@@ -45,7 +45,7 @@ public final class ConsistencyConverter implements ITypeConverter<Consistency> {
                 return revision;
             }
         } catch (NumberFormatException bad) {
-            // said below
+            // The error is thrown below.
         }
         throw new TypeConversionException("has no revision: write revision:42");
     }

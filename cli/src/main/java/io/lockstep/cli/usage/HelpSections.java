@@ -9,7 +9,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.UsageMessageSpec;
 
-/** Orders a command's help: its own options, its examples, and last the options that every command has for the connection. */
+/** Lays out a command's help: first its own options, then its examples, and last the connection options. */
 public final class HelpSections implements IHelpSectionRenderer {
     private static final String CONNECTION = "connection";
 

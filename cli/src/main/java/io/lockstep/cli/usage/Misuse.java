@@ -14,7 +14,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
 public final class Misuse {
     private Misuse() {}
 
-    /** Repeats the user's words as the command got them: see {@link Bytes}. */
+    /** Returns the message. Arguments in it are not decoded: see {@link Bytes}. */
     public static String of(ParameterException error) {
         if (error instanceof UnmatchedArgumentException unmatched
                 && !unmatched.getUnmatched().isEmpty()) {
@@ -27,7 +27,7 @@ public final class Misuse {
         if (argument != null && value != null && error.getCause() instanceof TypeConversionException why) {
             String name = argument instanceof OptionSpec option ? option.longestName() : argument.paramLabel();
             String problem = problem(argument, value, String.valueOf(why.getMessage()));
-            // Our converters continue the sentence. Those of other modules write their own.
+            // This module's converters return the rest of a sentence. Those of other modules return a whole one.
             if (problem.matches("(is|has|must) .*")) {
                 return name + " \"" + value + "\" " + problem;
             }
@@ -52,7 +52,7 @@ public final class Misuse {
                 + (takes.isEmpty() ? "only options" : takes + ", and a text with blanks needs quotes");
     }
 
-    /** {@code KEY [VALUE]} */
+    /** Returns the synopsis of the positional parameters, such as {@code KEY [VALUE]}. */
     public static String parameters(CommandSpec command) {
         return command.positionalParameters().stream()
                 .map(parameter ->

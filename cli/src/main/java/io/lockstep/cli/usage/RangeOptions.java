@@ -4,12 +4,12 @@ import io.lockstep.client.KeyRange;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The ways to say which keys, beside the key itself and the end of a range. */
+/** The options that extend a single key to a range. */
 public final class RangeOptions {
-    @Option(names = "--prefix", description = "All keys that begin with KEY.")
+    @Option(names = "--prefix", description = "Select all keys that begin with KEY.")
     public boolean prefix;
 
-    @Option(names = "--from-key", description = "KEY and all keys after it.")
+    @Option(names = "--from-key", description = "Select KEY and all keys after it.")
     public boolean fromKey;
 
     public void check(@Nullable String end) {
@@ -22,7 +22,7 @@ public final class RangeOptions {
         }
     }
 
-    /** An empty key is none, unless it stands for all. */
+    /** Also rejects an empty key, unless {@code --prefix} or {@code --from-key} makes it mean all keys. */
     public void check(String key, @Nullable String end) {
         check(end);
         if (key.isEmpty() && !prefix && !fromKey) {

@@ -4,7 +4,7 @@ import java.time.Duration;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** A lease's time to live: a number of seconds, or a duration such as {@code 10s} or {@code 5m}. */
+/** Parses a lease's time to live: a number of seconds, or a duration such as {@code 10s} or {@code 5m}. */
 public final class SecondsConverter implements ITypeConverter<Long> {
     @Override
     public Long convert(String text) {

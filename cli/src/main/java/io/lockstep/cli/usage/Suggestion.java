@@ -4,11 +4,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** What somebody may have meant to type. */
+/** Suggests what the user may have meant by a mistyped command, option or variable. */
 public final class Suggestion {
     private static final int MAX_DISTANCE = 2;
 
-    /** Words that mean the same, here or in other programs. Of those that are commands, the first is proposed. */
+    /** Groups of synonyms, partly from other programs. The first word of a group that is a command is suggested. */
     private static final List<List<String>> SYNONYMS = List.of(
             List.of("put", "set", "write", "mk"),
             List.of("get", "read", "cat", "show"),
@@ -28,7 +28,7 @@ public final class Suggestion {
 
     private Suggestion() {}
 
-    /** @param commands all names, also those of two words */
+    /** @param commands the names of all commands, including those of two words */
     public static String ofCommand(String typed, List<String> commands) {
         List<String> single =
                 commands.stream().filter(name -> !name.contains(" ")).toList();
@@ -57,7 +57,7 @@ public final class Suggestion {
         return ", did you mean \"" + meant + "\"?";
     }
 
-    /** {@code , did you mean "get"?}, or nothing. */
+    /** Returns a suffix such as {@code , did you mean "get"?}, or an empty string if nothing is similar. */
     public static String of(String typed, List<String> known) {
         String best = "";
         int bestDistance = MAX_DISTANCE + 1;
@@ -71,7 +71,7 @@ public final class Suggestion {
         return best.isEmpty() ? "" : question(best);
     }
 
-    /** How many letters must be added, removed or changed. */
+    /** Returns the Levenshtein distance. */
     private static int distance(String a, String b) {
         int[] row = new int[b.length() + 1];
         for (int j = 0; j <= b.length(); j++) {
