@@ -157,7 +157,7 @@ final class Shell {
                 return code.get(1, TimeUnit.SECONDS);
             } catch (TimeoutException stillRuns) {
                 if (givenUp()) {
-                    console.error("the command ignores Ctrl-C, and is left running in the background");
+                    console.error("the command ignores Ctrl-C, and is left behind");
                     return CommandFailed.INTERRUPTED;
                 }
             } catch (ExecutionException impossible) {

@@ -1,9 +1,11 @@
 package io.lockstep.node.config;
 
+import io.lockstep.proto.time.GoDuration;
 import java.math.BigDecimal;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -34,9 +36,6 @@ record ValueKind<T>(
     private static final Set<String> FALSE = Set.of("0", "f", "F", "false", "FALSE", "False");
 
     private static final String SWITCH = "true|false";
-
-    private static final Pattern DURATION_PART =
-            Pattern.compile("(\\d{1,19}(?:\\.\\d{0,9})?|\\.\\d{1,9})(h|ms|m|s|[uµμ]s|ns)");
 
     /** YAML templates, such as Helm's, write large numbers like 8.589934592e+09. */
     private static final Pattern WITH_EXPONENT = Pattern.compile("-?\\d{1,19}(\\.\\d{1,19})?[eE]\\+?\\d{1,2}");
@@ -176,29 +175,10 @@ record ValueKind<T>(
 
     /** Parses a duration in Go's format, such as 1h30m, 10s or 250ms. */
     static Duration duration(String setting, String given) {
-        String text = given.strip();
-        double millis = 0;
-        Matcher part = DURATION_PART.matcher(text);
-        int end = 0;
-        while (part.lookingAt()) {
-            double unitMillis = switch (part.group(2)) {
-                case "h" -> 3_600_000;
-                case "m" -> 60_000;
-                case "s" -> 1_000;
-                case "ms" -> 1;
-                case "ns" -> 1e-6;
-                default -> 1e-3;
-            };
-            millis += Double.parseDouble(part.group(1)) * unitMillis;
-            end = part.end();
-            part.region(end, text.length());
-        }
-        boolean parsed = text.equals("0") || (end > 0 && end == text.length());
-        // A duration must fit into 64 bits of nanoseconds, both in Go and in our timers.
-        if (!parsed || millis * 1e6 > Long.MAX_VALUE) {
-            throw ConfigException.of(setting, given, "is not a time such as 30m or 1h30m");
-        }
-        return Duration.ofMillis(Math.round(millis));
+        return GoDuration.parse(given)
+                .filter(time -> time.compareTo(GoDuration.LONGEST) < 0)
+                .map(time -> time.plusNanos(500_000).truncatedTo(ChronoUnit.MILLIS)) // rounds to milliseconds
+                .orElseThrow(() -> ConfigException.of(setting, given, "is not a time such as 30m or 1h30m"));
     }
 
     static ValueKind<String> oneOf(String... words) {

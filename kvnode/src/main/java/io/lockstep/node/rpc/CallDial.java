@@ -5,6 +5,7 @@ import io.lockstep.api.Ack;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.proto.site.SiteRecord;
+import io.lockstep.proto.time.GoDuration;
 import java.util.OptionalLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -26,7 +27,7 @@ public record CallDial(OptionalLong maxStalenessMillis, long minRevision, Ack ac
     private static final Metadata.Key<String> MIN_REVISION = key("lockstep-min-revision");
     private static final Metadata.Key<String> ACK = key("lockstep-ack");
 
-    private static final Pattern DURATION = Pattern.compile("(\\d{1,12})(ms|s|m|)");
+    private static final Pattern NUMBER = Pattern.compile("\\d+");
     private static final Pattern REVISION = Pattern.compile("(?:([0-9a-fA-F]{1,16}):)?(\\d{1,19})");
 
     private static Metadata.Key<String> key(String name) {
@@ -53,17 +54,10 @@ public record CallDial(OptionalLong maxStalenessMillis, long minRevision, Ack ac
         if (text == null) {
             return OptionalLong.empty();
         }
-        Matcher duration = DURATION.matcher(text);
-        if (!duration.matches()) {
-            throw unreadable(MAX_STALENESS, text, "is not a duration such as 500ms or 2s");
-        }
-        long number = Long.parseLong(duration.group(1));
-        return OptionalLong.of(
-                switch (duration.group(2)) {
-                    case "s" -> number * 1_000;
-                    case "m" -> number * 60_000;
-                    default -> number;
-                });
+        // Unlike a setting, this header may be a plain number of milliseconds.
+        return OptionalLong.of(GoDuration.parse(NUMBER.matcher(text).matches() ? text + "ms" : text)
+                .orElseThrow(() -> unreadable(MAX_STALENESS, text, "is not a duration such as 500ms or 2s"))
+                .toMillis());
     }
 
     private static long revision(@Nullable String text, long clusterId, SiteRecord site) {

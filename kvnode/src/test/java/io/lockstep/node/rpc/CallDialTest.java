@@ -29,7 +29,7 @@ class CallDialTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"500ms, 500", "2s, 2000", "1m, 60000", "250, 250", "0, 0"})
+    @CsvSource({"500ms, 500", "2s, 2000", "1m, 60000", "1.5s, 1500", "250, 250", "0, 0"})
     void maxStaleness_durations_areMillis(String text, long millis) {
         assertThat(dial("lockstep-max-staleness", text).maxStalenessMillis()).isEqualTo(OptionalLong.of(millis));
     }
@@ -60,7 +60,7 @@ class CallDialTest {
     @CsvSource({
         "lockstep-max-staleness, soon",
         "lockstep-max-staleness, -1",
-        "lockstep-max-staleness, 1.5s",
+        "lockstep-max-staleness, 1s5",
         "lockstep-min-revision, new",
         "lockstep-min-revision, -3",
         "lockstep-min-revision, 99999999999999999999",
