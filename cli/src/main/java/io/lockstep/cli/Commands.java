@@ -21,10 +21,11 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
 /**
- * The table of all commands, in the order of the help. To add a command, write its class and add a row.
+ * The table of all commands, in the order of the help. To add a command, write its class and add a row here. The help,
+ * completion, the manual pages and docs/use/kv.md are generated from this table.
  *
- * <p>A row names the class as text. References to sixty constructors would have to be linked each time that one command
- * starts.
+ * <p>A row names its class as a string, because references to sixty constructors would have to be linked at every
+ * start.
  */
 public final class Commands {
     public static final List<Topic> TOPICS = List.of(
@@ -82,8 +83,8 @@ public final class Commands {
                     command("defrag", "admin.EndpointCommand$Defrag"),
                     group("snapshot", "Manages backups"),
                     command("snapshot save", "snapshot.SnapshotSaveCommand"),
-                    delegated("snapshot status", "io.lockstep.node.restore.BackupCommands", ""),
-                    delegated("snapshot restore", "io.lockstep.node.restore.BackupCommands", ""),
+                    delegated("snapshot status", "io.lockstep.node.restore.BackupCommands", "Checks a backup, and prints its hash, revision, number of keys and size."),
+                    delegated("snapshot restore", "io.lockstep.node.restore.BackupCommands", "Creates a member's data directory from a backup."),
                     withServer("snapshot import", "snapshot.SnapshotImportCommand"),
                     group("site", "Manages standby clusters"),
                     command("site status", "site.SiteStatusCommand"),
