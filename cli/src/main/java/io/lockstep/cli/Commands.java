@@ -83,8 +83,14 @@ public final class Commands {
                     command("defrag", "admin.EndpointCommand$Defrag"),
                     group("snapshot", "Manages backups"),
                     command("snapshot save", "snapshot.SnapshotSaveCommand"),
-                    delegated("snapshot status", "io.lockstep.node.restore.BackupCommands", "Checks a backup, and prints its hash, revision, number of keys and size."),
-                    delegated("snapshot restore", "io.lockstep.node.restore.BackupCommands", "Creates a member's data directory from a backup."),
+                    delegated(
+                            "snapshot status",
+                            "io.lockstep.node.restore.BackupCommands",
+                            "Checks a backup, and prints its hash, revision, number of keys and size."),
+                    delegated(
+                            "snapshot restore",
+                            "io.lockstep.node.restore.BackupCommands",
+                            "Creates a member's data directory from a backup."),
                     withServer("snapshot import", "snapshot.SnapshotImportCommand"),
                     group("site", "Manages standby clusters"),
                     command("site status", "site.SiteStatusCommand"),

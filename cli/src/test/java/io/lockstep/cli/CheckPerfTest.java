@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code kv check perf} on one real node. How fast that is, is not judged here. */
+/** Runs {@code kv check perf} against one real node, without judging the node's speed. */
 @Tag("cluster")
 @Timeout(120)
 final class CheckPerfTest {
@@ -64,7 +64,7 @@ final class CheckPerfTest {
         assertThat(lines.get(3)).isEqualTo(passes ? "PASS" : "FAIL");
         assertThat(result.exitCode()).isEqualTo(passes ? 0 : 1);
         assertThat(keys()).isZero();
-        // One revision a write, and one for the deletion: no more than 150 a second are asked for.
+        // Each write and the final deletion make one revision, and the load is at most 150 writes a second.
         assertThat(client.sync().get("any").getHeader().getRevision() - before).isBetween(2L, 2 * 150 + 2L);
     }
 

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code kv user}, {@code role} and {@code auth} and etcdctl's, each on an etcd of its own: the same bytes must come out. */
+/** {@code kv user}, {@code role} and {@code auth} must print the same bytes as etcdctl. Each has its own etcd. */
 @Tag("cluster")
 @Tag("full")
 final class EtcdctlAuthOutputTest {

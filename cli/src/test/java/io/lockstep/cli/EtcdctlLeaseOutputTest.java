@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** {@code kv lease} and etcdctl's, on the same etcd: the same bytes must come out, but for ids and what is left of a time. */
+/** {@code kv lease} must print the same bytes as etcdctl on the same etcd, except for ids and remaining times. */
 @Tag("cluster")
 @Tag("full")
 final class EtcdctlLeaseOutputTest {
@@ -43,7 +43,7 @@ final class EtcdctlLeaseOutputTest {
         }
     }
 
-    /** A lease with one key: the order of several is an accident in etcd. */
+    /** The lease has only one key, because etcd lists several keys in random order. */
     private static String granted() {
         Matcher granted = GRANTED.matcher(kv.run("lease", "grant", "600").out());
         assertThat(granted.matches()).isTrue();

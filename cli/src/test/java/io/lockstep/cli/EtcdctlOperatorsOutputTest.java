@@ -30,8 +30,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * {@code kv alarm}, {@code move-leader}, {@code defrag}, {@code snapshot}, and those that go on until they are ended, {@code
- * watch}, {@code lock} and {@code elect}: beside etcdctl's on the same etcd, the same bytes must come out.
+ * {@code kv alarm}, {@code move-leader}, {@code defrag}, {@code snapshot}, {@code watch}, {@code lock} and {@code
+ * elect} must print the same bytes as etcdctl on the same etcd.
  */
 @Tag("cluster")
 @Tag("full")
@@ -56,7 +56,7 @@ final class EtcdctlOperatorsOutputTest {
         Matcher listed = MEMBER.matcher(kv.run("member", "list").out());
         assertThat(listed.find()).isTrue();
         member = listed.group(1);
-        // One after the other at one revision: a watch tells of them in one answer.
+        // A watch reports the changes of one revision in one response.
         kv.run("put", "watched/1", "one");
         kv.run("put", "watched/1", "two \u00e4");
         kv.run("put", "watched/2", "line\nbreak");
@@ -145,11 +145,11 @@ final class EtcdctlOperatorsOutputTest {
         etcd.etcdctl("", "snapshot", "save", directory + "/theirs.db");
         kv.run("snapshot", "save", "ours.db");
 
-        // Between the two nothing was written, so it is the same file but for what its pages hold from before.
+        // Nothing was written between the two backups, so they differ only in the stale content of their pages.
         assertThat(Files.size(directory.resolve("ours.db"))).isEqualTo(Files.size(directory.resolve("theirs.db")));
     }
 
-    /** A {@code kv} that goes on, in a thread of its own. */
+    /** A long-running {@code kv} command on its own thread. */
     private static final class Running implements AutoCloseable {
         private final ByteArrayOutputStream out = new ByteArrayOutputStream();
         private final Thread thread;
@@ -236,7 +236,7 @@ final class EtcdctlOperatorsOutputTest {
         }
     }
 
-    /** What is another's by nature: revisions, names, leases. */
+    /** Masks the parts that always differ: revisions, names and leases. */
     private static String settled(String output) {
         return output.replaceAll("\"((?:|create_|mod_)revision)\":\\d+", "\"$1\":N")
                 .replaceAll("\"((?:|Create|Mod)Revision)\" : \\d+", "\"$1\" : N")

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The same commands by {@code kv} and by etcdctl, on the same etcd: the same bytes must come out. */
+/** {@code kv} must print the same bytes as etcdctl for the same commands on the same etcd. */
 @Tag("cluster")
 @Tag("full")
 final class EtcdctlOutputTest {
@@ -118,14 +118,14 @@ final class EtcdctlOutputTest {
         return result.out();
     }
 
-    /** Raft's indexes move by themselves, with every linearizable read of a cluster's version for one. */
+    /** Masks Raft's indexes, which advance without any write by the test. */
     private static String settled(String output) {
         return output.replaceAll("\"(raftIndex|raftAppliedIndex)\":\\d+", "\"$1\":N")
                 .replaceAll("\"(RaftIndex|RaftAppliedIndex)\" : \\d+", "\"$1\" : N")
                 .replaceAll("(, |\\| +)\\d+(, | \\| +)\\d+(, [^,\\n]*$| \\| +\\|)", "$1N$2N$3");
     }
 
-    /** Writes are done by each in turn on the same state before; revisions rise in between and are left out. */
+    /** Both programs make each write from the same state. Revisions rise in between, so they are masked. */
     @ParameterizedTest
     @ValueSource(
             strings = {

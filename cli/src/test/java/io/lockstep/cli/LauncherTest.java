@@ -13,7 +13,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the launcher asks of java, by one that only prints what it was asked. */
+/** Checks the arguments that the launcher passes to java, with a fake java that prints them. */
 final class LauncherTest {
     private static final Path LAUNCHER = Path.of("../dist/src/main/bin/kv");
 

@@ -40,7 +40,7 @@ final class LocalClusterTest {
     private List<Integer> ports;
     private KvRun kv;
 
-    /** As the launcher of an installed Lockstep does it, from this JVM's classes. */
+    /** Starts nodes as the installed launcher does, but from this JVM's classes. */
     @BeforeAll
     static void writeProgram(@TempDir Path programs) throws IOException {
         Path program = programs.resolve("kv");
@@ -76,7 +76,7 @@ final class LocalClusterTest {
                     return port;
                 }
             } catch (IOException taken) {
-                // The next one, then.
+                // Try the next port.
             }
         }
     }
@@ -161,7 +161,7 @@ final class LocalClusterTest {
         assertThat(folder.resolve(".lockstep")).doesNotExist();
     }
 
-    /** One node each: what sites do is the same. */
+    /** Each site has one node, which is enough to test sites. */
     @Test
     @Tag("full")
     void secondSite_followsTheFirst_switchesIsPromotedAndListsWhatWasLost() {

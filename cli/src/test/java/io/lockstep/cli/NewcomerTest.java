@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 
-/** What somebody types and sees first. No server is asked. */
+/** Tests the help and the errors that a new user sees first. No server is contacted. */
 final class NewcomerTest {
     @TempDir
     Path folder;

@@ -89,7 +89,7 @@ public final class RealEtcd implements AutoCloseable {
         return new Result(ctl.exitValue(), out, err);
     }
 
-    /** An etcdctl that goes on until it is ended. */
+    /** Starts a long-running etcdctl command. */
     Process etcdctlInto(Path out, String... arguments) throws IOException {
         List<String> command = new ArrayList<>(List.of(programs.toString(), "--endpoints", endpoint()));
         command.addAll(List.of(arguments));

@@ -98,7 +98,9 @@ final class ReferenceTest {
         CommandSpec command = line.getCommandSpec();
         List<ArgSpec> own = new ArrayList<>(command.positionalParameters());
         own.removeIf(parameter -> parameter.description().length == 0);
-        HelpSections.options(command).stream().filter(option -> !option.usageHelp()).forEach(own::add);
+        HelpSections.options(command).stream()
+                .filter(option -> !option.usageHelp())
+                .forEach(own::add);
         List<String> shared = new ArrayList<>();
         for (String mixin : List.of("connection", "output")) {
             if (command.mixins().containsKey(mixin)) {
@@ -146,8 +148,8 @@ final class ReferenceTest {
 
     private static String code(String text) {
         return CODE.matcher(text)
-                .replaceAll(found ->
-                        Matcher.quoteReplacement("`" + (found.group(1) == null ? found.group() : found.group(1)) + "`"));
+                .replaceAll(found -> Matcher.quoteReplacement(
+                        "`" + (found.group(1) == null ? found.group() : found.group(1)) + "`"));
     }
 
     private static String cell(String text) {

@@ -17,11 +17,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What kv site finds out about the keys of two sites: here two clusters that got the same writes. */
+/** Tests how {@code kv site} compares the keys of two sites, using two clusters that got the same writes. */
 @Tag("cluster")
 @Tag("full")
 final class SiteDataTest {
-    /** More than the first page, and than the second. */
+    /** Enough keys to need more than two pages. */
     private static final int KEYS = 700;
 
     @TempDir

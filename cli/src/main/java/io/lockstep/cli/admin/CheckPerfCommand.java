@@ -25,9 +25,9 @@ import picocli.CommandLine.Option;
         footer = {
             "",
             "Load s is 150 writes/s with up to 50 in flight; m is 1000 with 200; l is 8000 with 500; xl is 15000 with"
-                + " 1000. The check passes if no write fails, 90 percent of the rate is reached, no write takes more"
-                + " than 500 ms, and the standard deviation of the latency is at most 100 ms. The keys are deleted"
-                + " afterwards.",
+                    + " 1000. The check passes if no write fails, 90 percent of the rate is reached, no write takes more"
+                    + " than 500 ms, and the standard deviation of the latency is at most 100 ms. The keys are deleted"
+                    + " afterwards.",
             "",
             "Examples:",
             "  kv check perf",

@@ -34,9 +34,9 @@ import picocli.CommandLine.Option;
         footer = {
             "",
             "LAG is the number of log entries by which a member trails the most advanced one. STALENESS is a proven"
-                + " bound: the member has every write that was acknowledged longer ago than that. It keeps growing on"
-                + " a partitioned member. At a standby, the last line shows the source site's newest revision, and"
-                + " staleness is measured against the source.",
+                    + " bound: the member has every write that was acknowledged longer ago than that. It keeps growing on"
+                    + " a partitioned member. At a standby, the last line shows the source site's newest revision, and"
+                    + " staleness is measured against the source.",
             "",
             "Examples:",
             "  kv lag                                 until Ctrl-C",

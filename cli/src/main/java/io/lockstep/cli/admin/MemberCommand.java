@@ -52,8 +52,8 @@ abstract sealed class MemberCommand extends ClientCommand {
             footer = {
                 "",
                 "Prints the environment variables for the new node. Set them on its machine and run \"kv node\". The"
-                    + " node copies the data from the other members, and becomes a voter once it has caught up. With"
-                    + " --learner it does not vote until you run \"kv member promote\".",
+                        + " node copies the data from the other members, and becomes a voter once it has caught up. With"
+                        + " --learner it does not vote until you run \"kv member promote\".",
                 "",
                 "Examples:",
                 "  kv member add n4 --peer-urls http://10.0.0.4:2380",

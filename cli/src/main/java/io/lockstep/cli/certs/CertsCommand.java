@@ -27,8 +27,8 @@ import picocli.CommandLine.Option;
         footer = {
             "",
             "One CA signs the certificates of servers and clients. A second CA signs those of peers, so that a client"
-                + " can't pose as a member. No file is overwritten. Only their owner can read the private keys; keep"
-                + " the keys of the CAs off the servers.",
+                    + " can't pose as a member. No file is overwritten. Only their owner can read the private keys; keep"
+                    + " the keys of the CAs off the servers.",
             "",
             "Examples:",
             "  kv certs                                       for nodes on this machine, into ./certs",

@@ -9,8 +9,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Shows on a terminal what a command is doing, and how far it is: {@code saving the backup: 12 MB of 63 MB (19%), 3 s}. The
- * line appears after a second, and closing erases it. Without a {@link StatusLine}, as in a pipe, nothing is written.
+ * Shows a command's progress on a terminal: {@code saving the backup: 12 MB of 63 MB (19%), 3 s}. The line appears
+ * after a second, and closing erases it. Without a {@link StatusLine}, as in a pipe, nothing is written.
  *
  * <p>Any thread may report progress, at the cost of one allocation. If instances nest, the innermost is shown.
  */

@@ -6,8 +6,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Reads a sequence of flat JSON objects, however they are spread over lines. Every value is returned as text, and a field
- * that is null is left out. Anything else throws an {@link IllegalArgumentException} that says what is wrong.
+ * Reads a sequence of flat JSON objects, which may span lines. Every value is returned as text, and null fields are
+ * omitted. Any other input throws {@link IllegalArgumentException} with the reason.
  */
 public final class JsonObjects {
     /** JSON's white space, a byte order mark where files were joined, and the mark at the end of a DOS file. */

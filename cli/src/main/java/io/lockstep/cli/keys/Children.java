@@ -10,13 +10,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Finds the children of a prefix, without reading the keys below them.
+ * Finds the children of a prefix without reading the keys below them. The caller does the reads; this class only
+ * chooses their ranges.
  *
- * <p>A page that ends in {@code a/b/1} continues at {@code a/b0}, the first key after all that begin with {@code a/b/}. A page
- * is twice as long as the number of children in the one before. So a flat list is read in long pages, a large subtree costs
- * one short page, and about two keys are read for each child, however many there are.
- *
- * <p>The caller does the reads; this class only chooses their ranges.
+ * <p>A page that ends at {@code a/b/1} continues at {@code a/b0}, the first key after the prefix {@code a/b/}. Each
+ * page has twice as many keys as the previous page had children. So a flat list is read in long pages, a large subtree
+ * costs one short page, and about two keys are read for each child.
  */
 final class Children {
     private static final int FIRST_PAGE = 16;

@@ -37,8 +37,8 @@ import picocli.CommandLine.Parameters;
         footer = {
             "",
             "A line is {\"key\":\"a\",\"value\":\"1\"}. Bytes that are not UTF-8 are in \"key_base64\" or"
-                + " \"value_base64\". A key with a lease also has \"lease\" and \"ttl\". History, users and roles are"
-                + " not exported; \"kv snapshot save\" includes them.",
+                    + " \"value_base64\". A key with a lease also has \"lease\" and \"ttl\". History, users and roles are"
+                    + " not exported; \"kv snapshot save\" includes them.",
             "",
             "Examples:",
             "  kv export app/ app.jsonl               the file is replaced once the export is complete",

@@ -19,8 +19,8 @@ import java.util.concurrent.CompletableFuture;
 /**
  * Writes exported keys, many in one transaction.
  *
- * <p>A key keeps its lease if the cluster has it. Otherwise it gets a new lease with the same TTL, and so ends like any key
- * whose owner is gone. The new lease has a new id, so that a former owner can't renew it.
+ * <p>A key keeps its lease if the cluster has that lease. Otherwise it gets a new lease with the same TTL, and expires
+ * like any key whose owner is gone. The new lease has a new id, so that a former owner can't renew it.
  */
 final class KeyWriter {
     /** The default of {@code --max-txn-ops}. */

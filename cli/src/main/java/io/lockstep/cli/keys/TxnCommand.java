@@ -19,9 +19,9 @@ import picocli.CommandLine.Option;
         footer = {
             "",
             "The input has three sections, each ended by a blank line: the conditions, the requests to run if all"
-                + " conditions hold, and the requests to run otherwise. A condition compares a key's value, version,"
-                + " create, mod or lease using =, !=, < or >. A request is a get, put or del with its options. If the"
-                + " input is empty, is cut off or has a fourth section, nothing is run.",
+                    + " conditions hold, and the requests to run otherwise. A condition compares a key's value, version,"
+                    + " create, mod or lease using =, !=, < or >. A request is a get, put or del with its options. If the"
+                    + " input is empty, is cut off or has a fourth section, nothing is run.",
             "",
             "Examples:",
             "  kv txn <<END",

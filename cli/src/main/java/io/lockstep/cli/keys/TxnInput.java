@@ -23,8 +23,8 @@ import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
 
 /**
- * Reads a transaction as etcdctl's {@code txn} does: conditions, a blank line, requests for when all hold, a blank line,
- * requests for when not, a blank line. Lines are kept as one char per byte (see {@link Bytes}).
+ * Reads a transaction in etcdctl's syntax: the conditions, the requests to run if all hold, and the requests to run
+ * otherwise. A blank line ends each section. Lines have one char per byte (see {@link Bytes}).
  *
  * <pre>
  * mod("greeting") > "0"
@@ -35,8 +35,8 @@ import picocli.CommandLine.ParameterException;
  *
  * </pre>
  *
- * Input that is empty, is cut off or continues after the end is refused. Only the last blank line may be missing, since scripts for 0.2.0
- * leave it out.
+ * Input that is empty, is cut off or continues after the end is refused. Only the last blank line may be missing,
+ * since scripts for 0.2.0 leave it out.
  */
 final class TxnInput {
     /** The largest value of {@code --max-txn-ops}. */

@@ -31,11 +31,11 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lists every change that a site made after a revision. Its history has them, in order. Where that is compacted, the keys
- * of both sites are compared, which shows the last change of each key.
+ * Lists every change that a site made after a revision, by reading the site's history. For compacted revisions it
+ * compares the keys of both sites instead, which reveals only the last change of each key.
  *
- * <p>Every revision after the compacted one has at least one change. So the list is complete exactly if each of them has
- * arrived, up to the newest one. Anything else is a failure.
+ * <p>Every revision after the compact revision has at least one change. So the list is complete exactly if every
+ * revision up to the newest has arrived. A gap is reported as a failure.
  */
 final class LostChanges {
     private static final Duration SILENCE = Duration.ofSeconds(60);

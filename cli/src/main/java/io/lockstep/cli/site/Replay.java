@@ -45,7 +45,7 @@ final class Replay {
         return found;
     }
 
-    /** Writes the batch in one transaction. Returns false, and writes nothing, if a client has changed one of its keys. */
+    /** Writes the batch in one transaction. Returns false without writing if a client has changed one of its keys. */
     boolean write(List<LostChange> batch) {
         Collection<LostChange> changes = ReplayBatches.lastOfEachKey(batch);
         TxnRequest.Builder txn = TxnRequest.newBuilder();

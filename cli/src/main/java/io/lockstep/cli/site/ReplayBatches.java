@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Packs the changes of a {@link ReplayPlan} into transactions, each of which writes only the last change of a key. A group
- * is divided only if it is too large for one transaction, and then between revisions. A revision is divided only if it is
- * too large itself, as the deletion of a long range is.
+ * Packs the changes of a {@link ReplayPlan} into transactions, each of which writes only the last change of a key. A
+ * group of revisions is split only if it is too large for one transaction, and then between revisions. A revision is
+ * split only if it is too large by itself, as the deletion of a long range can be.
  */
 final class ReplayBatches {
     /** The default of {@code --max-txn-ops}. */

@@ -19,16 +19,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides which lost changes are written back. Its only inputs are the list and the leading site's current keys.
  *
- * <p><b>Rule.</b> A key is unchanged if it has the value that its first lost change replaced, from a revision before that
- * change. Only such keys are written. A revision is written whole or not at all, and if it is not, neither are the later
- * changes of its keys.
+ * <p><b>Rule.</b> A key is unchanged if it still has the value that its first lost change replaced, from a revision
+ * before that change. Only unchanged keys are written. A revision is written completely or not at all. If it is
+ * skipped, so are the later changes of its keys.
  *
- * <p><b>A second run.</b> A key that has a value from the list may have got it from an earlier run, or from a client: both
- * sites may have raised a counter from 5 to 6. So such a key is never written again. Instead, revisions that share keys
- * form a group, which {@link ReplayBatches} writes at once.
+ * <p><b>A second run.</b> A key that has a value from the list may have got it from an earlier run, or from a client:
+ * both sites may have raised a counter from 5 to 6. So such a key is never written again. Instead, revisions that share
+ * keys form a group, which {@link ReplayBatches} writes atomically.
  *
- * <p><b>Leases.</b> A key with a lease stands for a live client, which may have released it at the leading site since. Such
- * a key is not written, and the end of a lease is not repeated: the leading site expires its own leases.
+ * <p><b>Leases.</b> A key with a lease belongs to a live client, which may have released it at the leading site since.
+ * Such a key is not written, and the end of a lease is not replayed: the leading site expires its own leases.
  */
 final class ReplayPlan {
     enum Verdict {

@@ -25,9 +25,9 @@ import picocli.CommandLine.Option;
         footer = {
             "",
             "Each change is a line of JSON with revision, type, key, value and previous_value. Keys and values that"
-                + " are not UTF-8 are in key_base64, value_base64 and previous_value_base64. Keys with a lease also"
-                + " have lease or previous_lease, and a deletion at the end of a lease has \"expired\":true. The list"
-                + " is complete if the exit code is 0. \"kv site replay\" writes it to the site that leads.",
+                    + " are not UTF-8 are in key_base64, value_base64 and previous_value_base64. Keys with a lease also"
+                    + " have lease or previous_lease, and a deletion at the end of a lease has \"expired\":true. The list"
+                    + " is complete if the exit code is 0. \"kv site replay\" writes it to the site that leads.",
             "",
             "For revisions that this site has compacted, only the last change of each key is listed, and deletions"
                     + " have no revision. A note on standard error says up to which revision this applies.",

@@ -10,7 +10,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.TypeConversionException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
-/** Says what is wrong with a command line in the user's terms. Picocli's own messages speak of indexes and Java types. */
+/** Explains a wrong command line in the user's terms. Picocli's own messages mention indexes and Java types. */
 public final class Misuse {
     private Misuse() {}
 

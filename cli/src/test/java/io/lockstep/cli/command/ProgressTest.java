@@ -23,7 +23,7 @@ class ProgressTest {
         return new Console(InputStream.nullInputStream(), err, err, Map.of(), Path.of("."), false);
     }
 
-    /** One that has no thread, so the test says when it is drawn. */
+    /** Returns a progress without a drawing thread, so that the test decides when it is drawn. */
     private Progress begun() {
         Progress progress = Progress.of(console(plain), "working");
         line.begin(progress);

@@ -13,7 +13,7 @@ import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What others have written, at a terminal and elsewhere. */
+/** Tests the escaping of untrusted text, for a terminal and for other outputs. */
 class TextTest {
     private static final String NAMES_THE_WINDOW = "x\u001b]0;owned\u0007y";
     private static final String SHOWN = "x\\u001b]0;owned\\u0007y";

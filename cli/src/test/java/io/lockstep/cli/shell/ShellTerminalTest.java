@@ -51,7 +51,7 @@ final class ShellTerminalTest {
                     "--return",
                     "--flush",
                     "--command",
-                    // What runs in the background ignores Ctrl-C, and so does what it starts, if nothing is said.
+                    // By default a background process ignores Ctrl-C, and its children inherit that.
                     "stty rows 40 cols 120; exec env --default-signal=INT " + java
                             + " -XX:TieredStopAtLevel=1 -Dcom.google.protobuf.use_unsafe_pre22_gencode=true -cp '"
                             + classPath
@@ -84,7 +84,7 @@ final class ShellTerminalTest {
             to.flush();
         }
 
-        /** Until this was shown after what was typed last, and the prompt: Ctrl-D is lost on a shell that does not read yet. */
+        /** Waits for the text and the next prompt, since a shell that is not reading yet would miss Ctrl-D. */
         void shows(String... texts) {
             await().atMost(PATIENCE).untilAsserted(() -> {
                 String since = since();

@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The way from a running etcd to a Lockstep with the same revisions. */
+/** Tests the migration from a running etcd to a Lockstep cluster with the same revisions. */
 @Tag("cluster")
 @Tag("full")
 class ImportTest {

@@ -16,7 +16,8 @@ public final class GoDuration {
 
     private static final BigDecimal MAX_NANOS = BigDecimal.valueOf(Long.MAX_VALUE);
     /** Go accepts both the micro sign and the Greek letter mu. */
-    private static final Pattern PART = Pattern.compile("(\\d{1,30}(?:\\.\\d{0,30})?|\\.\\d{1,30})(h|ms|m|s|[u\u00b5\u03bc]s|ns)");
+    private static final Pattern PART =
+            Pattern.compile("(\\d{1,30}(?:\\.\\d{0,30})?|\\.\\d{1,30})(h|ms|m|s|[u\u00b5\u03bc]s|ns)");
 
     private GoDuration() {}
 
