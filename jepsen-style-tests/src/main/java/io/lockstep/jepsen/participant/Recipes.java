@@ -1,24 +1,42 @@
 package io.lockstep.jepsen.participant;
 
 import io.lockstep.jepsen.recipe.RecipeUsers;
+import io.lockstep.jepsen.recipe.managed.ManagedUsers;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 
-/** Users of the Java client's recipes. */
+/** Users of the Java client's recipes, as a participant of a test. */
 public final class Recipes implements Participant {
-    private final RecipeUsers users;
+    private final LongConsumer settleByNanos;
+    private final Supplier<Seen> seen;
+    private final Runnable close;
 
-    /**
-     * @param hosts the members' hosts, in order
-     * @param prefix the prefix of all keys that the users touch
-     */
-    public Recipes(List<String> hosts, int port, String prefix, long seed) {
-        users = new RecipeUsers(hosts.stream().map(host -> host + ":" + port).toList(), prefix, seed);
+    private Recipes(LongConsumer settleByNanos, Supplier<Seen> seen, Runnable close) {
+        this.settleByNanos = settleByNanos;
+        this.seen = seen;
+        this.close = close;
+    }
+
+    /** Starts {@link RecipeUsers} at the members' hosts, with all their keys below the prefix. */
+    public static Recipes withOwnLeases(List<String> hosts, int port, String prefix, long seed) {
+        var users =
+                new RecipeUsers(hosts.stream().map(host -> host + ":" + port).toList(), prefix, seed);
+        return new Recipes(users::settle, () -> Seen.ofRecipes(users.history()), users::close);
+    }
+
+    /** Starts users of the mutex, the latch, the worker, {@code update} and {@code commitOnce}. */
+    public static Recipes managed(List<String> hosts, int port, String prefix, long seed) {
+        var users = new ManagedUsers(
+                hosts.stream().map(host -> new InetSocketAddress(host, port)).toList(), prefix, seed);
+        return new Recipes(users::settle, () -> Seen.ofManaged(users.history()), users::close);
     }
 
     @Override
     public void settle(Duration timeout) {
-        users.settle(System.nanoTime() + timeout.toNanos());
+        settleByNanos.accept(System.nanoTime() + timeout.toNanos());
     }
 
     @Override
@@ -28,11 +46,11 @@ public final class Recipes implements Participant {
 
     @Override
     public Seen seen() {
-        return Seen.ofRecipes(users.history());
+        return seen.get();
     }
 
     @Override
     public void close() {
-        users.close();
+        close.run();
     }
 }

@@ -6,7 +6,6 @@ import io.lockstep.jepsen.nemesis.FaultKind;
 import io.lockstep.jepsen.nemesis.Nemesis;
 import io.lockstep.jepsen.participant.LeaseHolders;
 import io.lockstep.jepsen.participant.LockHolders;
-import io.lockstep.jepsen.participant.ManagedRecipes;
 import io.lockstep.jepsen.participant.Participant;
 import io.lockstep.jepsen.participant.Recipes;
 import io.lockstep.jepsen.participant.Seen;
@@ -58,11 +57,11 @@ record Participants(List<Participant> all) implements AutoCloseable {
     }
 
     private static Participant recipes(List<String> hosts, long seed) {
-        return new Recipes(hosts, Cluster.CLIENT_PORT, BackgroundWorkload.OTHERS_PREFIX, seed);
+        return Recipes.withOwnLeases(hosts, Cluster.CLIENT_PORT, BackgroundWorkload.OTHERS_PREFIX, seed);
     }
 
     private static Participant managed(List<String> hosts, long seed) {
-        return new ManagedRecipes(hosts, Cluster.CLIENT_PORT, BackgroundWorkload.OTHERS_PREFIX, seed);
+        return Recipes.managed(hosts, Cluster.CLIENT_PORT, BackgroundWorkload.OTHERS_PREFIX, seed);
     }
 
     /** Makes the participants stop changing the store. Call it after all faults are undone. */
