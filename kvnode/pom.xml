@@ -172,7 +172,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-javadoc-plugin</artifactId>
         <configuration>
-          <!-- The packages that docs/use/embedding.md promises to keep. -->
+          <!-- The packages of the classes that docs/use/embedding.md promises to keep. -->
           <sourceFileIncludes>
             <include>io/lockstep/node/*.java</include>
             <include>io/lockstep/node/config/*.java</include>
