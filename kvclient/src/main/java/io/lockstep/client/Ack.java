@@ -13,7 +13,12 @@ public enum Ack {
      * Every member has applied the write, so a stale read sees it at any member. If some members have not confirmed
      * this by the deadline, {@link Acked#missing} lists them; the write is committed nonetheless.
      */
-    ALL(io.lockstep.api.Ack.ACK_ALL);
+    ALL(io.lockstep.api.Ack.ACK_ALL),
+    /**
+     * Every site that shares the key has merged the write. If some sites have not confirmed this by the deadline,
+     * {@link Acked#missingSites} names them; the write is committed nonetheless, and reaches them later.
+     */
+    SITES(io.lockstep.api.Ack.ACK_SITES);
 
     private final io.lockstep.api.Ack wire;
 

@@ -6,7 +6,6 @@ import io.lockstep.api.ResponseHeader;
 import io.lockstep.api.TxnResponse;
 import java.util.List;
 import java.util.OptionalLong;
-import java.util.stream.Collectors;
 
 /**
  * The result of a write.
@@ -14,11 +13,19 @@ import java.util.stream.Collectors;
  * @param revision the store's revision after the write; empty with {@link Ack#ACCEPTED}, where the write has no
  *     revision yet and may be lost
  * @param missing with {@link Ack#ALL}, the ids (unsigned) of the members that have not confirmed the write. If there
- *     are none, a stale read sees the write at any member. Always empty with any other {@link Ack}
+ *     are none, a stale read sees the write at any member. With {@link Ack#SITES}, the cluster ids of
+ *     the missing sites. Always empty with any other {@link Ack}
+ * @param missingSites with {@link Ack#SITES}, the names of the sites that have not confirmed the write
  */
-public record Acked(OptionalLong revision, List<Long> missing) {
+public record Acked(OptionalLong revision, List<Long> missing, List<String> missingSites) {
     public Acked {
         missing = List.copyOf(missing);
+        missingSites = List.copyOf(missingSites);
+    }
+
+    /** Creates a result without missing sites. */
+    public Acked(OptionalLong revision, List<Long> missing) {
+        this(revision, missing, List.of());
     }
 
     /** Converts the answer to a put. */
@@ -40,7 +47,9 @@ public record Acked(OptionalLong revision, List<Long> missing) {
     public static Acked of(ResponseHeader header) {
         boolean accepted = header.hasRevisionKnown() && !header.getRevisionKnown();
         return new Acked(
-                accepted ? OptionalLong.empty() : OptionalLong.of(header.getRevision()), header.getAckMissingList());
+                accepted ? OptionalLong.empty() : OptionalLong.of(header.getRevision()),
+                header.getAckMissingList(),
+                header.getAckMissingSitesList());
     }
 
     /** Returns a readable summary, like {@code committed as revision 42, not reported by 8e9e05c52164694d}. */
@@ -49,9 +58,9 @@ public record Acked(OptionalLong revision, List<Long> missing) {
         if (revision.isEmpty()) {
             return "accepted, and may be lost";
         }
-        String away = missing.isEmpty()
-                ? ""
-                : ", not reported by " + missing.stream().map(Long::toHexString).collect(Collectors.joining(", "));
+        List<String> names =
+                missingSites.isEmpty() ? missing.stream().map(Long::toHexString).toList() : missingSites;
+        String away = names.isEmpty() ? "" : ", not reported by " + String.join(", ", names);
         return "committed as revision " + revision.getAsLong() + away;
     }
 }

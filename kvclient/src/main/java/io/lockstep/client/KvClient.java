@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * A client of a cluster. Create one, share it between threads, and close it at the end: it has a connection to each
@@ -42,12 +43,15 @@ public final class KvClient implements AutoCloseable {
     private final Parts parts;
     private final List<Endpoint> endpoints;
     private final ConnectionMonitor connection;
+    private final Supplier<KvClientBuilder> siblings;
 
-    KvClient(Parts parts, List<Endpoint> endpoints) {
-        this(parts, endpoints, new ConnectionMonitor(parts.caller()));
+    KvClient(Parts parts, List<Endpoint> endpoints, Supplier<KvClientBuilder> siblings) {
+        this(parts, endpoints, new ConnectionMonitor(parts.caller()), siblings);
     }
 
-    private KvClient(Parts parts, List<Endpoint> endpoints, ConnectionMonitor connection) {
+    private KvClient(
+            Parts parts, List<Endpoint> endpoints, ConnectionMonitor connection, Supplier<KvClientBuilder> siblings) {
+        this.siblings = siblings;
         this.connection = connection;
         this.parts = parts;
         this.endpoints = endpoints;
@@ -113,6 +117,11 @@ public final class KvClient implements AutoCloseable {
         return new Sites(caller());
     }
 
+    /** Returns the calls that share prefixes with other sites, so that all of them write these keys. */
+    public Shares shares() {
+        return new Shares(this);
+    }
+
     /**
      * Returns the endpoints of this client, in the order given. Your own channels are named {@code channel:1},
      * {@code channel:2} and so on, and these names work like other endpoints.
@@ -143,7 +152,7 @@ public final class KvClient implements AutoCloseable {
 
     /** Returns a view of this client with another timeout for each call. Closing either closes both. */
     public KvClient withTimeout(Duration timeout) {
-        return new KvClient(parts.withTimeout(KvClientBuilder.checkTimeout(timeout)), endpoints, connection);
+        return new KvClient(parts.withTimeout(KvClientBuilder.checkTimeout(timeout)), endpoints, connection, siblings);
     }
 
     /**
@@ -154,6 +163,11 @@ public final class KvClient implements AutoCloseable {
     @Override
     public void close() {
         parts.close();
+    }
+
+    /** Opens a client of another site, with the certificates, the user and the timeout of this client. */
+    KvClient sibling(List<Endpoint> site) {
+        return siblings.get().endpoints(site).timeout(caller().timeout()).build();
     }
 
     Caller caller() {

@@ -202,7 +202,8 @@ public final class KvClientBuilder {
             Caller caller = new Caller(new Call.Setting(all, retries, listener), callbacks, timeout);
             return new KvClient(
                     Parts.of(caller, leaseTtl),
-                    slots.stream().map(Slot::endpoint).toList());
+                    slots.stream().map(Slot::endpoint).toList(),
+                    sameIdentity()::sameIdentity);
         } catch (IllegalArgumentException badTls) {
             eventLoop.close();
             callbacks.close();
@@ -220,6 +221,16 @@ public final class KvClientBuilder {
         }
         this.logIn = new LogIn(user, password);
         return this;
+    }
+
+    /** Returns a new builder with the certificates, the user and the transport of this builder. */
+    private KvClientBuilder sameIdentity() {
+        KvClientBuilder copy = new KvClientBuilder();
+        copy.tls = tls;
+        copy.logIn = logIn == null ? null : logIn.withoutToken();
+        copy.interceptors = interceptors;
+        copy.nativeTransport = nativeTransport;
+        return copy;
     }
 
     private List<Slot> slots(Connector connector) {

@@ -12,6 +12,11 @@ import io.lockstep.api.WatchCreateRequest;
 import io.lockstep.client.internal.call.Caller;
 import io.lockstep.client.internal.keys.RangeScan;
 import io.lockstep.client.internal.stream.WatchStream;
+import io.lockstep.proto.share.ConflictsRequest;
+import io.lockstep.proto.share.ConflictsResponse;
+import io.lockstep.proto.share.ResolveRequest;
+import io.lockstep.proto.share.ResolveResponse;
+import io.lockstep.proto.share.SharesGrpc;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
@@ -58,6 +63,16 @@ public final class RawCalls {
     /** Runs a transaction. */
     public CompletableFuture<TxnResponse> txn(TxnRequest request) {
         return caller.outer(caller.txn(request));
+    }
+
+    /** Reads one page of the open conflicts of shared keys. */
+    public CompletableFuture<ConflictsResponse> conflicts(ConflictsRequest request) {
+        return caller.outer(caller.read(SharesGrpc.getConflictsMethod(), request));
+    }
+
+    /** Replaces all versions of a shared key with one new version. */
+    public CompletableFuture<ResolveResponse> resolve(ResolveRequest request) {
+        return caller.outer(caller.write(SharesGrpc.getResolveMethod(), request));
     }
 
     /**

@@ -64,7 +64,7 @@ public final class Txn {
         return new Txn(conditions, success, failure, changed.build());
     }
 
-    /** Sets when a transaction that writes is acknowledged: {@link Ack#QUORUM} or {@link Ack#ALL}. */
+    /** Sets when a transaction that writes is acknowledged: any level but {@link Ack#ACCEPTED}. */
     public Txn ack(Ack ack) {
         return new Txn(
                 conditions,

@@ -164,4 +164,9 @@ public final class LogIn implements ClientInterceptor {
     public String toString() {
         return "LogIn[" + user + "]";
     }
+
+    /** Returns a log-in of the same user, for another cluster. */
+    public LogIn withoutToken() {
+        return new LogIn(user, password);
+    }
 }

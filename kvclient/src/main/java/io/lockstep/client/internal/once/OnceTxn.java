@@ -207,7 +207,11 @@ public final class OnceTxn {
      * that level in a nested transaction.
      */
     public static Txn withAckOf(Txn inner, Txn outer) {
-        return inner.toRequest().getAck() == io.lockstep.api.Ack.ACK_ALL ? outer.ack(Ack.ALL) : outer;
+        return switch (inner.toRequest().getAck()) {
+            case ACK_ALL -> outer.ack(Ack.ALL);
+            case ACK_SITES -> outer.ack(Ack.SITES);
+            case ACK_UNSET, ACK_QUORUM, ACK_ACCEPTED, UNRECOGNIZED -> outer;
+        };
     }
 
     private static Throwable unknown(Throwable failure) {

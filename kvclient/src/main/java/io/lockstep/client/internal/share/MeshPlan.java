@@ -1,0 +1,211 @@
+package io.lockstep.client.internal.share;
+
+import com.google.protobuf.ByteString;
+import io.lockstep.client.ShareOptions.ExistingKeys;
+import io.lockstep.proto.share.ConflictRule;
+import io.lockstep.proto.share.Join;
+import io.lockstep.proto.share.Peer;
+import io.lockstep.proto.share.Share;
+import io.lockstep.proto.share.ShareStatus;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * Decides what each site must be told so that all of them share a prefix, or refuses. It is pure.
+ *
+ * <p>A site that does not share the prefix yet joins last. So if the setup is interrupted, that site has received no
+ * keys, and a repeated setup makes the same decision about the keys that it has.
+ */
+final class MeshPlan {
+    private static final int MAX_SITES = 8;
+    private static final int MAX_PREFIXES = 16;
+
+    /** The request for one site. */
+    record Step(SiteFacts site, Join join) {}
+
+    /** The sites can't share the prefix as asked. */
+    static final class Refused extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        Refused(String why) {
+            super(why);
+        }
+    }
+
+    private record Named(String name, SiteFacts site) {
+        Peer asPeer() {
+            return Peer.newBuilder().setSite(name).addAllEndpoints(site.urls()).build();
+        }
+    }
+
+    private final Wish wish;
+    private final SiteFacts here;
+    private final SiteFacts there;
+    private final List<SiteFacts> all;
+    private final String prefix;
+
+    /**
+     * @param others the further peers of both sites
+     */
+    MeshPlan(Wish wish, SiteFacts here, SiteFacts there, List<SiteFacts> others) {
+        this.wish = wish;
+        this.here = here;
+        this.there = there;
+        this.all = Stream.concat(others.stream(), Stream.of(there, here)).toList();
+        this.prefix = wish.prefix().toStringUtf8();
+    }
+
+    /** Returns the requests, in the order in which they must be sent. */
+    List<Step> steps() {
+        if (wish.prefix().isEmpty()) {
+            throw new Refused("the prefix is empty: share a prefix such as carts/");
+        }
+        if (here.clusterId() == there.clusterId()) {
+            throw new Refused("both sides are the same cluster, " + Long.toHexString(here.clusterId())
+                    + ": give the endpoints of another site");
+        }
+        if (all.size() > MAX_SITES) {
+            throw new Refused(all.size() + " sites would share " + prefix + ", but the limit is " + MAX_SITES);
+        }
+        all.forEach(this::checkPrefixes);
+        Join settings = settings();
+        List<Named> sites = names();
+        boolean joined = areJoined(nameOf(here), nameOf(there));
+        return sites.stream()
+                .sorted(Comparator.comparing(named -> named.site().share().isEmpty()))
+                .map(named -> new Step(
+                        named.site(),
+                        settings.toBuilder()
+                                .setSite(named.name())
+                                .addAllPeers(sites.stream()
+                                        .filter(peer -> !peer.equals(named))
+                                        .map(Named::asPeer)
+                                        .toList())
+                                .setKeys(joined ? Join.Keys.OWN : keysOf(named.site()))
+                                .build()))
+                .toList();
+    }
+
+    private void checkPrefixes(SiteFacts site) {
+        for (ShareStatus status : site.response().getSharesList()) {
+            ByteString other = status.getShare().getPrefix();
+            if (!other.equals(wish.prefix())
+                    && (other.startsWith(wish.prefix()) || wish.prefix().startsWith(other))) {
+                throw new Refused(prefix + " overlaps " + other.toStringUtf8() + ", which " + site.label()
+                        + " shares: choose a prefix that neither contains it nor lies within it");
+            }
+        }
+        if (site.share().isEmpty() && site.response().getSharesCount() >= MAX_PREFIXES) {
+            throw new Refused(site.label() + " shares " + MAX_PREFIXES + " prefixes, which is the limit");
+        }
+    }
+
+    private Join settings() {
+        Optional<Long> retention = Optional.of(wish.retentionMillis()).filter(millis -> millis > 0);
+        return Join.newBuilder()
+                .setRule(agreed(Optional.ofNullable(wish.rule()), Share::getRule, MeshPlan::ruleText)
+                        .orElse(ConflictRule.NEWEST))
+                .setRetentionMillis(agreed(retention, Share::getRetentionMillis, MeshPlan::retentionText)
+                        .orElse(0L))
+                .build();
+    }
+
+    /** Returns the value of a setting on which the operator and all sites that share the prefix agree. */
+    private <T> Optional<T> agreed(Optional<T> asked, Function<Share, T> setting, Function<T, String> text) {
+        Optional<T> agreed = asked;
+        for (SiteFacts site : all) {
+            Optional<T> its = site.share().map(setting);
+            if (its.isPresent() && agreed.isPresent() && !its.equals(agreed)) {
+                throw new Refused(site.label() + " shares " + prefix + " with " + text.apply(its.get()) + ", not with "
+                        + text.apply(agreed.get()) + ": all sites must agree, and only unsharing changes it");
+            }
+            agreed = its.isPresent() ? its : agreed;
+        }
+        return agreed;
+    }
+
+    private static String ruleText(ConflictRule rule) {
+        return "the rule " + rule.name().toLowerCase(Locale.ROOT);
+    }
+
+    private static String retentionText(long millis) {
+        return "a retention of "
+                + Duration.ofMillis(millis).toString().substring(2).toLowerCase(Locale.ROOT);
+    }
+
+    private List<Named> names() {
+        List<Named> named = new ArrayList<>();
+        for (SiteFacts site : all) {
+            String name = nameOf(site);
+            for (Named earlier : named) {
+                if (earlier.name().equals(name)) {
+                    throw new Refused(site.label() + " and " + earlier.site().label() + " would both be named " + name
+                            + ": choose another name (--name, --their-name), or remove a site that is gone with `kv"
+                            + " site unshare " + prefix + " --peer " + name + "`");
+                }
+            }
+            named.add(new Named(name, site));
+        }
+        return named;
+    }
+
+    private String nameOf(SiteFacts site) {
+        String asked = site.equals(here)
+                ? wish.here().name()
+                : site.equals(there) ? wish.there().name() : null;
+        Optional<String> known = site.share()
+                .map(Share::getSite)
+                .or(() -> all.stream()
+                        .flatMap(other -> other.peers().stream().filter(peer -> site.is(peer, other)))
+                        .map(Peer::getSite)
+                        .findFirst());
+        if (asked != null && known.isPresent() && !known.get().equals(asked)) {
+            throw new Refused(site.label() + " is named " + known.get() + " for " + prefix + ", not " + asked
+                    + ": use that name, or give none");
+        }
+        return known.or(() -> Optional.ofNullable(asked))
+                .or(() -> site.response().getSharesList().stream()
+                        .map(status -> status.getShare().getSite())
+                        .findFirst())
+                .orElse("site-" + String.format("%016x", site.clusterId()).substring(0, 6));
+    }
+
+    /**
+     * Returns whether the two sites are peers already, so that their keys need no decision. A choice to merge or to
+     * copy counts only while a link between them is down: a repeated copy would drop the writes made since the first.
+     */
+    private boolean areJoined(String hereName, String thereName) {
+        boolean mutual =
+                here.peer(thereName).isPresent() && there.peer(hereName).isPresent();
+        boolean down = here.problemWith(thereName).isPresent()
+                || there.problemWith(hereName).isPresent();
+        return mutual && (wish.keys() == ExistingKeys.REFUSE || !down);
+    }
+
+    private Join.Keys keysOf(SiteFacts site) {
+        return switch (wish.keys()) {
+            case REFUSE -> {
+                if (here.hasData() && there.hasData()) {
+                    throw new Refused("both sites have keys below " + prefix + ", or have deleted some: merge them"
+                            + " (--merge), which makes every difference a conflict and may bring deleted keys back, or"
+                            + " replace this site's keys with those of the other (--copy)");
+                }
+                yield Join.Keys.OWN;
+            }
+            case MERGE -> site.equals(here) || site.equals(there) ? Join.Keys.MERGE : Join.Keys.OWN;
+            case COPY -> {
+                if (there.share().isEmpty() && here.peers().stream().anyMatch(peer -> !there.is(peer, here))) {
+                    throw new Refused("a copy would replace the keys of this site, which shares " + prefix + " with"
+                            + " others: to make the other site a copy, run the command there");
+                }
+                yield site.equals(here) ? Join.Keys.COPY : Join.Keys.OWN;
+            }
+        };
+    }
+}

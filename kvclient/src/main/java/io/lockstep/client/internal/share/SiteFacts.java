@@ -1,0 +1,86 @@
+package io.lockstep.client.internal.share;
+
+import com.google.protobuf.ByteString;
+import io.lockstep.proto.share.Peer;
+import io.lockstep.proto.share.PeerLink;
+import io.lockstep.proto.share.Share;
+import io.lockstep.proto.share.ShareStatus;
+import io.lockstep.proto.share.ShareStatusResponse;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What one site has reported about a prefix.
+ *
+ * @param label names the site in messages, such as "the other site"
+ * @param urls where peers reach the site
+ */
+record SiteFacts(String label, ByteString prefix, List<String> urls, ShareStatusResponse response) {
+    long clusterId() {
+        return response.getHeader().getClusterId();
+    }
+
+    Optional<ShareStatus> status() {
+        return response.getSharesList().stream()
+                .filter(status -> status.getShare().getPrefix().equals(prefix))
+                .findFirst();
+    }
+
+    Optional<Share> share() {
+        return status().map(ShareStatus::getShare);
+    }
+
+    List<Peer> peers() {
+        return share().map(Share::getPeersList).orElse(List.of());
+    }
+
+    Optional<Peer> peer(String name) {
+        return peers().stream().filter(peer -> peer.getSite().equals(name)).findFirst();
+    }
+
+    Optional<PeerLink> link(String name) {
+        return status().stream()
+                .flatMap(status -> status.getLinksList().stream())
+                .filter(link -> link.getSite().equals(name))
+                .findFirst();
+    }
+
+    /** Returns whether the site has keys, or may have deleted keys that another site would bring back. */
+    boolean hasData() {
+        return response.getHasProbedKeys()
+                || share().filter(share -> share.getSequence() > 0).isPresent();
+    }
+
+    /**
+     * Returns whether another site's record of a peer describes this site. A restored site may have a new cluster id
+     * and new endpoints; it is recognized because the two sites know each other by name.
+     */
+    boolean is(Peer peer, SiteFacts knownBy) {
+        boolean sameName =
+                share().filter(share -> share.getSite().equals(peer.getSite())).isPresent();
+        return peer.getClusterId() == clusterId()
+                || peer.getEndpointsList().stream().anyMatch(urls::contains)
+                || (sameName
+                        && knownBy.share()
+                                .flatMap(share -> peer(share.getSite()))
+                                .isPresent());
+    }
+
+    /** Returns what keeps the peer's changes from arriving at this site, or empty if they arrive. */
+    Optional<String> problemWith(String name) {
+        if (peer(name).filter(Peer::getCut).isPresent()) {
+            return Optional.of("it is cut; run `kv site heal " + name + "` there");
+        }
+        PeerLink link = link(name).orElse(PeerLink.getDefaultInstance());
+        if (!link.getProblem().isEmpty()) {
+            return Optional.of(link.getProblem());
+        }
+        return link.getConnected() && !link.getStopped() ? Optional.empty() : Optional.of("the peer has not answered");
+    }
+
+    /** Returns whether the link to the peer stays down until an operator acts. */
+    boolean isStopped(String name) {
+        return peer(name).filter(Peer::getCut).isPresent()
+                || link(name).filter(PeerLink::getStopped).isPresent();
+    }
+}

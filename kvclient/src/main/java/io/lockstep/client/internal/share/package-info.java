@@ -1,0 +1,5 @@
+/** Sets up a shared prefix at all of its sites. {@code MeshPlan} decides, and {@code ShareSetup} makes the calls. */
+@NullMarked
+package io.lockstep.client.internal.share;
+
+import org.jspecify.annotations.NullMarked;
