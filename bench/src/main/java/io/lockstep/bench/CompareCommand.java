@@ -107,7 +107,10 @@ final class CompareCommand implements Callable<Integer> {
     @Option(names = "--followers", description = "Send calls only to the followers.")
     boolean followers;
 
-    @Option(names = "--no-ceiling", description = "Do not measure the null server, which shows the upper limit.")
+    @Option(
+            names = "--no-ceiling",
+            description = "Do not measure the null server, which answers from memory and so shows the highest"
+                    + " possible rate.")
     boolean noCeiling;
 
     @Option(

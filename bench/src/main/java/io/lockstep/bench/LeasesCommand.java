@@ -63,8 +63,8 @@ final class LeasesCommand extends ClusterCommand {
             names = "--rate",
             defaultValue = "0",
             paramLabel = "N",
-            description = "Start this many puts a second instead of using --clients; 0 uses --clients."
-                    + " Default: ${DEFAULT-VALUE}.")
+            description = "Start this many puts a second, without waiting for responses. With 0, --clients sets the"
+                    + " load. Default: ${DEFAULT-VALUE}.")
     int rate;
 
     @Option(

@@ -81,7 +81,8 @@ final class LoadCommand implements Callable<Integer> {
     @Option(
             names = "--connections",
             paramLabel = "N",
-            description = "Total number of connections. Default: one for each client, but 1 to 4 for each endpoint.")
+            description = "Total number of connections. Default: one for each client, with at least 1 and at most 4"
+                    + " for each endpoint.")
     @Nullable
     Integer connections;
 

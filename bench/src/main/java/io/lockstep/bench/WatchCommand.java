@@ -60,16 +60,16 @@ final class WatchCommand extends ClusterCommand {
             names = "--watchers-per-stream",
             defaultValue = "100",
             paramLabel = "N",
-            description = "Number of watchers on one gRPC stream. jetcd uses a stream for each watcher, and Go's client"
-                    + " one for all. Default: ${DEFAULT-VALUE}.")
+            description = "Number of watchers on one gRPC stream. jetcd opens a stream for each watcher; Go's client"
+                    + " shares one among all. Default: ${DEFAULT-VALUE}.")
     int watchersPerStream;
 
     @Option(
             names = "--connections",
             defaultValue = "12",
             paramLabel = "N",
-            description = "Number of connections for the watch streams; the puts get as many again."
-                    + " Default: ${DEFAULT-VALUE}.")
+            description = "Number of connections for the watch streams. The puts use the same number of separate"
+                    + " connections. Default: ${DEFAULT-VALUE}.")
     int connections;
 
     @Option(
@@ -113,7 +113,8 @@ final class WatchCommand extends ClusterCommand {
     @Option(
             names = "--peer",
             paramLabel = "SYSTEM",
-            description = "System to compare with. It is named as in \"kv bench compare\", and so is --system.")
+            description = "System to compare with. This option and --system take the same names as in \"kv bench"
+                    + " compare\".")
     @Nullable
     String peer;
 

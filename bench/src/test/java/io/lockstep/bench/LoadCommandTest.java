@@ -43,7 +43,7 @@ class LoadCommandTest {
     @Test
     void load_withAWrongOption_isAUsageError() {
         assertThat(execute("load", "--mix", "nope")).isEqualTo(CommandLine.ExitCode.USAGE);
-        assertThat(err.toString()).startsWith("there is no mix nope, only put, get,");
+        assertThat(err.toString()).startsWith("unknown load nope: choose from put, get,");
         assertThat(execute("load", "--distribution", "normal")).isEqualTo(CommandLine.ExitCode.USAGE);
         assertThat(execute("load", "--clients", "0")).isEqualTo(CommandLine.ExitCode.USAGE);
         assertThat(execute("compare", "--pairs", "0")).isEqualTo(CommandLine.ExitCode.USAGE);

@@ -120,8 +120,8 @@ final class TestRequest {
         }
         if (Workloads.dependsOnTime(workload) && faults.stream().anyMatch(FaultKind::breaksBounds)) {
             throw new IllegalArgumentException(
-                    "--nemesis: a clock beyond --max-clock-drift voids leases and staleness bounds,"
-                            + " which the workload " + workload + " checks: leave clock-too-slow out");
+                    "--nemesis: clock-too-slow exceeds --max-clock-drift, so the leases and staleness bounds"
+                            + " that the workload " + workload + " checks do not hold: leave it out");
         }
         if (workload.equals("compaction") && faults.contains(FaultKind.COMPACTION)) {
             throw new IllegalArgumentException(
@@ -137,11 +137,13 @@ final class TestRequest {
         }
         if (faults.stream().anyMatch(FaultKind::replacesLostMembers)
                 && faults.stream().anyMatch(fault -> fault.group() == FaultKind.Group.DAMAGE)) {
-            throw new IllegalArgumentException("--nemesis: leader-wiped and minority-wiped make the cluster replace"
-                    + " lost members, which the group damage expects it to refuse: run them separately");
+            throw new IllegalArgumentException(
+                    "--nemesis: with leader-wiped and minority-wiped the cluster replaces lost members, but"
+                            + " the group damage checks that it refuses them: run them separately");
         }
         if (nodes == 3 && faults.contains(FaultKind.PARTITION_RING)) {
-            throw new IllegalArgumentException("--nemesis: a ring of three nodes cuts no link: add --nodes 5");
+            throw new IllegalArgumentException(
+                    "--nemesis: a ring partition needs five nodes to cut any link: add --nodes 5");
         }
         if (seconds < 5 || seconds > 3_600) {
             throw new IllegalArgumentException("--time must be 5 to 3600 seconds, not " + seconds);

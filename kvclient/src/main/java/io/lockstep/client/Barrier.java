@@ -103,8 +103,8 @@ public final class Barrier {
     private synchronized Party arrive(Lease lease, Duration timeout) {
         if (party != null && !party.entered().isCompletedExceptionally()) {
             throw new IllegalStateException(
-                    "this party waits at the barrier or is inside: leave first, or use another Barrier for another"
-                            + " party");
+                    "this party is already waiting at the barrier or has entered it: leave first, or use a"
+                            + " separate Barrier for each party");
         }
         QueueKey key = QueueKey.unique(name, Assembly.KIND, lease.kept(), ByteString.EMPTY);
         QueuePlace place = new QueuePlace(caller, new Contest(lease.kept(), key, assembly));

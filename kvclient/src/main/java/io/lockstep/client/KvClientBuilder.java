@@ -132,8 +132,8 @@ public final class KvClientBuilder {
      */
     public KvClientBuilder keepAlive(Duration keepAlive) {
         if (!keepAlive.isZero() && keepAlive.compareTo(MIN_KEEP_ALIVE) < 0) {
-            throw new IllegalArgumentException(
-                    "keepAlive is " + keepAlive + "; servers allow " + MIN_KEEP_ALIVE + " or more, or zero for never");
+            throw new IllegalArgumentException("keepAlive is " + keepAlive + "; it must be at least " + MIN_KEEP_ALIVE
+                    + ", or zero to send no pings");
         }
         this.keepAlive = Durations.bounded(keepAlive);
         return this;

@@ -289,8 +289,8 @@ public sealed interface ServerSystem extends LoopbackCluster.Servers {
         } else if (word.startsWith("etcd=")) {
             return Etcd.of(Path.of(word.substring("etcd=".length())));
         }
-        throw new IllegalArgumentException("there is no system " + word
-                + ", only lockstep, lockstep=OPTIONS, patched=FILE, etcd, etcd=BINARY, zookeeper and null");
+        throw new IllegalArgumentException("unknown system " + word
+                + ": choose from lockstep, lockstep=OPTIONS, patched=FILE, etcd, etcd=BINARY, zookeeper and" + " null");
     }
 
     private static Path etcdBinary() {

@@ -7,7 +7,7 @@ public record Spread(double least, double median, double greatest) {
     /** @throws IllegalArgumentException if the list is empty */
     public static Spread of(List<Double> ratios) {
         if (ratios.isEmpty()) {
-            throw new IllegalArgumentException("a spread of no ratios");
+            throw new IllegalArgumentException("a spread needs at least one ratio");
         }
         List<Double> sorted = ratios.stream().sorted().toList();
         int middle = sorted.size() / 2;

@@ -118,7 +118,7 @@ public final class SteadyWriter implements AutoCloseable {
         while (newestBegunNanos - nanos < 0) {
             long left = endNanos - System.nanoTime();
             if (left <= 0) {
-                throw new LoadFailedException("nothing can be written for " + timeoutSeconds + " s");
+                throw new LoadFailedException("no write has succeeded for " + timeoutSeconds + " s");
             }
             TimeUnit.NANOSECONDS.timedWait(this, left);
         }

@@ -86,7 +86,7 @@ final class KeepAliveStream {
 
         @Override
         public void onCompleted() {
-            onError(new IllegalStateException("ended by the server"));
+            onError(new IllegalStateException("the server ended the stream"));
         }
     }
 

@@ -42,7 +42,7 @@ public enum Mix {
         return Arrays.stream(values())
                 .filter(mix -> mix.label().equals(label))
                 .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("there is no mix " + label + ", only " + labels()));
+                .orElseThrow(() -> new IllegalArgumentException("unknown load " + label + ": choose from " + labels()));
     }
 
     /** All labels, for messages. */

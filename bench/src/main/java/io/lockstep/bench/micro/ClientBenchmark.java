@@ -55,7 +55,7 @@ public class ClientBenchmark {
                     .build()
                     .start();
         } catch (IOException impossible) {
-            throw new UncheckedIOException("a server without a port did not start", impossible);
+            throw new UncheckedIOException("the null server did not start on a free port", impossible);
         }
     }
 

@@ -52,7 +52,7 @@ class SteadyWriterTest {
             first.close();
             assertThatThrownBy(() -> writer.awaitWriteSince(System.nanoTime(), 1))
                     .isInstanceOf(LoadFailedException.class)
-                    .hasMessage("nothing can be written for 1 s");
+                    .hasMessage("no write has succeeded for 1 s");
             try (NullServer second = new NullServer(port)) {
                 writer.awaitWriteSince(System.nanoTime(), 10);
 

@@ -81,8 +81,8 @@ public final class Authority {
             throw new IOException("\"" + certificateFile + "\" is not a CA certificate");
         }
         if (!own.key().getAlgorithm().equals("EC")) {
-            throw new IOException(
-                    "\"" + certificateFile + "\" and \"" + keyFile + "\" are not those of a CA by \"kv certs\"");
+            throw new IOException("\"" + certificateFile + "\" and \"" + keyFile
+                    + "\" are not the certificate and key of a CA that \"kv certs\" made");
         }
         return new Authority(new Signed(certificate, own.key()));
     }

@@ -23,8 +23,8 @@ public record Holder(String commonName, List<String> hosts, Use use) {
     public Holder {
         hosts = List.copyOf(hosts);
         if (commonName.isBlank() || commonName.length() > MAX_NAME) {
-            throw new IllegalArgumentException("the name \"" + commonName
-                    + "\" can't be a certificate's: it needs 1 to " + MAX_NAME + " characters");
+            throw new IllegalArgumentException("\"" + commonName
+                    + "\" can't be the name in a certificate: it needs 1 to " + MAX_NAME + " characters");
         }
     }
 }

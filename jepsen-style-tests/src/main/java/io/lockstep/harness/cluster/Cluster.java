@@ -462,7 +462,7 @@ public final class Cluster implements AutoCloseable {
         try {
             run.remove();
         } catch (IOException | RuntimeException e) {
-            System.err.println("could not clean up " + run.path() + ", the next run will: " + e.getMessage());
+            System.err.println("could not clean up " + run.path() + "; the next run will try again: " + e.getMessage());
         }
     }
 }

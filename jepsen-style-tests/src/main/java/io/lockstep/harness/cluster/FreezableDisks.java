@@ -25,7 +25,7 @@ public final class FreezableDisks implements AutoCloseable {
     /** @throws IOException if root or a program is missing; the message says which */
     public static FreezableDisks create(int count) throws IOException {
         if (!UserNamespace.isRoot()) {
-            throw new IOException("a disk that hangs needs root: nobody else can mount one");
+            throw new IOException("freezing a disk needs root, because only root can mount one");
         }
         Cluster.requireTools(Set.of(Gear.DISKS));
         FreezableDisks created = new FreezableDisks(RunFolder.claim());

@@ -189,7 +189,7 @@ public final class LoopbackCluster implements AutoCloseable {
                 TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
             }
         }
-        throw new Failure("no member of " + system.label() + " leads for " + LEADER_SECONDS + " s");
+        throw new Failure(system.label() + " has had no leader for " + LEADER_SECONDS + " s");
     }
 
     /** Returns the endpoints of all members but the leader. */

@@ -104,7 +104,7 @@ public final class Links {
     private static void await(Path path) throws IOException {
         for (long waited = 0; !Files.exists(path); waited += 10) {
             if (waited > READY_MILLIS) {
-                throw new IOException("no " + path + ": are vde-switch and vde-wirefilter installed?");
+                throw new IOException(path + " is missing: install vde-switch and vde-wirefilter");
             }
             Pause.millis(10);
         }

@@ -68,7 +68,7 @@ public final class RunFolder {
             Files.writeString(path.resolve("owner"), self + " " + startOf(self));
             return new RunFolder(number, path);
         }
-        throw new IOException("no free run number under " + ROOT + ": remove folders of runs that are over");
+        throw new IOException("all run numbers under " + ROOT + " are in use: remove the folders of finished runs");
     }
 
     /**

@@ -119,7 +119,7 @@ public final class JetcdCaller implements Caller {
                     .withSerializable(scan.consistency() == Consistency.STALE)
                     .build();
         }
-        throw new IllegalArgumentException("jetcd knows no " + action.name());
+        throw new IllegalArgumentException("jetcd does not support " + action.name());
     }
 
     /** Runs a transaction that does the action's puts if its conditions hold, and otherwise reads the keys. */

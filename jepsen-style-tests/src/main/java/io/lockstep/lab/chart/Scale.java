@@ -15,7 +15,7 @@ public record Scale(double min, double max, boolean logarithmic, List<Double> ti
 
     public Scale {
         if (!(max > min) || (logarithmic && !(min > 0))) {
-            throw new IllegalArgumentException("no scale from " + min + " to " + max);
+            throw new IllegalArgumentException("a chart's scale can't go from " + min + " to " + max);
         }
         ticks = List.copyOf(ticks);
     }

@@ -41,7 +41,8 @@ final class DocumentCommand extends Show {
             names = "--paragraphs",
             defaultValue = "3",
             paramLabel = "N",
-            description = "Number of paragraphs that are edited at a time; fewer cause more conflicts. Default: 3.")
+            description = "Number of paragraphs that are being edited at a time. Fewer paragraphs cause more"
+                    + " conflicts. Default: 3.")
     int paragraphs;
 
     @Override

@@ -11,7 +11,8 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "example",
         synopsisSubcommandLabel = "EXAMPLE",
-        description = "Run a small program on the running cluster that shows what the consistency levels are for.",
+        description = "Run a small demo program against the running cluster, to see what the consistency levels"
+                + " are for.",
         subcommands = {ShopCommand.class, BankCommand.class, LeaderboardCommand.class, DocumentCommand.class},
         footer = {
             "",

@@ -9,7 +9,8 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "leaderboard",
-        description = "Write scores, read each member's top ten stale, and check the staleness that it reports.",
+        description = "Write scores, read the top ten from each member with stale reads, and check the staleness"
+                + " that each member reports.",
         footer = {"", "Examples:", "  kv example leaderboard", "  kv example leaderboard --players 500 --seconds 20"})
 final class LeaderboardCommand extends Show {
     @Option(

@@ -73,15 +73,15 @@ final class ShopCommand extends Show {
             names = "--standby",
             paramLabel = "HOST:PORT[,...]",
             defaultValue = "127.0.0.1:12379,127.0.0.1:12479,127.0.0.1:12579",
-            description = "With --way sites: client addresses of the standby. Default: the local site b, or ports"
-                    + " 12379, 12479 and 12579 of 127.0.0.1.")
+            description = "Client addresses of the standby; used only by \"--way sites\". Default: the local site b,"
+                    + " or ports 12379, 12479 and 12579 of 127.0.0.1.")
     String standby = "";
 
     @Option(
             names = "--lose",
             paramLabel = "COMMAND",
-            description = "With --way sites: a shell command that stops the second site while it leads. Without this"
-                    + " option, the first site takes over again in a planned switch.")
+            description = "A shell command that stops the second site, to simulate its loss; used only by \"--way"
+                    + " sites\". Without it, the example returns to the first site by a planned switch.")
     @Nullable
     String lose;
 

@@ -188,7 +188,8 @@ final class Applier {
     /** @throws ApplyException an earlier entry could not be executed */
     void requireSound() {
         if (failed) {
-            throw new ApplyException("the state stopped at an earlier entry that it could not execute");
+            throw new ApplyException(
+                    "this state accepts no more entries, because an earlier one could not be executed");
         }
     }
 }

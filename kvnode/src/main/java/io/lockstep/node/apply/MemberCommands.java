@@ -144,8 +144,8 @@ final class MemberCommands {
             case GONE -> member.getStage() == MemberRecord.Stage.LEAVING ? delete(member) : list();
             case STEP_NOT_SET ->
                 throw new ApplyException(
-                        "the log holds a step of a member that this software does not know: update this node's"
-                                + " software");
+                        "the log holds a kind of membership change that this software does not know: update this"
+                                + " node's software");
         };
     }
 

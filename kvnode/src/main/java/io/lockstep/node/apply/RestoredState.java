@@ -111,7 +111,7 @@ public final class RestoredState {
     private static int change(Database database, Changes changes) {
         StateMeta.Identity found = StateMeta.identity(database);
         if (found == null) {
-            throw new StateOpenException("the backup does not hold one of Lockstep's states");
+            throw new StateOpenException("the backup does not hold a Lockstep database");
         }
         StateFormat.require(found.format(), "the state in the backup");
         undoCopy(database, found.clusterId());

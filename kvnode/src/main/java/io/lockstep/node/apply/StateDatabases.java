@@ -59,8 +59,7 @@ final class StateDatabases implements AutoCloseable {
     static StateMeta.Identity identity(Database database) {
         StateMeta.Identity identity = StateMeta.identity(database);
         if (identity == null) {
-            throw new StateOpenException(
-                    "the database in " + database.directory() + " is not one of Lockstep's states");
+            throw new StateOpenException("the database in " + database.directory() + " is not a Lockstep database");
         }
         StateFormat.require(identity.format(), "the state in " + database.directory());
         return identity;
@@ -105,8 +104,8 @@ final class StateDatabases implements AutoCloseable {
     private static void requireNotOlder(LiveState installed, LiveState current) {
         if (installed.position().index() < current.position().index()) {
             throw new ApplyException("the checkpoint ends at log entry "
-                    + installed.position().index() + ", but entry "
-                    + current.position().index() + " is applied and visible here already");
+                    + installed.position().index() + ", but this member has already applied entry "
+                    + current.position().index());
         }
     }
 

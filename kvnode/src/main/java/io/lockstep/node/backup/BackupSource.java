@@ -98,7 +98,7 @@ public final class BackupSource implements AutoCloseable {
         part.close();
         if (partIsFile) {
             if (leftOfFile > 0) {
-                throw new IOException("file " + nameOf(file) + " of the checkpoint is shorter than it was");
+                throw new IOException("file " + nameOf(file) + " of the checkpoint has shrunk while it was read");
             }
             partIsFile = false;
             part = new ByteArrayInputStream(ByteBuffer.allocate(Layout.CRC_BYTES)
@@ -112,7 +112,7 @@ public final class BackupSource implements AutoCloseable {
             fileCrc.reset();
             part = Files.newInputStream(directory.resolve(next.getName()));
         } else if (paddingDone) {
-            throw new IllegalStateException("a backup is longer than it was measured to be");
+            throw new IllegalStateException("a backup is longer than its computed size");
         } else {
             paddingDone = true;
             part = new ByteArrayInputStream(new byte[Layout.BLOCK_BYTES]);

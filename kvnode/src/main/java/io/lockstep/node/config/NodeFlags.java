@@ -162,7 +162,7 @@ public final class NodeFlags {
         }
         if (cert.isEmpty() && secret.isEmpty() && flags.value(caNeeded ? Settings.PEER_AUTO_TLS : Settings.AUTO_TLS)) {
             throw new ConfigException("--" + prefix + "auto-tls checks no certificates, so --" + authority.name()
-                    + " would protect nothing: remove it, or give --" + certificate.name() + " and --" + key.name());
+                    + " would have no effect: remove it, or give --" + certificate.name() + " and --" + key.name());
         }
         if (cert.isEmpty() || secret.isEmpty() || (caNeeded && ca.isEmpty())) {
             throw new ConfigException("--" + prefix + "cert-file, --" + prefix + "key-file"

@@ -38,7 +38,7 @@ public record Setting<T>(
     /** Returns the default value. The setting must have a fixed default. */
     public T standard() {
         if (standardText == null) {
-            throw new IllegalStateException("--" + name + " has no default of its own");
+            throw new IllegalStateException("--" + name + " has no fixed default");
         }
         return parse(standardText);
     }

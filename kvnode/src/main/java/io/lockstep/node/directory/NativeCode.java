@@ -37,9 +37,9 @@ public final class NativeCode {
             return;
         }
         if (!mayExecute(own)) {
-            throw new IOException("native code can't be unpacked: both " + temporary + " and " + directory
-                    + " are read-only or mounted noexec; name a folder that is neither with"
-                    + " JAVA_TOOL_OPTIONS=-D" + TEMPORARY + "=DIR");
+            throw new IOException("native code can't be unpacked, because both " + temporary + " and " + directory
+                    + " are read-only or mounted noexec: set JAVA_TOOL_OPTIONS=-D" + TEMPORARY
+                    + "=DIR to a folder that is writable and executable");
         }
         if (System.getProperty(NETTYS) == null) {
             System.setProperty(NETTYS, own.toString());

@@ -34,7 +34,7 @@ final class Readiness {
     void await(List<Integer> nodes, Duration timeout) {
         long deadlineNanos = System.nanoTime() + timeout.toNanos();
         if (nodes.isEmpty()) {
-            throw new ClusterStartException("no running node reaches a majority");
+            throw new ClusterStartException("none of the running nodes can reach a majority");
         }
         String problem = "no leader";
         while (problem != null) {

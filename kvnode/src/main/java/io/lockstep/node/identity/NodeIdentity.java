@@ -60,8 +60,8 @@ public record NodeIdentity(long clusterId, long memberId, PeerAddress address, L
         boolean isAlone = identity.firstMembers.size() == 1
                 && identity.firstMembers.get(0).getMemberId() == identity.memberId;
         if (isAlone && config.initialCluster().size() > 1) {
-            LOG.warn("--initial-cluster is ignored: by its data directory, this member is a cluster of one. Others join"
-                    + " it after \"kv member add\"");
+            LOG.warn("--initial-cluster is ignored: according to its data directory, this member is a cluster"
+                    + " of one. Others join it after \"kv member add\"");
         }
         return identity;
     }

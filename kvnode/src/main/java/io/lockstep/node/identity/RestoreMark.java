@@ -45,7 +45,8 @@ public final class RestoreMark {
                         .filter(founder -> isNamed(founder, config))
                         .findAny())
                 .orElseThrow(() -> new ConfigException("--initial-advertise-peer-urls: \"" + config.advertisePeerUrl()
-                        + "\" is none of the members in " + config.dataDirectory() + ": give this member's, one of "
+                        + "\" is none of the members in " + config.dataDirectory()
+                        + ": give this member's address, one of "
                         + founders.stream()
                                 .map(founder -> founder.getPeerUrls(0))
                                 .collect(Collectors.joining(", "))));

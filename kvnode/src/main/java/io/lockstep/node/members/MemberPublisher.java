@@ -61,7 +61,7 @@ public final class MemberPublisher implements AutoCloseable {
                         System.nanoTime() + TimeUnit.SECONDS.toNanos(TRY_SECONDS))
                 .whenComplete((result, failure) -> {
                     if (failure == null && result.rejection() != null) {
-                        LOG.warn("the cluster does not take this member's addresses: {}", result.rejection());
+                        LOG.warn("the cluster rejected this member's client addresses: {}", result.rejection());
                     } else if (failure != null && !closed) {
                         // Applying the command twice is harmless, so retry even after an unknown outcome.
                         clock.schedule(this::publish, PAUSE_MILLIS, TimeUnit.MILLISECONDS);

@@ -58,7 +58,7 @@ public final class RangeExecutor {
     RangeResult execute(RangeRequest request, AnswerBudget budget) {
         RangeResult result = execute(request, Long.MAX_VALUE, budget);
         if (result == null) {
-            throw new IllegalStateException("a range of any length was too long");
+            throw new IllegalStateException("a range without a size limit was refused as too long");
         }
         return result;
     }

@@ -97,7 +97,7 @@ sealed interface WrittenSelection extends Selection {
                 case CREATE -> kv.createRevision();
                 case MOD -> kv.modRevision();
                 case VALUE, UNRECOGNIZED ->
-                    throw new IllegalArgumentException("not in the order of a number: " + order);
+                    throw new IllegalArgumentException("this sort field is not a number: " + order);
             };
         }
 

@@ -103,7 +103,7 @@ public final class FreePorts {
     private static void requireAbandoned(UnixDomainSocketAddress address) throws IOException {
         int mode = (int) Files.getAttribute(address.getPath(), "unix:mode", LinkOption.NOFOLLOW_LINKS);
         if ((mode & FILE_TYPE) != SOCKET) {
-            throw new IOException("it is a file and no socket; remove it, or choose another path");
+            throw new IOException("it is a file and not a socket; remove it, or choose another path");
         }
         try (SocketChannel probe = SocketChannel.open(StandardProtocolFamily.UNIX)) {
             probe.configureBlocking(false);

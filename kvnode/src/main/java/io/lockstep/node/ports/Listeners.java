@@ -26,7 +26,8 @@ public record Listeners(NodeConfig config) {
         InetSocketAddress resolved() {
             InetSocketAddress address = new InetSocketAddress(url.host(), url.port());
             if (address.isUnresolved()) {
-                throw new ConfigException("--" + setting + ": \"" + url + "\" has a host that is not known here");
+                throw new ConfigException(
+                        "--" + setting + ": \"" + url + "\" has a host name that can't be resolved on this machine");
             }
             return address;
         }

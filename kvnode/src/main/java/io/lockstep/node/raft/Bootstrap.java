@@ -143,7 +143,7 @@ final class Bootstrap {
             return CompletableFuture.failedFuture(e);
         } catch (IOException e) {
             // The nonce was not stored, so the call must fail. The other founder will retry.
-            LOG.error("the founding record {} can't be written", file, e);
+            LOG.error("the record of the cluster's bootstrap, {}, can't be written", file, e);
             return CompletableFuture.failedFuture(e);
         }
     }

@@ -63,7 +63,7 @@ public final class Membership {
             context.view().configurationChanged();
             result.complete(null);
         } else {
-            LOG.info("the change {} of {} was not made: {}", change, member.hostPort(), status);
+            LOG.info("membership change {} failed for member {}: {}", change, member.hostPort(), status);
             result.completeExceptionally(StatusClassifier.classify(status));
         }
     }

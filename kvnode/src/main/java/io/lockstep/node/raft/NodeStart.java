@@ -58,8 +58,8 @@ final class NodeStart implements Lifecycle.Starter {
             }
         }
         if (!started) {
-            throw new RaftStartException("the consensus of " + config.name() + " in " + config.raftDirectory()
-                    + " does not start; the lines above say why");
+            throw new RaftStartException("the Raft group of " + config.name() + " in " + config.raftDirectory()
+                    + " did not start; the log lines above say why");
         }
         transport.serve(requests);
         return node;

@@ -39,7 +39,8 @@ final class ProfilerSignal {
                 }
             }
         } catch (ReflectiveOperationException e) {
-            LOG.debug("this JVM does not let SIG{} be handled, so JRaft can't take it either", NAME, e);
+            LOG.debug(
+                    "this JVM does not allow a handler for SIG{}, so JRaft's handler is not installed either", NAME, e);
         }
     }
 
@@ -67,7 +68,7 @@ final class ProfilerSignal {
         try {
             Class.forName(type.getName(), true, type.getClassLoader());
         } catch (ClassNotFoundException e) {
-            throw new AssertionError("a class is not where it was loaded from: " + type, e);
+            throw new AssertionError("a class file is missing from the place that it was loaded from: " + type, e);
         }
     }
 }

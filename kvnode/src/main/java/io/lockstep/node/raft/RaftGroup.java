@@ -343,7 +343,7 @@ public final class RaftGroup implements AutoCloseable {
         background.shutdown();
         try {
             if (!background.awaitTermination(5, TimeUnit.SECONDS)) {
-                LOG.warn("background work still runs after the close");
+                LOG.warn("background work is still running after the Raft group was closed");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

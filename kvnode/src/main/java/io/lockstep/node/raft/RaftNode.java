@@ -127,7 +127,7 @@ final class RaftNode {
         try {
             stopper.join(TimeUnit.SECONDS.toMillis(10));
             if (stopper.isAlive()) {
-                LOG.warn("the consensus does not end within 10 s; its threads are left running");
+                LOG.warn("the Raft group did not stop within 10 s; its threads are left running");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -57,7 +57,8 @@ final class SelfRequests {
                 || !jraft.getCurrentConf().contains(self)) {
             return;
         }
-        LOG.info("the leader is silent, and no election timer runs here: this member stands for election");
+        LOG.info("the leader is silent and JRaft's election timer is not running, so this member starts an"
+                + " election");
         silentChecks = 0;
         stand(term.getAsLong());
     }
@@ -111,7 +112,7 @@ final class SelfRequests {
                             instanceof RpcRequests.AppendEntriesResponse answer
                     && answer.getSuccess();
         } catch (RuntimeException e) {
-            LOG.debug("JRaft did not learn what is committed: it stops, or learns it with the next entry", e);
+            LOG.debug("JRaft was not told the commit index: it is stopping, or will learn it with the next entry", e);
             return false;
         }
     }

@@ -43,7 +43,7 @@ final class WaitingRead {
     /** @param reached the index that the state had to reach; unused after a failure */
     void end(long reached, @Nullable KvException why) {
         if (ended) {
-            throw new IllegalStateException("a read ends once");
+            throw new IllegalStateException("a read was completed twice");
         }
         ended = true;
         index = reached;

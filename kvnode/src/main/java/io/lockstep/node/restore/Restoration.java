@@ -47,11 +47,11 @@ public record Restoration(
         source = List.copyOf(source);
         if (!source.isEmpty() && bumpRevisions != 0) {
             throw new ConfigException(
-                    "--follow and --bump-revision exclude each other: a cluster that follows another one"
-                            + " has its revisions");
+                    "--follow and --bump-revision exclude each other: a standby must keep the same revisions"
+                            + " as the cluster that it follows");
         }
         if (bumpRevisions < 0) {
-            throw new ConfigException("--bump-revision: \"" + bumpRevisions + "\" is not a number from 0 up");
+            throw new ConfigException("--bump-revision: \"" + bumpRevisions + "\" must be 0 or more");
         }
         if (bumpRevisions > 0 != markCompacted) {
             throw new ConfigException("--bump-revision and --mark-compacted belong together: clients must learn that"

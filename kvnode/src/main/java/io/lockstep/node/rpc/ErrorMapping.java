@@ -56,7 +56,7 @@ public final class ErrorMapping {
     public static Status of(KvError error) {
         Status status = STATUSES.get(error);
         if (status == null) {
-            throw new IllegalStateException("no status for " + error);
+            throw new IllegalStateException("no gRPC status is defined for " + error);
         }
         return status;
     }

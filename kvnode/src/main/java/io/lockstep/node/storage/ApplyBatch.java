@@ -81,7 +81,7 @@ public final class ApplyBatch implements Reader {
      */
     public Cursor longWalk(Family family, byte[] from, byte @Nullable [] to) {
         if (!changesOf(family).isEmpty()) {
-            throw new IllegalStateException("a long walk needs an empty batch");
+            throw new IllegalStateException("scanning a large range needs an empty write batch");
         }
         return database.longWalk(family, from, to);
     }
@@ -206,7 +206,7 @@ public final class ApplyBatch implements Reader {
     private NavigableMap<byte[], byte[]> changesOf(Family family) {
         NavigableMap<byte[], byte[]> rows = changes.get(family);
         if (rows == null) {
-            throw new IllegalStateException("no such family: " + family);
+            throw new IllegalStateException("no such column family: " + family);
         }
         return rows;
     }

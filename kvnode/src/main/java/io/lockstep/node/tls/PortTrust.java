@@ -36,7 +36,7 @@ final class PortTrust extends X509ExtendedTrustManager {
             factory.init(store);
             authorities = (X509ExtendedTrustManager) factory.getTrustManagers()[0];
         } catch (GeneralSecurityException e) {
-            throw new IOException("the authorities can't be used: " + e.getMessage(), e);
+            throw new IOException("the CA certificates can't be used: " + e.getMessage(), e);
         }
     }
 

@@ -201,7 +201,7 @@ public final class CorruptionCheck {
                     question.revision());
             return CompletableFuture.completedFuture(outcome);
         }
-        LOG.error("members {} have a different state than the others at {}: {}", corrupt, question, hashes);
+        LOG.error("members {} have a state that differs from the others' at {}: {}", corrupt, question, hashes);
         List<CompletableFuture<?>> alarms = new ArrayList<>();
         corrupt.forEach(member -> alarms.add(cluster.accuse(member)));
         return CompletableFuture.allOf(alarms.toArray(new CompletableFuture<?>[0]))
@@ -245,7 +245,7 @@ public final class CorruptionCheck {
             LOG.info("revision {} can't be hashed for the comparison: {}", question.revision(), tooLate.getMessage());
             return Optional.empty();
         } catch (RuntimeException unreadable) {
-            LOG.error("the state can't be read to compare it", unreadable);
+            LOG.error("the state can't be read for the comparison with other members", unreadable);
             return Optional.empty();
         } finally {
             view.close();

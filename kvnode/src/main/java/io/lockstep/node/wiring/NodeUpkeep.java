@@ -110,7 +110,7 @@ final class NodeUpkeep implements Space, AutoCloseable {
         try {
             return disk.getUsableSpace();
         } catch (IOException e) {
-            throw new UncheckedIOException("the space on " + disk + " can't be looked up", e);
+            throw new UncheckedIOException("the free space on " + disk + " can't be determined", e);
         }
     }
 

@@ -180,7 +180,7 @@ class SettingSourcesTest {
                 "initialcluster: x | did you mean \"initial-cluster\"?",
                 "peer-transport-security: {ca: x} | \"peer-transport-security.ca\", which is no setting",
                 "name: “n1” | line 2 has typographic quotes",
-                "name: \"n1 | line 3 is no YAML: found unexpected end of stream, while scanning a quoted scalar from"
+                "name: \"n1 | line 3 is not valid YAML: found unexpected end of stream, while scanning a quoted scalar from"
                         + " line 2",
                 "data-dir: C:\\data | line 2 has a backslash in a value without quotes: put the value in single quotes",
                 "a: {b: {c: d}} | line 2 is nested too deeply",

@@ -108,7 +108,7 @@ class SourceQuirksTest {
             SiteCalls.follow(b, List.of(busy.endpoint()), false);
 
             await().atMost(PATIENCE)
-                    .until(() -> SiteCalls.status(b).getLink().getProblem().contains("the copy starts over"));
+                    .until(() -> SiteCalls.status(b).getLink().getProblem().contains("the copy keeps restarting"));
         }
     }
 

@@ -175,7 +175,7 @@ class KeyMaterialTest {
         new TestCa("ca").issue("n").writeTo(certificate, key);
         String whole = Files.readString(key);
         TestCa.write(key, whole.substring(0, whole.length() / 2));
-        assertThatThrownBy(this::load).hasMessage("\"" + key + "\" is no PEM file, or is not whole");
+        assertThatThrownBy(this::load).hasMessage("\"" + key + "\" is not a PEM file, or is truncated");
         TestCa.write(key, whole.replace("PRIVATE KEY", "ENCRYPTED PRIVATE KEY"));
         assertThatThrownBy(this::load).hasMessageContaining("is encrypted");
         TestCa.write(key, Files.readString(certificate));

@@ -36,7 +36,7 @@ public final class Pem {
     static List<Block> read(Path file) throws IOException {
         List<Block> blocks = blocks(file, bytes(file));
         if (blocks.isEmpty()) {
-            throw new IOException("\"" + file + "\" is no PEM file, or is not whole");
+            throw new IOException("\"" + file + "\" is not a PEM file, or is truncated");
         }
         return blocks;
     }
@@ -68,7 +68,7 @@ public final class Pem {
         try {
             return new Block(type, Base64.getMimeDecoder().decode(withoutHeaders));
         } catch (IllegalArgumentException e) {
-            throw new IOException("\"" + file + "\" is no PEM file: " + e.getMessage(), e);
+            throw new IOException("\"" + file + "\" is not a PEM file: " + e.getMessage(), e);
         }
     }
 
@@ -85,7 +85,7 @@ public final class Pem {
         } catch (NoSuchFileException e) {
             throw new IOException("\"" + file + "\" does not exist", e);
         } catch (AccessDeniedException e) {
-            throw new IOException("\"" + file + "\" can't be read by the user that this process runs as", e);
+            throw new IOException("\"" + file + "\" can't be read by the user of this process", e);
         }
     }
 }

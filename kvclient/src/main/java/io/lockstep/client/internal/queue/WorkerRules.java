@@ -16,7 +16,7 @@ public record WorkerRules(int threads, int attempts, Duration firstDelay, Durati
         }
         if (checkDelay(firstDelay).compareTo(checkDelay(maxDelay)) > 0) {
             throw new IllegalArgumentException("the first delay is " + firstDelay + " and the longest " + maxDelay
-                    + "; the first must not be longer");
+                    + "; the first must not exceed the longest");
         }
         if (stopTimeout.isNegative()) {
             throw new IllegalArgumentException("stopTimeout is " + stopTimeout + "; it must not be negative");

@@ -94,9 +94,9 @@ final class YamlLines {
             return lines;
         } catch (MarkedYamlEngineException e) {
             throw new UnreadableException(
-                    "line " + line(e.getProblemMark()) + " is no YAML: " + e.getProblem() + began(e), false);
+                    "line " + line(e.getProblemMark()) + " is not valid YAML: " + e.getProblem() + began(e), false);
         } catch (YamlEngineException e) {
-            throw new UnreadableException("it is no YAML: " + e.getMessage(), false);
+            throw new UnreadableException("it is not valid YAML: " + e.getMessage(), false);
         }
     }
 
@@ -252,7 +252,7 @@ final class YamlLines {
         try {
             properties.load(new StringReader("v=" + source));
         } catch (IOException e) {
-            throw new IllegalStateException("a string can be read", e);
+            throw new IllegalStateException("reading from a string failed unexpectedly", e);
         }
         return properties.getProperty("v", "");
     }

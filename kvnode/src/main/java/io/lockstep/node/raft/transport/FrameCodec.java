@@ -97,7 +97,7 @@ final class FrameCodec {
 
         @Override
         public byte[] parse(InputStream stream) {
-            throw new UnsupportedOperationException("frames of this direction are only sent");
+            throw new UnsupportedOperationException("this marshaller can only send frames, not receive them");
         }
     }
 
@@ -121,7 +121,7 @@ final class FrameCodec {
     private static final class InboundMarshaller implements MethodDescriptor.Marshaller<Inbound> {
         @Override
         public InputStream stream(Inbound value) {
-            throw new UnsupportedOperationException("frames of this direction are only received");
+            throw new UnsupportedOperationException("this marshaller can only receive frames, not send them");
         }
 
         @Override

@@ -31,7 +31,7 @@ public final class PeerRpcFactory implements RaftRpcFactory {
     @Override
     public ConfigHelper<RpcClient> defaultJRaftClientConfigHelper(RpcOptions options) {
         if (!(options instanceof RaftNodeOptions nodeOptions)) {
-            throw new IllegalArgumentException("a node of this JVM was built with foreign options");
+            throw new IllegalArgumentException("a JRaft node in this JVM was not created with Lockstep's options");
         }
         return client -> ((RaftRpcClient) client).bind(nodeOptions.transport());
     }

@@ -54,7 +54,7 @@ final class HttpTimer extends ChannelInboundHandlerAdapter {
     /** Returns this connection's part of the memory. The handler must be in a pipeline. */
     HeldMemory.Share share() {
         if (share == null) {
-            throw new IllegalStateException("the connection has not begun");
+            throw new IllegalStateException("the connection is not open yet");
         }
         return share;
     }

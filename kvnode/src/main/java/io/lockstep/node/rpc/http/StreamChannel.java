@@ -111,12 +111,12 @@ final class StreamChannel extends AbstractChannel {
 
     @Override
     protected void doWrite(ChannelOutboundBuffer writes) {
-        throw new UnsupportedOperationException("Http2Answer takes all writes");
+        throw new UnsupportedOperationException("only Http2Answer may write to this stream");
     }
 
     @Override
     protected void doBind(SocketAddress address) {
-        throw new UnsupportedOperationException("a stream has the address of its connection");
+        throw new UnsupportedOperationException("a stream can't be bound: it has the address of its connection");
     }
 
     @Override
@@ -124,7 +124,8 @@ final class StreamChannel extends AbstractChannel {
         return new AbstractUnsafe() {
             @Override
             public void connect(SocketAddress remote, SocketAddress local, ChannelPromise promise) {
-                promise.setFailure(new UnsupportedOperationException("the client opens a stream"));
+                promise.setFailure(
+                        new UnsupportedOperationException("a stream can't connect: only the client opens streams"));
             }
         };
     }

@@ -24,7 +24,7 @@ final class RangeAnswerMarshaller implements Marshaller<RangeAnswer> {
 
     @Override
     public RangeAnswer parse(InputStream stream) {
-        throw new UnsupportedOperationException("a server only writes answers");
+        throw new UnsupportedOperationException("this marshaller can only write responses, not parse them");
     }
 
     /** The stream of an answer. gRPC asks for its length, and then drains it straight into its own buffers. */

@@ -90,8 +90,9 @@ final class Copy {
                 if (code == Status.Code.OUT_OF_RANGE) {
                     LOG.info("the source has compacted revision {} while it was copied", newest.revision());
                     if (++compactions == MAX_STARTS) {
-                        throw new FollowException("the copy starts over again and again, because the source compacts"
-                                + " its history faster than its changes arrive here: make it keep more history");
+                        throw new FollowException(
+                                "the copy keeps restarting, because the source compacts its history before this site has"
+                                        + " received the changes: make the source keep more history");
                     }
                 } else if (code != Status.Code.RESOURCE_EXHAUSTED || !transfer.shrink()) {
                     throw failed;

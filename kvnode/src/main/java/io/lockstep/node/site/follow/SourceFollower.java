@@ -192,18 +192,20 @@ public final class SourceFollower implements AutoCloseable {
 
     private void end(End why, Link known) {
         if (why instanceof End.TooMany many) {
-            LOG.info("{} revisions of the source are missing here: its keys are copied", many.revisions());
+            LOG.info("this site is {} revisions behind, so it copies the source's keys", many.revisions());
             copyNext = true;
         } else if (why instanceof End.TooFarBehind behind) {
             LOG.info(
-                    "the source has compacted its history up to revision {}: its keys are copied",
+                    "the source has compacted its history up to revision {}, so this site copies its keys",
                     behind.compactRevision());
             copyNext = true;
         } else if (why instanceof End.TooLarge large) {
-            LOG.info("revision {} is too large for one command: the source's keys are copied", large.revision());
+            LOG.info(
+                    "revision {} is too large for one command, so this site copies the source's keys",
+                    large.revision());
             copyNext = true;
         } else if (why instanceof End.OutOfOrder gap && wasSkipped(gap.expected(), known.record())) {
-            LOG.info("the source has skipped revision {}: its keys are copied", gap.expected());
+            LOG.info("the source has skipped revision {}, so this site copies its keys", gap.expected());
             copyNext = true;
         } else if (why instanceof End.OutOfOrder gap) {
             // A gap can also mean that the source compacted its history while the watch was reading it.

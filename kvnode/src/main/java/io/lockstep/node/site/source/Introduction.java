@@ -65,8 +65,8 @@ public final class Introduction {
     private void onRefusal(Site site, String why) {
         if (!site.equals(refused.site())) {
             LOG.warn(
-                    "the source does not let this site register ({}), so it may accept writes after this site has been"
-                            + " promoted",
+                    "the source refuses to register this site ({}). If this site is promoted, the source might"
+                            + " keep accepting writes too",
                     why);
         }
         refused = new Refusal(site, why, System.nanoTime());

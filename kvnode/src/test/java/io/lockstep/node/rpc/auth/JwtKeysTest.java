@@ -135,7 +135,7 @@ class JwtKeysTest {
     void filesThatHoldNoKey_areRefusedByName() throws Exception {
         Path locked = file("locked", TestCa.pem("ENCRYPTED PRIVATE KEY", new byte[9]));
         refused("RS256", null, locked).contains("locked\" is encrypted");
-        refused("RS256", null, file("text", "no key")).contains("text\" is no PEM file");
+        refused("RS256", null, file("text", "no key")).contains("text\" is not a PEM file");
         for (String method : List.of("HS256", "RS256", "ES256")) {
             refused(method, null, dir.resolve("none")).contains("none\" does not exist");
             refused(method, null, dir).contains(dir + "\" is a directory");

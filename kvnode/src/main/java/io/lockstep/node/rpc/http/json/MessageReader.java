@@ -165,7 +165,7 @@ final class MessageReader {
             case ENUM -> enumValue(field);
             case INT -> integer(Integer.SIZE, isUnsigned(field)).intValue();
             case LONG -> integer(Long.SIZE, isUnsigned(field)).longValue();
-            case FLOAT, DOUBLE -> throw new IllegalArgumentException("the API has no fractions: " + field);
+            case FLOAT, DOUBLE -> throw new IllegalArgumentException("the API has no floating-point fields: " + field);
         };
     }
 
