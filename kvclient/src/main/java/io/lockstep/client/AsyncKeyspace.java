@@ -6,6 +6,9 @@ import io.lockstep.api.RangeRequest;
 import io.lockstep.api.ResponseHeader;
 import io.lockstep.client.internal.call.Caller;
 import io.lockstep.client.internal.call.Delivery;
+import io.lockstep.client.internal.conflict.ConflictCalls;
+import io.lockstep.client.internal.conflict.ConflictFeed;
+import io.lockstep.client.internal.conflict.Resolver;
 import io.lockstep.client.internal.keys.DirectPort;
 import io.lockstep.client.internal.keys.Port;
 import io.lockstep.client.internal.keys.Prefix;
@@ -22,6 +25,7 @@ import io.lockstep.client.internal.stream.WatchEvents;
 import io.lockstep.client.internal.stream.WatchPublisher;
 import io.lockstep.client.internal.stream.WatchStream;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -38,6 +42,8 @@ import java.util.function.Function;
  * futures, which may need the same threads.
  */
 public final class AsyncKeyspace {
+    private static final Codec<String> TEXT = Codec.ofText(text -> text, text -> text);
+
     private final Parts parts;
     private final Caller caller;
     private final Port port;
@@ -176,7 +182,7 @@ public final class AsyncKeyspace {
     /** See {@link Keyspace#update(String, Function)}. The function runs on the callback executor. */
     public CompletableFuture<Optional<String>> update(
             String key, Function<Optional<String>, Optional<String>> function) {
-        return update(key, Codec.ofText(text -> text, text -> text), function);
+        return update(key, TEXT, function);
     }
 
     /** See {@link Keyspace#update(String, Codec, Function)}. The function runs on the callback executor. */
@@ -344,5 +350,50 @@ public final class AsyncKeyspace {
     /** See {@link Keyspace#queue(String)}. */
     public WorkQueue queue(String name) {
         return new WorkQueue(parts, port, name);
+    }
+
+    /** See {@link Keyspace#conflicts(String)}. */
+    public CompletableFuture<List<Conflict>> conflicts(String prefix) {
+        return delivery.of(conflictCalls().list(KeyRange.prefix(prefix)), all -> all);
+    }
+
+    /** See {@link Keyspace#conflict(String)}. */
+    public CompletableFuture<Optional<Conflict>> conflict(String key) {
+        return delivery.of(conflictCalls().find(ByteString.copyFromUtf8(key)), found -> found);
+    }
+
+    /** See {@link Keyspace#watchConflicts(String, Consumer)}. */
+    public Registration watchConflicts(String prefix, Consumer<Conflict> listener) {
+        Objects.requireNonNull(listener, "listener");
+        return ConflictFeed.watch(conflictCalls(), KeyRange.prefix(prefix), listener);
+    }
+
+    /** See {@link Keyspace#resolve(Conflict, String)}. */
+    public CompletableFuture<Boolean> resolve(Conflict conflict, String value) {
+        return resolve(conflict, value, TEXT);
+    }
+
+    /** See {@link Keyspace#resolve(Conflict, Object, Codec)}. */
+    public <V> CompletableFuture<Boolean> resolve(Conflict conflict, V value, Codec<V> codec) {
+        return delivery.of(conflictCalls().resolve(conflict, ByteString.copyFrom(codec.encode(value))), done -> done);
+    }
+
+    /** See {@link Keyspace#resolveByDeleting(Conflict)}. */
+    public CompletableFuture<Boolean> resolveByDeleting(Conflict conflict) {
+        return delivery.of(conflictCalls().resolve(conflict, null), done -> done);
+    }
+
+    /** See {@link Keyspace#mergeConflicts(String, Function)}. */
+    public Registration mergeConflicts(String prefix, Function<Conflict, Optional<String>> merge) {
+        return mergeConflicts(prefix, TEXT, merge);
+    }
+
+    /** See {@link Keyspace#mergeConflicts(String, Codec, Function)}. */
+    public <V> Registration mergeConflicts(String prefix, Codec<V> codec, Function<Conflict, Optional<V>> merge) {
+        return Resolver.start(conflictCalls(), KeyRange.prefix(prefix), codec, merge);
+    }
+
+    private ConflictCalls conflictCalls() {
+        return new ConflictCalls(caller, port);
     }
 }

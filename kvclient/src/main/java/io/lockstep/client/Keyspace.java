@@ -5,6 +5,7 @@ import io.lockstep.client.internal.call.Blocking;
 import io.lockstep.client.internal.keys.Port;
 import io.lockstep.client.internal.stream.WatchEvents;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -366,6 +367,73 @@ public final class Keyspace {
     /** Returns a work queue, in which each item is finished by exactly one consumer. This sends no request. */
     public WorkQueue queue(String name) {
         return async().queue(name);
+    }
+
+    /**
+     * Reads the open conflicts of all keys with this prefix, in key order. Only keys that several sites share can have
+     * conflicts. A long list is read in pages, each of them linearizably, and must fit into this process's memory.
+     */
+    public List<Conflict> conflicts(String prefix) {
+        return await(keys -> keys.conflicts(prefix));
+    }
+
+    /** Reads the conflict of a key, linearizably. It is empty if the key has none. */
+    public Optional<Conflict> conflict(String key) {
+        return await(keys -> keys.conflict(key));
+    }
+
+    /**
+     * Notifies the listener of each open conflict with this prefix, and then of each that appears or changes. The
+     * listener runs on a thread that it may block. It may see a conflict twice, and misses one that is resolved before
+     * its turn.
+     *
+     * <p>This method neither blocks nor fails, and the notifications continue through outages until the handle or the
+     * client is closed. The listener's exceptions and the cluster's refusals go to that thread's uncaught exception
+     * handler.
+     */
+    public Registration watchConflicts(String prefix, Consumer<Conflict> listener) {
+        return async().watchConflicts(prefix, listener);
+    }
+
+    /**
+     * Replaces all versions of the conflict with this value. The resolution reaches the other sites like any write.
+     * After an {@link UnknownOutcome}, it is safe to repeat the call.
+     *
+     * @return false if nothing was written, because the key has other versions by now: read its {@link #conflict} again
+     */
+    public boolean resolve(Conflict conflict, String value) {
+        return await(keys -> keys.resolve(conflict, value));
+    }
+
+    /** Like {@link #resolve(Conflict, String)}, for a value of one of your own types. */
+    public <V> boolean resolve(Conflict conflict, V value, Codec<V> codec) {
+        return await(keys -> keys.resolve(conflict, value, codec));
+    }
+
+    /** Like {@link #resolve(Conflict, String)}, but deletes the key. */
+    public boolean resolveByDeleting(Conflict conflict) {
+        return await(keys -> keys.resolveByDeleting(conflict));
+    }
+
+    /**
+     * Resolves each conflict with this prefix, open or future, with the result of the function. An empty result deletes
+     * the key. The function runs on one thread that it may block. It may run several times for a conflict, and may get
+     * its own earlier result as a version.
+     *
+     * <p>Any number of processes at all sites may run the same function. If it depends only on the conflict, their
+     * results are equal, and equal versions are no conflict.
+     *
+     * <p>If the function throws or the cluster refuses its result, the failure goes to that thread's uncaught exception
+     * handler. That key is retried after a pause, while the others continue. Like {@link #watchConflicts}, this method
+     * returns at once, and merging continues through outages until the handle or the client is closed.
+     */
+    public Registration mergeConflicts(String prefix, Function<Conflict, Optional<String>> merge) {
+        return async().mergeConflicts(prefix, merge);
+    }
+
+    /** Like {@link #mergeConflicts(String, Function)}, for a result of one of your own types. */
+    public <V> Registration mergeConflicts(String prefix, Codec<V> codec, Function<Conflict, Optional<V>> merge) {
+        return async().mergeConflicts(prefix, codec, merge);
     }
 
     /** @deprecated use {@link #get(String)} */

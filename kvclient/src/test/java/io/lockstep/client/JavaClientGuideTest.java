@@ -24,7 +24,7 @@ final class JavaClientGuideTest {
     Path directory;
 
     @ParameterizedTest
-    @ValueSource(strings = {"java-client.md", "java-locks.md", "java-queues.md"})
+    @ValueSource(strings = {"java-client.md", "java-locks.md", "java-queues.md", "java-conflicts.md"})
     void everyBlock_ofThePage_compiles(String page) throws IOException {
         Matcher block = BLOCK.matcher(Files.readString(Path.of("../docs/use", page)));
         List<String> methods = new ArrayList<>();

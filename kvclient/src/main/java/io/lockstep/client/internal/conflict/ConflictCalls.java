@@ -1,0 +1,122 @@
+package io.lockstep.client.internal.conflict;
+
+import com.google.protobuf.ByteString;
+import io.lockstep.client.Conflict;
+import io.lockstep.client.KeyRange;
+import io.lockstep.client.internal.call.Caller;
+import io.lockstep.client.internal.call.Futures;
+import io.lockstep.client.internal.keys.Port;
+import io.lockstep.proto.share.ConflictsRequest;
+import io.lockstep.proto.share.NextConflictsRequest;
+import io.lockstep.proto.share.ResolveRequest;
+import io.lockstep.proto.share.SharesGrpc;
+import io.lockstep.proto.share.Version;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** The calls for the conflicts of one keyspace. They add and remove its prefix, and complete on the event loop. */
+public record ConflictCalls(Caller caller, Port port) {
+    /** Appended to a key, this gives the next possible key. */
+    private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
+
+    /** The conflicts that have appeared or changed, and the cursor from which to continue. */
+    record News(List<Conflict> conflicts, ByteString cursor) {}
+
+    /** Reads all conflicts of the range, page by page. */
+    public CompletableFuture<List<Conflict>> list(KeyRange range) {
+        KeyRange stored = port.prefix().added(range);
+        CompletableFuture<List<Conflict>> all = new CompletableFuture<>();
+        ConflictsRequest first = ConflictsRequest.newBuilder()
+                .setKey(stored.key())
+                .setRangeEnd(stored.end())
+                .build();
+        readFrom(first, new ArrayList<>(), all);
+        return all;
+    }
+
+    private void readFrom(ConflictsRequest request, List<Conflict> found, CompletableFuture<List<Conflict>> all) {
+        var call = caller.read(SharesGrpc.getConflictsMethod(), request);
+        var unused = Futures.cancelling(call, all);
+        call.thenAccept(page -> {
+                    port.saw(page.getHeader().getRevision());
+                    found.addAll(shown(page.getConflictsList()));
+                    if (page.getMore()) {
+                        ByteString last =
+                                page.getConflicts(page.getConflictsCount() - 1).getKey();
+                        readFrom(request.toBuilder().setKey(last.concat(ZERO)).build(), found, all);
+                    } else {
+                        all.complete(List.copyOf(found));
+                    }
+                })
+                .exceptionally(failure -> {
+                    all.completeExceptionally(Futures.cause(failure));
+                    return null;
+                });
+    }
+
+    public CompletableFuture<Optional<Conflict>> find(ByteString key) {
+        return Futures.map(list(KeyRange.single(key)), found -> found.stream().findFirst());
+    }
+
+    /** @param wait how long the member may hold the call if there is nothing new */
+    CompletableFuture<News> next(KeyRange range, ByteString cursor, Duration wait) {
+        KeyRange stored = port.prefix().added(range);
+        NextConflictsRequest request = NextConflictsRequest.newBuilder()
+                .setKey(stored.key())
+                .setRangeEnd(stored.end())
+                .setCursor(cursor)
+                .setWaitMillis(wait.toMillis())
+                .build();
+        // The first attempt of a read gets only half of the timeout, and that half must cover the wait.
+        Caller patient = caller.withTimeout(caller.timeout().plus(wait.multipliedBy(2)));
+        return Futures.map(patient.read(SharesGrpc.getNextConflictsMethod(), request), answer -> {
+            port.saw(answer.getHeader().getRevision());
+            return new News(shown(answer.getConflictsList()), answer.getCursor());
+        });
+    }
+
+    /**
+     * Replaces the versions of the conflict, and completes with false if the key has other versions by now.
+     *
+     * @param value null for a deletion
+     */
+    public CompletableFuture<Boolean> resolve(Conflict conflict, @Nullable ByteString value) {
+        ResolveRequest.Builder request = ResolveRequest.newBuilder()
+                .setKey(port.prefix().added(conflict.keyBytes()))
+                .setDelete(value == null)
+                .setValue(value == null ? ByteString.EMPTY : value);
+        for (Conflict.Version version : conflict.versions()) {
+            request.addReplacesBuilder().setOrigin(version.origin()).setNumber(version.number());
+        }
+        return Futures.map(caller.write(SharesGrpc.getResolveMethod(), request.build()), answer -> {
+            port.saw(answer.getHeader().getRevision());
+            return answer.getSucceeded();
+        });
+    }
+
+    private List<Conflict> shown(List<io.lockstep.proto.share.Conflict> stored) {
+        return stored.stream()
+                .map(conflict -> new Conflict(
+                        port.prefix().removed(conflict.getKey()),
+                        conflict.getVersionsList().stream()
+                                .map(ConflictCalls::shown)
+                                .toList()))
+                .toList();
+    }
+
+    private static Conflict.Version shown(Version stored) {
+        return new Conflict.Version(
+                stored.getSite(),
+                Instant.EPOCH.plus(stored.getClockMicros(), ChronoUnit.MICROS),
+                stored.getDeleted(),
+                stored.getValue(),
+                stored.getOrigin(),
+                stored.getNumber());
+    }
+}
