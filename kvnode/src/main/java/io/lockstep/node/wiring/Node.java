@@ -34,7 +34,8 @@ import org.slf4j.LoggerFactory;
  * {@link NodeBackground} and {@link ClientSide}. They close in the reverse order.
  */
 public final class Node implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(Node.class);
+    /** Applications configure this logger by the name of the public class. */
+    private static final Logger LOG = LoggerFactory.getLogger("io.lockstep.node.KvNode");
 
     private final OpenParts parts = new OpenParts();
     private final PeerCut cut = new PeerCut();
