@@ -34,6 +34,9 @@ final class KeepAlives implements StreamListener<LeaseKeepAliveRequest> {
 
     private boolean halfClosed;
 
+    /** Completes once the latest request is answered. Used only by the stream's event loop. */
+    private CompletableFuture<?> previous = CompletableFuture.completedFuture(null);
+
     KeepAlives(
             StreamCall<LeaseKeepAliveResponse> call,
             NodeServices services,
@@ -52,10 +55,13 @@ final class KeepAlives implements StreamListener<LeaseKeepAliveRequest> {
         }
         // As in etcd, the header is taken before the renewal.
         ResponseHeader before = headers.now(services.views());
-        return authorization
+        CompletableFuture<Long> renewal = authorization
                 .renew(call.beginRequest(), request.getID())
-                .thenCompose(permitted -> renew(request.getID()))
+                .thenCompose(permitted -> renew(request.getID()));
+        // Renewals may complete out of order, but etcd answers in the order of the requests.
+        previous = previous.thenCompose(sent -> renewal)
                 .handle((ttl, failure) -> answer(request.getID(), before, ttl, failure));
+        return previous;
     }
 
     private CompletableFuture<Long> renew(long lease) {
