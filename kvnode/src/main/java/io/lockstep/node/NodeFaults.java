@@ -23,9 +23,9 @@ public final class NodeFaults {
 
     /**
      * Stops every thread of the node that receives or sends messages, answers clients or applies entries, until
-     * {@link #resume}. To other members it looks like a stopped process: it reads their messages when it resumes.
-     * Unlike in a stopped process, the timers of consensus still run, so a leader may already know when it resumes that
-     * it was replaced.
+     * {@link #resume}. To other members the node looks like a stopped process, and it reads their messages when it
+     * resumes. But Raft's timers keep running. A paused leader may therefore already know, when it resumes, that it was
+     * replaced.
      */
     public synchronized void pause() {
         if (pause == null && !over) {

@@ -7,7 +7,7 @@ public sealed interface AuthEvent {
     /**
      * A user has logged in, and is identified by this token from now on.
      *
-     * @param password the stored password hash; the token is valid only as long as it stays the same
+     * @param password the stored password hash; the token is valid only as long as the user's hash stays the same
      */
     record LoggedIn(String user, ByteString tokenHash, ByteString password) implements AuthEvent {}
 

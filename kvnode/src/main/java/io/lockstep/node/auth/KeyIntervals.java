@@ -75,7 +75,7 @@ final class KeyIntervals {
         return around != null && compareEnds(around.getValue().end(), asked.end()) >= 0;
     }
 
-    /** Returns whether all keys of a lease are covered. It needs one lookup for each interval, not for each key. */
+    /** Returns whether all keys of a lease are covered, with one lookup for each interval instead of each key. */
     boolean coverAll(long lease, LeaseKeys keys) {
         ByteString key = keys.next(lease, ByteString.EMPTY);
         while (key != null) {
@@ -90,7 +90,8 @@ final class KeyIntervals {
     }
 
     /**
-     * Checks a range that ends before it begins. It reads nothing, and etcd allows it if one grant contains both ends.
+     * Checks a range whose end sorts before its start. Such a range selects no key, and etcd allows it if one grant
+     * contains both ends.
      */
     private boolean holdBothEnds(Interval asked) {
         return granted.stream()

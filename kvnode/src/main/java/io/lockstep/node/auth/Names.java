@@ -7,7 +7,10 @@ import java.util.Comparator;
 final class Names {
     static final Comparator<ByteString> ORDER = ByteString.unsignedLexicographicalComparator();
 
-    /** The name of the user that auth requires, and of the all-powerful role, which works without being created. */
+    /**
+     * The name "root". It names the user that must exist for auth to be enabled, and the role that permits everything.
+     * That role works without being created.
+     */
     static final ByteString ROOT = ByteString.copyFromUtf8("root");
 
     private Names() {}

@@ -58,7 +58,8 @@ public final class RequestAccess {
 
     public void put(PutRequest put) {
         requireWrite(put.getKey(), ByteString.EMPTY);
-        // A user of a lease can keep its other keys alive, or delete them by revoking it, so they must be writable too.
+        // Putting a key under a lease requires write access to the lease's other keys, because the lease's user can
+        // keep them alive, or delete them by a revoke.
         requireLease(put.getLease());
         if (put.getPrevKv()) {
             requireRead(put.getKey(), ByteString.EMPTY);

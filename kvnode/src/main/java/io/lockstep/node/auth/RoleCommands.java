@@ -44,9 +44,9 @@ public final class RoleCommands {
     }
 
     /**
-     * Grants a range, or changes the permission type of a range that the role already has. etcd 3.5 differs: among
-     * ranges with the same key it only checks the first, and adds any other one again. So there, granting READ may
-     * leave an older READWRITE in force.
+     * Grants a range, or changes the permission type of a range that the role already has. etcd 3.5 checks only the
+     * first of the role's ranges that start at the same key, and adds a duplicate if a later one matches. So in etcd,
+     * granting READ may leave an older READWRITE in force.
      */
     public AuthRoleGrantPermissionResponse grantPermission(AuthRoleGrantPermissionRequest request) {
         checkPermission(request);

@@ -112,7 +112,8 @@ public final class UserCommands {
     }
 
     /**
-     * Rejects a command with a plain password. The password is already in the log, but at least it never becomes valid.
+     * Rejects a command that holds a plain password instead of a hash. The password is already in the log by then, but
+     * nobody can log in with it.
      */
     private static void requireHashed(String password) {
         AuthTable.refuseIf(!password.isEmpty(), KvError.INVALID_AUTH_MANAGEMENT);

@@ -37,9 +37,6 @@ public final class BackupReader {
     private final LongConsumer progress;
     private long left;
 
-    /**
-     * @param progress receives the number of bytes that are left to read
-     */
     private BackupReader(Path file, InputStream in, long contentBytes, LongConsumer progress) {
         this.progress = progress;
         this.file = file;

@@ -17,7 +17,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Streams a checkpoint as a backup in the format of {@link Layout}, piece by piece. One thread uses it at a time. */
 public final class BackupSource implements AutoCloseable {
-    /** With pieces of 32 KiB, a backup under the load of 64 writers took twice as long, and slowed them down more. */
+    /**
+     * The size of a piece. With pieces of 32 KiB, a backup under the load of 64 writers took twice as long, and slowed
+     * the writers down more.
+     */
     private static final int PIECE_BYTES = 128 << 10;
 
     private final Path directory;

@@ -40,11 +40,14 @@ final class BoltFile {
 
     private static final int MIN_PAGE_BYTES = 512;
     private static final int MAX_PAGE_BYTES = 1 << 20;
-    /** A leaf holds up to four large values, and etcd advises against requests of more than 10 MiB. */
+    /**
+     * The size limit of a B+ tree node. A leaf holds up to four large values, and etcd advises against requests of more
+     * than 10 MiB.
+     */
     private static final int MAX_NODE_BYTES = 128 << 20;
 
     private static final int MAX_DEPTH = 64;
-    /** A generous limit: etcd's database has ten buckets. */
+    /** A generous limit for the number of buckets: etcd's database has ten. */
     private static final int MAX_BUCKETS = 100;
 
     private static final Comparator<ByteString> ORDER = ByteString.unsignedLexicographicalComparator();

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 
 /** Describes a checkpoint of the state, and writes it as a backup. */
 public final class CheckpointBackup {
-    /** The warning about a backup that no majority has confirmed. */
+    /** The warning for a backup whose member could not confirm with a majority that it was up to date. */
     public static final String UNCONFIRMED =
             "may lack acknowledged writes, since its member had no majority behind it: for all"
                     + " that a member holds, stop it and run \"kv snapshot save FILE --data-dir DIR\"";

@@ -31,7 +31,7 @@ final class EtcdLog {
     private static final int ENTRY = 2;
     private static final int STATE = 3;
     private static final int SNAPSHOT = 5;
-    /** A generous limit: each change of leader causes at most one overwrite. */
+    /** A generous limit for the number of overwrites in the log: each change of leader causes at most one. */
     private static final int MAX_OVERWRITES = 100_000;
 
     @FunctionalInterface
@@ -185,7 +185,8 @@ final class EtcdLog {
         }
 
         /**
-         * Returns whether the next entry survives. An overwrite cancels it, and so does a snapshot from a later leader.
+         * Returns whether the next log entry is still valid. A later leader may have overwritten it, or replaced it by
+         * a snapshot.
          */
         private boolean stands(long index, long term) {
             if (!ahead.isEmpty() && ahead.getFirst().position() == position) {

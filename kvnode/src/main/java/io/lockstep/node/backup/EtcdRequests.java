@@ -89,7 +89,8 @@ final class EtcdRequests {
             return Optional.empty();
         }
         hashPassword(command, place);
-        // These commands skip the permission check, because etcd makes it before they enter the log, if at all.
+        // Compactions, lease grants and alarms skip the permission check. If etcd checks them at all, it does so before
+        // they enter its log.
         return Optional.of(
                 command.setByCluster(command.hasCompaction() || command.hasLeaseGrant() || command.hasAlarm())
                         .build());

@@ -141,9 +141,7 @@ final class EtcdSegments {
         }
     }
 
-    /**
-     * Sets the CRC to a value. Java's CRC has no setter, so this runs it backwards to find four bytes that lead there.
-     */
+    /** Sets the CRC to a value. Java's CRC has no setter, so this feeds it four bytes that produce the value. */
     private void seed(int value) {
         int state = ~value;
         for (int bit = 0; bit < Integer.SIZE; bit++) {

@@ -25,7 +25,7 @@ final class Layout {
     static final int DIGEST_BYTES = 32;
     static final int BLOCK_BYTES = 512;
 
-    /** Far above any real manifest. It keeps a damaged length from exhausting the memory. */
+    /** A generous size limit for the manifest, so that a damaged length field can't exhaust the memory. */
     static final int MAX_MANIFEST_BYTES = 16 << 20;
 
     private Layout() {}

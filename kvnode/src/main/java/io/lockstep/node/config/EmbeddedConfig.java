@@ -176,8 +176,8 @@ public final class EmbeddedConfig {
 
     /**
      * Returns a random peer address for a single-member cluster, and stores it in the data directory. The address
-     * identifies the member, so it must be unique within the process and the same at each start. It need not be
-     * reachable.
+     * identifies the member, so the address must be unique within the process and the same at each start. It need not
+     * be reachable.
      */
     private HostPort madeUpAddress() {
         EtcdData.refuse(dataDirectory, "", Map.of());

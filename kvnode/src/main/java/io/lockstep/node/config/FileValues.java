@@ -7,11 +7,11 @@ import java.util.Set;
 final class FileValues {
     private static final Set<String> NULL = Set.of("null", "Null", "NULL", "~");
 
-    /** A member's identity depends on these settings, so even the value "null" is taken literally. */
+    /** The settings whose values are taken literally, even "null", because a member's identity depends on them. */
     private static final Set<String> LITERAL =
             Set.of(Settings.NAME.name(), Settings.DATA_DIR.name(), Settings.INITIAL_CLUSTER_TOKEN.name());
 
-    /** Programs in Go write these settings as a number of nanoseconds. */
+    /** The durations that Go programs write into the file as a number of nanoseconds. */
     private static final Set<String> TIMES =
             Set.of(Settings.CORRUPT_CHECK_TIME.name(), Settings.WATCH_PROGRESS_INTERVAL.name());
 
@@ -22,7 +22,8 @@ final class FileValues {
         if (NULL.contains(value) && !LITERAL.contains(setting)) {
             return "";
         }
-        // A number below a million is more likely a time without its unit, so it is left for the parser to refuse.
+        // A number below a million is probably not meant as nanoseconds, but is a time whose unit was forgotten. Leave
+        // it for the parser to refuse.
         if (TIMES.contains(setting) && value.matches("\\d{7,19}|\\d(\\.\\d{1,18})?e\\+?(0?[6-9]|1[0-7])")) {
             return ValueKind.whole(setting, value) + "ns";
         }

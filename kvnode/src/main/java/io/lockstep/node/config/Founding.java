@@ -50,7 +50,8 @@ public record Founding(long clusterId, List<Founder> members) {
             parts[i + 2] = Long.toHexString(members.get(i).memberId());
         }
         long emptyId = hash(parts);
-        // Members that were restored and members that were not belong to different clusters, and refuse each other.
+        // A restored cluster gets another id than an empty one with the same settings, so restored and empty members
+        // refuse each other.
         return new Founding(origin.isEmpty() ? emptyId : hash("restored", Long.toHexString(emptyId), origin), members);
     }
 
@@ -85,8 +86,8 @@ public record Founding(long clusterId, List<Founder> members) {
     }
 
     /**
-     * Returns the name under which a node is listed among the first members. That is its own name, or its address if
-     * the members were found in DNS, whose records have no member names.
+     * Returns the name under which a node is listed among the first members. That is normally the node's own name. If
+     * the members were found in DNS, whose records have no member names, it is the node's address.
      */
     public static String nameIn(Map<String, HostPort> initialCluster, String name, HostPort advertisePeerUrl) {
         String address = advertisePeerUrl.authority();

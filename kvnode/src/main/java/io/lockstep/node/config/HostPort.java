@@ -20,7 +20,7 @@ public record HostPort(String host, int port, boolean tls) {
     private static final Pattern UNIX_URL = Pattern.compile("unix(?<tls>s?)://(?<path>[^\\x00]+)");
     private static final int UNIX_SOCKET = -1;
 
-    /** Allows underscores: the standard forbids them in host names, but Docker Compose generates them. */
+    /** The pattern for a host name allows underscores: the standard forbids them, but Docker Compose generates them. */
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_][A-Za-z0-9_.-]*");
 
     /**

@@ -56,8 +56,8 @@ public record NodeConfig(
             throw ConfigException.of("name", name, "must not be empty");
         }
         EtcdData.refuse(dataDirectory, name, initialCluster);
-        // A node with data takes its identity from that data. If its state turns out to be empty, it runs this check
-        // later.
+        // Check the bootstrap settings only for an empty directory, since a node with data takes its identity from that
+        // data. If the stored state turns out to be empty, the node checks these settings later.
         if (!Founding.isOver(dataDirectory)) {
             Founding.check(name, advertisePeerUrl, initialCluster);
         }

@@ -114,7 +114,8 @@ public final class NodeFlags {
             if (!Founding.isOver(directory)) {
                 throw e;
             }
-            // A member that has data does not need DNS. The empty list also keeps it from bootstrapping by mistake.
+            // A member that has data does not need DNS. With an empty member list, it also can't bootstrap a cluster by
+            // mistake.
             return new FirstMembers(Map.of(), advertised);
         }
     }
@@ -187,8 +188,8 @@ public final class NodeFlags {
     }
 
     /**
-     * Returns etcd's default data directory. A restore writes to the default of "kv node" instead, so this fails rather
-     * than start an empty member next to restored data.
+     * Returns etcd's default data directory. Fails if that directory is missing while the default directory of
+     * {@code kv node} holds data, as after a restore. Otherwise an empty member would start next to the restored data.
      */
     private static Path directoryOfEtcd(String name) {
         Path directory = Path.of(name + ".etcd");

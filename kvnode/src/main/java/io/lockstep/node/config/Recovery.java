@@ -8,6 +8,6 @@ package io.lockstep.node.config;
  *     the same name and address. It must be set on that member and on the member that it contacts
  */
 public record Recovery(boolean forceNewCluster, boolean replaceLostMembers) {
-    /** Recovery is left to the operator. */
+    /** No automatic recovery: the operator handles a lost disk. */
     public static final Recovery NONE = new Recovery(false, false);
 }

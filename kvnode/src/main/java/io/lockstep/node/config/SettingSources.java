@@ -105,7 +105,7 @@ public final class SettingSources implements IDefaultValueProvider {
         }
     }
 
-    /** Passes the flags on to picocli, and forgets the values that they override. */
+    /** Passes the flags on to picocli. Values that variables or the file gave for the same settings are dropped. */
     private void handOver(GoFlags flags) {
         flags.values().forEach((setting, flag) -> {
             given.remove(setting);
@@ -269,9 +269,9 @@ public final class SettingSources implements IDefaultValueProvider {
     }
 
     /**
-     * Refuses the first start of a member that was given an important setting of etcd that Lockstep lacks. A member
-     * that has data only gets {@link #warnings}. Also refuses a directory name with a carriage return, with which the
-     * member would start empty next to its data.
+     * Refuses a first start if the member was given an important setting of etcd that Lockstep lacks. A member that has
+     * data gets only {@link #warnings} about such settings. Also refuses a data directory whose name has a carriage
+     * return: the member would start empty in a new directory.
      *
      * @throws ConfigException naming each such setting, and what to do
      */

@@ -67,7 +67,7 @@ public final class Settings {
             "http://127.0.0.1:2380",
             "The URLs on which the node listens for the other members.");
 
-    /** {@link #PEER_LISTENERS} as a single URL: the first one with TLS, or else the first one. */
+    /** The setting {@link #PEER_LISTENERS}, reduced to a single URL: the first one with TLS, or else the first one. */
     public static final Setting<HostPort> LISTEN_PEER_URLS = new Setting<>(
             PEER_LISTENERS.name(),
             ValueKind.of("URL[,URL]", (setting, text) -> PortFlags.main(PEER_LISTENERS.parse(text))),
@@ -159,7 +159,7 @@ public final class Settings {
             "128",
             "The maximum number of comparisons in a transaction, and of operations in each of its branches.");
 
-    /** The upper bound is etcd's default, by which etcd means unlimited. */
+    /** The upper bound of this setting is etcd's default value, which in etcd means "unlimited". */
     public static final Setting<Long> MAX_CONCURRENT_STREAMS = add(
             "max-concurrent-streams",
             ValueKind.number("count", 1, (1L << 32) - 1, "1 to 4294967295"),

@@ -39,7 +39,7 @@ final class SrvDiscovery {
             String name = recordName(scheme.equals("https") ? "_etcd-server-ssl" : "_etcd-server", suffix, domain);
             for (String record : records.of(name)) {
                 HostPort member = HostPort.parse(setting, scheme + "://" + record);
-                // A port that is listed for both schemes counts for the one that this node uses.
+                // If an address is listed for both http and https, keep the scheme that this node uses.
                 members.merge(member.authority(), member, (a, b) -> a.tls() == advertised.tls() ? a : b);
             }
         }

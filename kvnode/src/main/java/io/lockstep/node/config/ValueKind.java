@@ -76,7 +76,8 @@ record ValueKind<T>(
     /** Returns the kind for a comma-separated list of words. */
     static ValueKind<List<String>> list(String label) {
         return of(label + "[," + label + "]", (setting, text) -> {
-            // Unset variables in a template leave only commas, and an empty list would allow everybody.
+            // Refuse a value of only commas, which unset variables in a template produce. It would yield an empty list,
+            // which allows everybody.
             if (!text.isBlank() && parts(text).isEmpty()) {
                 throw ConfigException.of(
                         setting, text, "has only commas: give at least one value, or leave the setting out");

@@ -36,7 +36,8 @@ public final class DataDirectory implements AutoCloseable {
     public static final String NEXT = "NEXT";
 
     /**
-     * The names that a node creates. This class changes the permissions of a directory only if it has no other entries.
+     * The names of the files and folders that a node creates. This class changes a directory's permissions only if the
+     * directory contains nothing else.
      */
     private static final Pattern OWN_NAME = Pattern.compile(
             "(LOCK|FORMAT|JOIN|RESTORED|RESTORING|FORCED|NEXT|EMBEDDED|raft|state|backup|answers|native|fixtures|lost\\+found)(\\.tmp)?");
@@ -110,7 +111,7 @@ public final class DataDirectory implements AutoCloseable {
                 return false;
             }
         }
-        // Kubernetes gives a pod its volume through the group.
+        // Kubernetes gives a pod access to its volume through the group permissions.
         return removePermissions(path, (mode & SET_GROUP) == 0 ? OF_GROUP | OF_OTHERS : OF_OTHERS);
     }
 
@@ -191,7 +192,7 @@ public final class DataDirectory implements AutoCloseable {
         return new String(text.array(), 0, text.position(), StandardCharsets.US_ASCII).strip();
     }
 
-    /** The path of the new state while it is replacing the old one (see {@link #NEXT}); empty at all other times. */
+    /** Returns the path of the new state while it replaces the old one (see {@link #NEXT}); otherwise empty. */
     public static Optional<Path> decidedState(Path directory) {
         Path next = directory.resolve(NEXT);
         if (!Files.exists(next)) {

@@ -8,8 +8,8 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 
 /**
- * Loads the native code of RocksDB and netty. They unpack it into the temporary folder. In containers that is often
- * read-only or mounted without the right to execute, and then a folder in the data directory takes its place.
+ * Loads the native code of RocksDB and netty, which both unpack it into the temporary folder. In containers that folder
+ * is often read-only or mounted noexec. A folder in the data directory is then used instead.
  */
 public final class NativeCode {
     private static final String FOLDER = "native";
@@ -32,7 +32,7 @@ public final class NativeCode {
 
     static void load(Path directory, Path temporary) throws IOException {
         Path own = directory.resolve(FOLDER);
-        DurableFiles.delete(own); // left over from an earlier run
+        DurableFiles.delete(own); // delete what an earlier run left
         if (mayExecute(temporary)) {
             return;
         }

@@ -92,7 +92,10 @@ public final class StoppedMember implements AutoCloseable {
         }
     }
 
-    /** Returns 0 if the file with the member id is lost or damaged, because the data is still worth saving. */
+    /**
+     * Returns the member id. Returns 0 instead of failing if the id's file is lost or damaged, because the data is
+     * still worth saving.
+     */
     private static long ownerOf(Path directory) throws IOException {
         try {
             return Identity.owner(directory).map(Identity.Owner::memberId).orElse(0L);

@@ -83,8 +83,8 @@ public final class UnfinishedRestore implements Closeable {
     }
 
     /**
-     * Unless the restore is finished, deletes what it wrote. A directory that existed before the restore is kept, since
-     * it may be a link or a mount point.
+     * Deletes what the restore wrote, unless the restore has finished. A directory that existed before the restore is
+     * kept, since it may be a link or a mount point.
      */
     @Override
     public void close() throws IOException {

@@ -271,7 +271,8 @@ public final class EmbeddedCluster implements AutoCloseable {
     }
 
     private NodeSlot slot(int node) {
-        // Every fault calls this method, and the test may have reset its logging since the cluster started.
+        // Reinstall the log filters here, because every fault passes through this method. The test may have reset its
+        // logging since the cluster started.
         QuietLog.install();
         if (node < 0 || node >= slots.size()) {
             throw new IllegalArgumentException(

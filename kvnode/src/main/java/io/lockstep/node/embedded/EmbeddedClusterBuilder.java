@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 public final class EmbeddedClusterBuilder {
     private static final int MAX_NODES = 5;
 
-    /** The start is retried, since another process may bind a free port before the node does. */
+    /** How often the start is tried, since another process may bind a free port before the node does. */
     private static final int TRIES = 3;
 
     private final int nodes;

@@ -5,7 +5,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the routine log lines of a test cluster out of the JVM's log. The filters stay after the cluster has closed,
- * because JRaft's JVM-wide timers may still log about it.
+ * because JRaft's JVM-wide timers may still log about the cluster.
  */
 final class QuietLog {
     /** Held strongly, because {@code java.util.logging} discards an unreferenced logger together with its filter. */

@@ -28,7 +28,7 @@ public enum KvError {
             Code.INVALID_ARGUMENT,
             "lockstep: the comparisons of a transaction look at more than 1000000 keys or 1 GiB: compare smaller"
                     + " ranges"),
-    /** Unlike the errors around it, this one means that the transaction took effect. */
+    /** Unlike the neighbouring errors, this error means that the transaction took effect. */
     ANSWER_LOST(
             Code.UNKNOWN,
             "lockstep: the transaction was carried out, but its answer takes more memory or time than there is: read"
@@ -101,10 +101,10 @@ public enum KvError {
     LEARNER_NOT_SUPPORTED(Code.UNAVAILABLE, "etcdserver: rpc not supported for learner"),
     /** The form for etcd's clients from 3.6 on, which recognise the error only with the code FailedPrecondition. */
     LEARNER_NOT_SUPPORTED_SINCE_3_6(Code.FAILED_PRECONDITION, "etcdserver: rpc not supported for learner"),
-    /** The message adds the endpoints of the leading site. */
+    /** The error's message also lists the endpoints of the leading site. */
     SITE_FOLLOWS(Code.UNAVAILABLE, "lockstep: this site follows another one and takes no writes: send them there"),
     SITE_SUPERSEDED(Code.UNAVAILABLE, "lockstep: another site has taken over from this one: use that one"),
-    /** The message adds the endpoints of the standby. */
+    /** The error's message also lists the endpoints of the standby. */
     SITE_UNCONFIRMED(
             Code.UNAVAILABLE,
             "lockstep: this site may have been replaced, as a standby has not confirmed it within --site-lease"),
@@ -112,11 +112,11 @@ public enum KvError {
             Code.UNAVAILABLE,
             "lockstep: the site that this one follows does not answer: read with stale consistency, or promote this"
                     + " site"),
-    /** The message adds the reason for the refusal. */
+    /** The error's message also gives the reason for the refusal. */
     SITE_REFUSED(Code.FAILED_PRECONDITION, "lockstep: refused as the sites stand"),
-    /** The message adds what the site is still missing. */
+    /** The error's message also says what the site is still missing. */
     SITE_NOT_READY(Code.UNAVAILABLE, "lockstep: the site that takes over is not ready"),
-    /** The message adds what has changed about the sites. */
+    /** The error's message also says what has changed about the sites. */
     SITE_CHANGED(Code.FAILED_PRECONDITION, "lockstep: not possible as the sites stand: see kv site status"),
     NOT_NEXT_REVISION(
             Code.FAILED_PRECONDITION, "lockstep: the changes of the source do not follow the newest revision here"),

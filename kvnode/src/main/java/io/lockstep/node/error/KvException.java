@@ -4,8 +4,8 @@ import java.util.concurrent.CompletionException;
 
 /**
  * A call that did not succeed. The subclass tells the caller what it may conclude. A {@link Rejected} write was refused
- * by every member alike. A {@link Failed} one did not happen, and may be retried. The outcome of an {@link Unknown} one
- * is open, so the server never retries it.
+ * by every member alike. A {@link Failed} write did not happen, and may be retried. An {@link Unknown} write may or may
+ * not have happened, so the server never retries it.
  */
 public abstract sealed class KvException extends RuntimeException {
     private static final long serialVersionUID = 1L;

@@ -7,9 +7,9 @@ import java.time.Duration;
  * class is internal to the server, and not an API for new programs.
  *
  * <p>A call waits for half the time from its arrival to its deadline, so that its client can still try another member.
- * It waits at most 5 s plus two election timeouts, as in etcd. Unless its deadline comes first, it waits at least one
- * and a half election timeouts, both from its arrival and from the loss of the leader, because an election takes about
- * that long.
+ * It waits at most 5 s plus two election timeouts, as in etcd. An election takes about one and a half election
+ * timeouts. Unless its deadline comes first, the call therefore waits at least that long after its arrival, and at
+ * least that long after the loss of the leader.
  *
  * <p>The class reads no clock and is not thread-safe.
  */

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 public final class SiteRefusal {
     private SiteRefusal() {}
 
-    /** Returns the error for a site with this record, or null if the site leads. */
+    /** Returns the error with which a site in this record's role refuses a request, or null if the site leads. */
     public static KvException.@Nullable Failed of(SiteRecord site) {
         return switch (site.getRole()) {
             case FOLLOWS -> with(KvError.SITE_FOLLOWS, addresses(site));

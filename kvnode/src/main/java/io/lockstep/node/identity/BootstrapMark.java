@@ -17,14 +17,14 @@ public final class BootstrapMark {
     private BootstrapMark() {}
 
     /**
-     * Returns the revision with which this member has bootstrapped its cluster; 0 if it has joined, or if an older
-     * release did that. Must be called before the Raft group starts.
+     * Returns the revision at which this member bootstrapped its cluster. Returns 0 if the member joined a running
+     * cluster, or if an older release bootstrapped the cluster. Must be called before the Raft group starts.
      */
     public static long revision(Path directory, NodeIdentity identity, long revision) throws IOException {
         Path file = directory.resolve(FILE);
         String member = Long.toHexString(identity.memberId()) + " ";
         boolean hasLog = Files.exists(directory.resolve("raft").resolve("log"));
-        // Only founders have incarnation 0.
+        // Only the members that bootstrapped the cluster have incarnation 0.
         if (!hasLog && identity.address().incarnation() == 0) {
             DurableFiles.write(file, (member + revision + "\n").getBytes(StandardCharsets.UTF_8));
         }

@@ -25,9 +25,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes a member the only founder of a new log, before it starts: for {@code --force-new-cluster}, and for a cluster of
- * one whose peer address has changed. Raft's log names the members by their addresses, so both need a new log. The
- * cluster id stays.
+ * Gives a member a new Raft log in which it is the only member, before the node starts. This is needed for
+ * {@code --force-new-cluster}, and for a single-member cluster whose peer address has changed, because Raft's log names
+ * the members by their addresses. The cluster id stays the same.
  *
  * <p><b>Crash safety.</b> The new state is built next to the old one, from the old state and the whole log. One rename,
  * to {@code NEXT}, commits the change. Before it, nothing has changed. After it, each start {@linkplain #resume
@@ -37,7 +37,8 @@ import org.slf4j.LoggerFactory;
  * it. All former members count as removed, so they stop when they contact any member of the cluster.
  *
  * <p><b>A flag that stays in the settings</b> would remove the new members at the next restart. So a forced start
- * leaves the file {@code FORCED}, with which the flag has no effect. A start without the flag deletes the file.
+ * leaves the file {@code FORCED}, and while that file exists the flag has no effect. A start without the flag deletes
+ * the file.
  */
 final class ClusterOfOne {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterOfOne.class);
@@ -75,7 +76,8 @@ final class ClusterOfOne {
         if (Files.exists(directory.resolve(NEXT).resolve(FORCED))) {
             DurableFiles.write(directory.resolve(FORCED), new byte[0]);
         }
-        // If NEXT came back after a power cut, the new log would be deleted. A rename removes it durably, in one step.
+        // Remove the directory NEXT by a rename, which is atomic and durable. If NEXT reappeared after a power cut, the
+        // next start would delete the new log.
         rename(directory.resolve(NEXT), directory.resolve(WORK));
         DurableFiles.delete(directory.resolve(WORK));
     }
@@ -113,7 +115,10 @@ final class ClusterOfOne {
         return Optional.of(finish());
     }
 
-    /** Refuses to force a cluster that still works: the forced member would tell the others that they were removed. */
+    /**
+     * Refuses {@code --force-new-cluster} while the old cluster still works: this member would tell the others that
+     * they were removed.
+     */
     private void requireNoMajority(StoppedMember old) throws RaftStartException {
         List<PeerAddress> others = old.members().stream()
                 .filter(member -> !NodeIdentity.isAt(member, config.advertisePeerUrl()))
@@ -157,7 +162,7 @@ final class ClusterOfOne {
             return Optional.empty();
         }
         try (StoppedMember old = StoppedMember.replay(directory, scratch())) {
-            // The log may have added a member that the state on disk did not know yet.
+            // Check again with the log applied: it may add a member that the state on disk does not list yet.
             if (!hasMoved(old.members(), stored)) {
                 return Optional.empty();
             }
@@ -183,8 +188,9 @@ final class ClusterOfOne {
     }
 
     /**
-     * Whether the advertised address is only the default, while the stored one is still served. Users of etcd drop the
-     * "initial" settings after the first start. That must not move a member to loopback, where nobody can join it.
+     * Whether the advertised peer address is only the default value, while the node still listens on the stored
+     * address. Users of etcd often drop the "initial" settings after the first start. That must not move a member to a
+     * loopback address, where nobody can join it.
      */
     private boolean isDefaultNextTo(PeerAddress stored) {
         HostPort listen = config.listenPeerUrl();

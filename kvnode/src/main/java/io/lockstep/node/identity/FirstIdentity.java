@@ -24,8 +24,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The identity of a node whose data directory is empty. A founder computes it from its settings. A member that joins a
- * running cluster learns it from the other members.
+ * The identity of a node whose data directory is empty. A member that bootstraps a cluster computes its identity from
+ * its settings. A member that joins a running cluster learns its identity from the other members.
  *
  * <p>A directory also counts as empty if an earlier start has written to it, but never took part in a cluster. So a
  * first start with wrong settings can be repeated with the right ones.

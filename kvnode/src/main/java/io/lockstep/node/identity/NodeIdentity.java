@@ -80,13 +80,17 @@ public record NodeIdentity(long clusterId, long memberId, PeerAddress address, L
                 .filter(member -> member.getMemberId() == memberId)
                 .findFirst()
                 .map(NodeIdentity::address)
-                // A removed member has no address any more. Its peers tell it that it was removed.
+                // A removed member is not in the member list, so it gets a placeholder address. Its peers will tell it
+                // that it was removed.
                 .orElseGet(
                         () -> new PeerAddress("removed.invalid", 1, owner.get().incarnation()));
         return new NodeIdentity(owner.get().clusterId(), memberId, address, state.members());
     }
 
-    /** The log can rebuild a lost state, but only from the member list with which that state began. */
+    /**
+     * Returns the identity of a node whose state is empty or lost. The log can rebuild a lost state, but only from the
+     * member list with which that state began.
+     */
     private static NodeIdentity withoutState(NodeConfig config) throws IOException, RaftStartException {
         Path directory = config.dataDirectory();
         Optional<Identity.Owner> owner = Identity.owner(directory);

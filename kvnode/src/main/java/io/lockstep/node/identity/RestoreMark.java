@@ -17,8 +17,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A file that records that a member started from existing data, and where that came from: a backup, or the member's own
- * earlier log. The new log alone can't rebuild such a state.
+ * A file that records that a member started from existing data, and whether the data came from a backup or from the
+ * member's own earlier log. The member's new log alone can't rebuild such a state.
  */
 public final class RestoreMark {
     private static final String FILE = "RESTORED";
@@ -34,8 +34,8 @@ public final class RestoreMark {
     }
 
     /**
-     * Finds this node among the founders, at the first start after a restore. The restored directories of all founders
-     * are alike, so its address decides, or else its name.
+     * Finds this node in the member list of a restored state, at the first start after the restore. All restored
+     * directories are alike, so the node is matched by its peer address, or else by its name.
      */
     static MemberRecord member(NodeConfig config, List<MemberRecord> founders) {
         return founders.stream()
@@ -52,7 +52,10 @@ public final class RestoreMark {
                                 .collect(Collectors.joining(", "))));
     }
 
-    /** The state has no names yet, but a founder's id is a hash of its name, its address and the token. */
+    /**
+     * Whether this node's name is that of the given member. The state has no names yet, so this recomputes the member's
+     * id, which is a hash of its name, its address and the cluster token.
+     */
     private static boolean isNamed(MemberRecord founder, NodeConfig config) {
         Map<String, HostPort> named = Map.of(config.name(), HostPort.parse("peer-urls", founder.getPeerUrls(0)));
         return Stream.of(config.clusterToken(), Settings.INITIAL_CLUSTER_TOKEN.standard())

@@ -2,7 +2,7 @@ package io.lockstep.node.lease;
 
 /**
  * Limits the keys of one lease, because revoking it is one command that must never be rejected for its size. The limits
- * decide outcomes, so they are equal on all members.
+ * decide whether a command succeeds, so they are equal on all members.
  *
  * @param maxKeysPerLease the most keys that may be attached at a time
  * @param maxRevokeBytes the most bytes that deleting those keys may change
@@ -10,7 +10,7 @@ package io.lockstep.node.lease;
 public record LeaseLimits(int maxKeysPerLease, long maxRevokeBytes) {
     private static final int MAX_KEYS = 100_000;
 
-    /** No limits, for leases that another site has already checked against its own. */
+    /** No limits, for leases copied from another site, which has already enforced its own limits. */
     public static final LeaseLimits NONE = new LeaseLimits(Integer.MAX_VALUE, Long.MAX_VALUE);
 
     public static LeaseLimits of(long maxCommandChangeBytes) {

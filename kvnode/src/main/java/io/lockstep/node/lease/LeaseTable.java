@@ -27,7 +27,7 @@ public final class LeaseTable {
     /** An upper bound for the bytes that deleting a key changes, in addition to the copies of its key and value. */
     private static final int REVOKE_OVERHEAD_BYTES = 512;
 
-    /** An upper bound for how often a deletion writes the key's bytes. An escaped copy counts twice. */
+    /** An upper bound for how many copies of a key a deletion writes. An escaped copy counts as two. */
     private static final int KEY_COPIES = 8;
 
     private final ApplyBatch batch;

@@ -85,7 +85,7 @@ public class LogConfigurator extends ContextAwareBase implements Configurator {
         // Logback has nothing above ERROR, so etcd's levels "panic" and "fatal" map to it.
         Level level = name.equals("panic") || name.equals("fatal") ? Level.ERROR : Level.toLevel(name, Level.INFO);
         context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME).setLevel(level);
-        // An embedded cluster silences loggers that have no level of their own.
+        // Set the level explicitly, because an embedded cluster silences loggers that have no level of their own.
         context.getLogger("io.lockstep").setLevel(level);
         for (String library : CHATTY) {
             context.getLogger(library).setLevel(level.isGreaterOrEqual(Level.WARN) ? level : Level.WARN);

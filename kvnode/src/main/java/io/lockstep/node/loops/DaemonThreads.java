@@ -23,7 +23,7 @@ public final class DaemonThreads implements ThreadFactory {
         return newThread(task, prefix + count.incrementAndGet());
     }
 
-    /** Wraps a task so that its exception is logged. A scheduled executor would hide it, and never repeat the task. */
+    /** Wraps a task to log its exception. A scheduled executor would hide the exception, and stop repeating. */
     public static Runnable loggingFailure(Logger log, String message, Runnable task) {
         return () -> {
             try {

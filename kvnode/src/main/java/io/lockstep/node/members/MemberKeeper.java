@@ -17,18 +17,18 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Executes the steps of {@link MemberPlan}, one at a time, while this member leads. */
+/** Changes Raft's configuration as {@link MemberPlan} decides, one change at a time, while this member leads. */
 public final class MemberKeeper implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MemberKeeper.class);
     private static final long LOOK_MILLIS = 50;
-    /** The pause after a step that failed. */
+    /** The pause after a failed change of Raft's configuration. */
     private static final long PAUSE_MILLIS = 500;
     /**
-     * After this time the next step is planned again. That is safe, because Raft refuses a second change while the
-     * first is in progress.
+     * How long to wait for a change of Raft's configuration before planning the next one. Planning early is safe,
+     * because Raft refuses a second change while the first is in progress.
      */
     private static final long STEP_SECONDS = 20;
-    /** The time after which a member that has still received nothing is offered a snapshot again. */
+    /** If a new member has received no data for this long, the leader offers it a snapshot again. */
     private static final long OFFER_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     /** What the keeper needs from the node. Any thread may call these methods, and they must not block. */
@@ -134,7 +134,10 @@ public final class MemberKeeper implements AutoCloseable {
         return CompletableFuture.completedFuture(null);
     }
 
-    /** Repeats the offer of a snapshot, because the former leader may have been lost before the member got it. */
+    /**
+     * Offers a snapshot again to new members that have no data yet. The former leader may have failed before its
+     * snapshot arrived.
+     */
     private void offerAgain(List<MemberRecord> list, RaftMembers raft) {
         long now = System.nanoTime();
         for (MemberRecord member : list) {

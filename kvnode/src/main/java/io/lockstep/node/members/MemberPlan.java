@@ -11,18 +11,18 @@ import java.util.function.Function;
 import java.util.function.LongPredicate;
 
 /**
- * Finds the next step that brings Raft's configuration closer to the member list. It is pure, and every leader finds
- * the same step. Each step is safe by itself, and after each the next one can be found, so it does not matter when a
- * leader is lost.
+ * Finds the next step that brings Raft's configuration closer to the member list, such as adding a learner. It is a
+ * pure function, so every leader finds the same step. Each step is safe by itself, and a new leader can continue after
+ * any of them.
  *
  * <ul>
  *   <li>A new voter first receives the log as a learner, and gets its vote once it has caught up. Until then it does
  *       not count for the majority.
  *   <li>A new member receives nothing until its node has asked to join and was accepted ({@code claimed_by}).
- *   <li>One voter changes at a time. The leader is not removed before another member leads, and no voter before a
- *       majority of the others is reachable.
+ *   <li>One voter changes at a time. The leader is removed only after another member has taken over. A voter is removed
+ *       only while a majority of the other voters is reachable.
  *   <li>A member that leaves stays in the list until it has left Raft's configuration, because its vote may be needed
- *       for that.
+ *       to commit that change.
  * </ul>
  */
 final class MemberPlan {
@@ -74,7 +74,7 @@ final class MemberPlan {
         return AdvanceMember.newBuilder().setMemberId(member.getMemberId()).setIncarnation(member.getIncarnation());
     }
 
-    /** Returns the step that removes a member of Raft's configuration that the list has dropped, if there is one. */
+    /** Returns the step that removes a member from Raft's configuration, if the member list demands that. */
     private Optional<MemberStep> removal() {
         for (PeerAddress learner : raft.learners()) {
             if (staying(learner).isEmpty()) {
@@ -102,8 +102,8 @@ final class MemberPlan {
     }
 
     /**
-     * Returns whether a majority of the other voters is reachable. If not, the leaving member stays, because they need
-     * its vote.
+     * Returns whether a majority of the voters other than the leaving one is reachable. If not, the leaving voter must
+     * stay, because the cluster needs its vote.
      */
     private boolean isMajorityWithout(PeerAddress leaving) {
         long alive = raft.voters().stream()

@@ -4,12 +4,12 @@ import io.lockstep.node.raft.MemberChange;
 import io.lockstep.node.raft.PeerAddress;
 import io.lockstep.proto.log.AdvanceMember;
 
-/** One step that brings Raft's configuration closer to the member list. */
+/** One action of the leader that brings Raft's configuration closer to the member list. */
 public sealed interface MemberStep {
     /** There is nothing to do: list and configuration agree, or a member is unreachable or still catching up. */
     record Nothing() implements MemberStep {}
 
-    /** Proposes a command that records a finished step in the member list. */
+    /** Proposes a command that records in the member list that a change of Raft's configuration is complete. */
     record Report(AdvanceMember step) implements MemberStep {}
 
     record Change(MemberChange change, PeerAddress address, long memberId) implements MemberStep {}

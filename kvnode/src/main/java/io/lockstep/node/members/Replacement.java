@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  * It has no threads and no clock; one thread at a time calls it.
  *
  * <p><b>Problem.</b> The node must not come back as the old member, whose votes and entries it has forgotten. An
- * operator would remove that member and add another one. But an operator also sees whether the old member is really
- * gone, and remembers the second step if the first is followed by a crash.
+ * operator would remove that member and add another one. An operator would also check that the old member is really
+ * gone, and would still add the new one if a crash came in between. This class has to do the same.
  *
  * <p><b>Rule.</b> The node repeats its request, and each request causes at most one step:
  *
@@ -32,7 +32,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>The reply names the old member. The node stores that, and repeats it in all later requests.
  *   <li>The old member is removed, once it has been unreachable for a while, and only if a majority of the other
  *       voters is reachable.
- *   <li>A new member is added. Its id follows from the old one, so this happens once, however often the node asks.
+ *   <li>A new member is added. Its id is derived from the old id, so it is added only once, however often the node
+ *       asks.
  * </ol>
  *
  * <p>Then the node joins as any new member does.
@@ -58,7 +59,10 @@ public final class Replacement {
      */
     public record Sight(List<MemberRecord> members, Set<Long> gone, LongPredicate reaches, int levelInUse) {}
 
-    /** The time since which a member has been unreachable at every request of the node with this nonce. */
+    /**
+     * Records since when a lost member has been unreachable, as seen at each request of the node that wants to replace
+     * it. The nonce identifies that node.
+     */
     private record Absence(long nonce, long sinceNanos) {}
 
     private final long absenceNanos;
@@ -66,7 +70,8 @@ public final class Replacement {
     private final Map<Long, Absence> absences = new HashMap<>();
 
     /**
-     * @param absence how long a member must be unreachable, since a node that has just started reaches nobody yet
+     * @param absence how long a member must be unreachable before it is replaced. The wait is needed because this node
+     *     reaches nobody just after its start
      */
     public Replacement(Duration absence) {
         this.absenceNanos = absence.toNanos();
@@ -85,7 +90,7 @@ public final class Replacement {
         return url.substring(url.indexOf("://") + 1);
     }
 
-    /** Returns the next step, or empty if there is nothing to replace and the request is an ordinary join. */
+    /** Returns the replacement's next step, or empty if the request is an ordinary join that replaces nobody. */
     public Optional<Step> next(JoinRequest request, Sight sight, long nowNanos) {
         absences.keySet()
                 .removeIf(id -> sight.gone().contains(id) || sight.reaches().test(id));
@@ -98,7 +103,7 @@ public final class Replacement {
         if (sight.members().stream().anyMatch(member -> member.getMemberId() == lost)) {
             return Optional.of(later("member " + Long.toHexString(lost) + " is being removed", null));
         }
-        // If the successor is gone too, an operator has removed it.
+        // If the replacement member has been removed too, an operator did that, so don't add it again.
         return sight.gone().contains(lost) && !sight.gone().contains(successorOf(lost))
                 ? Optional.of(add(request))
                 : Optional.empty();
@@ -177,7 +182,7 @@ public final class Replacement {
                 .setMemberId(successorOf(request.getLost().getMemberId()))
                 .addPeerUrls(request.getPeerUrl())
                 .setLearner(request.getLost().getLearner())
-                .setMaxLearners(Integer.MAX_VALUE); // the new member only replaces an old one
+                .setMaxLearners(Integer.MAX_VALUE); // no limit: the member count does not grow
         return later("a new member is being added", Command.newBuilder().setAddMember(add));
     }
 

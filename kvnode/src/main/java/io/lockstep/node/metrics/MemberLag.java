@@ -22,7 +22,7 @@ public final class MemberLag {
     private static final long ASK_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final Duration NO_WAIT = Duration.ofMillis(300);
     private static final long SAMPLE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
-    /** Enough samples for at least ten minutes. A longer lag is reported as the age of the oldest sample. */
+    /** The number of samples kept: at least ten minutes' worth. A longer lag is reported as the oldest one's age. */
     private static final int MAX_SAMPLES = 12_000;
 
     private final BooleanSupplier leads;
@@ -100,7 +100,10 @@ public final class MemberLag {
         return lags;
     }
 
-    /** The time since this member applied the first entry that the other one lacks; 0 if it lacks none. */
+    /**
+     * Returns a member's lag in time: how long ago this node applied the first entry that the member lacks. It is 0 if
+     * the member lacks none.
+     */
     long nanos(long member, long nowNanos) {
         long has = reported.getOrDefault(member, 0L);
         if (has >= applied.getAsLong()) {

@@ -14,7 +14,10 @@ import io.prometheus.metrics.model.snapshots.Unit;
 
 /** Metrics of the replicated state, with etcd's names. The apply thread reports, any thread scrapes. */
 public final class StateMetrics {
-    /** Starts at the empty key, where the first piece of {@code mvcc.KeyCounts} starts, so that no row is read. */
+    /**
+     * A request that counts all keys. It starts at the empty key, so {@code mvcc.KeyCounts} answers it from its sums
+     * without reading a row.
+     */
     private static final RangeRequest COUNT_ALL = RangeRequest.newBuilder()
             .setRangeEnd(ByteString.copyFrom(new byte[1]))
             .setCountOnly(true)
@@ -39,8 +42,8 @@ public final class StateMetrics {
     }
 
     /**
-     * Registers the number of keys, from the sums that the state keeps in memory. It includes the keys of an unfinished
-     * copy of another site, because excluding them would take a scan.
+     * Registers the gauge for the number of keys, which is read from sums in memory. The number includes the keys of an
+     * unfinished copy of another site, because excluding them would take a scan.
      */
     public static void registerKeys(LiveMetrics metrics, Views views) {
         metrics.gaugeNamedTotal("etcd_debugging_mvcc_keys_total", "Keys at the newest revision.", () -> {

@@ -1,6 +1,6 @@
 /**
- * The Prometheus metrics of the parts that do not know Prometheus themselves. Those parts report on their own threads,
- * and any thread may scrape.
+ * Prometheus metrics for the parts of the server that do not depend on Prometheus themselves. Those parts report on
+ * their own threads, and any thread may scrape.
  */
 @NullMarked
 package io.lockstep.node.metrics;

@@ -93,7 +93,10 @@ public final class AnswerBudget implements AutoCloseable {
         }
     }
 
-    /** Releases the reservation once the response is built. The sender accounts for its memory from then on. */
+    /**
+     * Releases the reservation once the response is built. From then on, the code that sends the response accounts for
+     * its memory.
+     */
     @Override
     public void close() {
         // All readers share the counter, so skip the write in the common case that nothing was reserved.

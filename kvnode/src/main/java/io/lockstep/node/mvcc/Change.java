@@ -6,8 +6,9 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What happened to a key at a revision: the head of a row of the history column family. The rest of the row is the
- * version that was replaced. The new version is stored with the key's next change, or in the current column family.
+ * What happened to a key at a revision. It is stored at the start of a row of the history column family, followed by
+ * the version that the change replaced. The new version is stored in the row of the key's next change, or in the
+ * current column family if there is none.
  *
  * @param sub the position of the change within its revision, from 0
  * @param newBytes the stored size of the new version, or 0 if the key was deleted
@@ -22,11 +23,12 @@ record Change(long revision, byte[] userKey, int sub, int newBytes, int replaced
     static final int VERSIONS_A_LANDMARK = 16;
 
     /**
-     * @param version the key's new version, or 0 for a deletion. Only a landmark shows that a deleted key existed
+     * @param version the key's new version, or 0 for a deletion. A deletion always gets a landmark (see
+     *     {@link KeyHistory}), since nothing else shows that the key existed
      */
     static Change of(long revision, byte[] userKey, int sub, int newBytes, int replacedBytes, long version) {
         // If this site follows an etcd, one revision may delete a key and put it again. Version 1 then replaces an
-        // older version, and the deletion needs a landmark.
+        // older version. Like any deletion, that change needs a landmark.
         boolean again = version == 1 && replacedBytes > 0;
         return new Change(revision, userKey, sub, newBytes, replacedBytes, again || version % VERSIONS_A_LANDMARK == 0);
     }

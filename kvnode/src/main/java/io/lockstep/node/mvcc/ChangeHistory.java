@@ -16,8 +16,8 @@ public interface ChangeHistory {
         Part of(long revision, ByteString key);
 
         /**
-         * Reports that a change does not fit, because its revision exceeds the limit. {@link #of} is then called again
-         * for the same key, and must ask for less.
+         * Reports that a change was left out, because the changes of its revision exceed the size limit. {@link #of} is
+         * then called again for the same key, and must select less data.
          */
         void leftOut(long revision, ByteString key);
     }

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads history for watchers that start in the past or have fallen behind. */
 final class ChangeReader {
-    /** Looking up one version costs about as much as stepping over this many rows. */
+    /** Looking up one version by its key costs about as much as scanning this many rows of history. */
     private static final int ROWS_A_SEARCH = 16;
 
     /** The order in which changes happened. On disk, the rows of one revision are sorted by key instead. */
@@ -88,7 +88,8 @@ final class ChangeReader {
                         break;
                     }
                     if (last > from) {
-                        // End the chunk before this revision. In the next chunk it has the whole limit to itself.
+                        // End the chunk before this revision, so that the revision can use the whole size limit of the
+                        // next chunk.
                         found.subList(foundBefore, found.size()).clear();
                         rows.seek(Change.firstKeyOf(last));
                         return new ChangeChunk(last - 1, whole(found, rows));

@@ -9,8 +9,8 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Deletes compacted history from the disk, in steps of bounded size. A step only removes rows below the published
- * compact revision, which no reader of a newer view can ask for.
+ * Deletes compacted history from the disk, in steps of bounded size. Each step removes only rows below the published
+ * compact revision, so no reader of a newer view needs them.
  *
  * <p>A read at revision R needs the changes after R. So a compaction to C drops all changes before C, with their
  * landmarks. The changes at C stay, because a watch may start there, but lose the versions that they replaced. The cost
@@ -20,7 +20,7 @@ import java.nio.charset.StandardCharsets;
 public final class Compactor {
     private static final byte[] PROGRESS_ROW = "compaction".getBytes(StandardCharsets.UTF_8);
 
-    /** About how many bytes a step reads. Large values count too, because RocksDB reads them to get past them. */
+    /** About how many bytes a compaction step reads. Values count too: RocksDB must read them to skip them. */
     private static final long BYTES_A_STEP = 8 << 20;
 
     private static final int MOST_NEW_TABLES = 512;
@@ -84,8 +84,8 @@ public final class Compactor {
     }
 
     /**
-     * Deletes the landmarks of one step. Returns the revision reached: the target, or an earlier one if the step is
-     * full.
+     * Deletes the next batch of compacted landmarks. Returns the revision reached: the target, or an earlier revision
+     * if the batch is full.
      */
     private long removeLandmarks(long target, Mutations mutations) {
         int seen = 0;
@@ -106,8 +106,8 @@ public final class Compactor {
                 if (change.landmark()) {
                     mutations.delete(Family.LANDMARKS, LandmarkKey.of(change.userKey(), change.revision()));
                     if (mutations.sizeBytes() > BYTES_A_STEP) {
-                        // A single revision may have changed millions of keys. Writing early is safe: nobody reads
-                        // these landmarks, even if the step never completes.
+                        // Write part of the deletions now, because one revision may have changed millions of keys. That
+                        // is safe even if the rest is never written: nobody reads compacted landmarks.
                         database.write(mutations);
                         mutations.clear();
                     }
@@ -117,7 +117,10 @@ public final class Compactor {
         }
     }
 
-    /** Drops the versions that the revision replaced, so that compacting right at a large deletion frees its space. */
+    /**
+     * Drops the old versions that this revision replaced. A compaction to the revision of a large deletion then frees
+     * the space of the deleted keys.
+     */
     private void removeReplacedAt(long revision, Mutations mutations) {
         try (Cursor changes =
                 database.cursor(Family.HISTORY, Change.firstKeyOf(revision), Change.firstKeyOf(revision + 1))) {

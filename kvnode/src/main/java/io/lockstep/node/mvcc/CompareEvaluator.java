@@ -18,7 +18,8 @@ final class CompareEvaluator {
 
     /**
      * The most keys and bytes that the range comparisons of one transaction may scan. All writes wait meanwhile, on
-     * every member, for up to about a second. The limits decide outcomes, so they must be equal on all members.
+     * every member, for up to about a second. The limits decide whether a transaction succeeds, so they must be equal
+     * on all members.
      */
     private static final long MAX_KEYS = 1_000_000;
 

@@ -24,11 +24,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A view on a snapshot of the database. It has two reference counts: the holders, who may use the view, and the running
- * calls, which need the snapshot to stay open. A view that is cut off closes its snapshot when the last call returns,
- * even if it still has holders.
+ * calls, which need the snapshot to stay open. A view that is ended by force ("cut off") closes its snapshot when the
+ * last call returns, even if it still has holders.
  */
 public final class DatabaseView implements ReadView {
-    /** Counting this many keys costs about as much as handing the read to another thread. */
+    /** The most keys that a short read may count. Beyond that, handing the read to another thread is cheaper. */
     private static final int MAX_SHORT_KEYS = 4096;
 
     private final Snapshot snapshot;
@@ -143,8 +143,8 @@ public final class DatabaseView implements ReadView {
 
     @Override
     public @Nullable RangeResult rangeWithin(RangeRequest request, long maxBytes) {
-        // Bypass the block cache. A listing of all keys is small, but its rows include the values, which would evict
-        // everything else.
+        // Bypass the block cache when listing all keys. The result is small, but the rows that are read include the
+        // values, which would evict everything else.
         RangeExecutor executor = request.getKeysOnly() && request.getLimit() <= 0 ? longRanges() : ranges;
         return within(maxBytes, budget -> executor.execute(request, budget));
     }

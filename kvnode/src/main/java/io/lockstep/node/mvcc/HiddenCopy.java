@@ -21,14 +21,14 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Problem.</b> A copy of millions of keys takes many commands. Nobody may see a part of it, and there is no space
  * for a second store next to the first.
  *
- * <p><b>Rule.</b> The copy is one large change, at the revision after the current one. Each key that it changes gets
- * the other store's version at once, and a row of history with the version that readers see, which a landmark leads to.
- * The revision does not become current, so every read goes through history ({@link Revisions#stored}). The last piece
- * makes the copied revision the current one, and marks everything before it as compacted. An unfinished copy can also
- * be undone.
+ * <p><b>Rule.</b> The copy is one large change, at the revision after the current one. Each key that the copy changes
+ * gets the other store's version at once. It also gets a row of history, and a landmark for that row, with the old
+ * version that readers still see. The revision does not become current, so every read goes through history
+ * ({@link Revisions#stored}). The last piece makes the copied revision the current one, and marks everything before it
+ * as compacted. An unfinished copy can also be undone.
  *
- * <p><b>Why it is safe.</b> {@link KeyHistory} starts with what the first landmark after a revision replaced, so it
- * never looks at the version that the copy has put above it. Nothing else changes keys meanwhile. A key that is placed
+ * <p><b>Why it is safe.</b> {@link KeyHistory} starts a read at the first landmark after the requested revision, so it
+ * finds the old version and never looks at the copied one. Nothing else changes keys meanwhile. A key that is placed
  * twice keeps the replaced version of its first row.
  *
  * <p><b>Example.</b> Readers are at revision 5, and a copy of revision 900 is under way:
@@ -132,7 +132,8 @@ final class HiddenCopy {
      */
     void complete(long hidden, long copiedRevision, Collection<Event> events) {
         if (copiedRevision == hidden) {
-            // At any other revision, a compaction removes these rows. Their landmarks stay, but no read reaches them.
+            // Delete the copy's history rows. If they have another revision than the copied one, a compaction removes
+            // them instead. Their landmarks stay, but no read reaches them.
             batch.deleteRange(Family.HISTORY, Change.firstKeyOf(hidden), Change.firstKeyOf(hidden + 1));
         }
         int sub = 0;

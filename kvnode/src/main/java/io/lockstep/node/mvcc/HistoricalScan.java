@@ -91,8 +91,8 @@ final class HistoricalScan implements KeyValueScan {
     }
 
     /**
-     * Returns the version that the first landmark after the revision replaced, or the newest version if there is no
-     * such landmark.
+     * Returns the version from which to walk back through a key's history: the version that was replaced at the key's
+     * first landmark after the revision. Without such a landmark, returns the newest version.
      */
     private byte @Nullable [] replacedAtLandmark(byte[] key, byte @Nullable [] newest) {
         if (LandmarkKey.revisionOf(landmarks.key()) <= revision.number()) {

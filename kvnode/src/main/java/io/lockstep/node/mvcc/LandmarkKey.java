@@ -15,7 +15,10 @@ final class LandmarkKey {
 
     private static final byte ESCAPED_ZERO = (byte) 0xFF;
     private static final byte END = 0x01;
-    /** Sorts between the end mark and an escaped zero: after all landmarks of a key, and before every longer key. */
+    /**
+     * A byte that sorts after the key terminator (0x00 0x01) and before an escaped zero (0x00 0xFF). It forms a bound
+     * after all landmarks of a key, and before every longer key.
+     */
     private static final byte AFTER_END = 0x02;
 
     private LandmarkKey() {}

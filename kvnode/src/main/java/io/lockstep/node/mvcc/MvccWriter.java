@@ -35,7 +35,8 @@ public final class MvccWriter {
     private List<KeyChange> keptChanges = new ArrayList<>();
     private final HiddenCopy copy;
     /**
-     * The changes of a hidden copy since the last {@link #endBatch}. They affect the key counts, but reach no watcher.
+     * The changes that a {@link HiddenCopy} has made since the last {@link #endBatch}. They affect the key counts, but
+     * reach no watcher.
      */
     private List<KeyChange> copiedChanges = new ArrayList<>();
 
@@ -61,7 +62,10 @@ public final class MvccWriter {
         return revisions;
     }
 
-    /** Returns the revisions as the current command sees them: with its own revision once it has changed a key. */
+    /**
+     * Returns the revisions as the current command sees them. Once the command has changed a key, its own revision is
+     * the newest.
+     */
     public Revisions revisionsWithin() {
         boolean unchanged = changedKeys.isEmpty() && !commandDeletedRange;
         return unchanged ? revisions : new Revisions(nextRevision(), revisions.compact());
@@ -312,7 +316,10 @@ public final class MvccWriter {
         revisions = new Revisions(copiedRevision, copiedRevision);
     }
 
-    /** Completes a copy of the very next revision. The copy's rows of history stay as the changes of that revision. */
+    /**
+     * Completes a copy whose revision directly follows this store's. The history rows that the copy wrote become the
+     * changes of that revision.
+     */
     public void completeCopyAsPlaced() {
         revisions = new Revisions(nextRevision(), nextRevision());
     }

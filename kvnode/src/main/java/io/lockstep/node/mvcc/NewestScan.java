@@ -33,9 +33,7 @@ final class NewestScan implements KeyValueScan {
         return current.value();
     }
 
-    /**
-     * Avoids copying a large value to the heap, unless a lease field follows it. RocksDB still reads it with its block.
-     */
+    /** Avoids copying a large value to the heap, unless a lease field follows. RocksDB still reads the value. */
     @Override
     public byte[] encodedWithoutValue() {
         if (head == null) {

@@ -22,7 +22,7 @@ public final class RangeExecutor {
     /** The number of keys that a scan reads between two checks that its view is still usable. */
     private static final int KEYS_PER_CHECK = 1024;
 
-    /** The size up to which a range is short. Each key adds {@link #KEY_BYTES} to the size. */
+    /** The size in bytes up to which a range counts as short. Each key adds {@link #KEY_BYTES} to the size. */
     private static final int SHORT_BYTES = 64 << 10;
 
     private static final int KEY_BYTES = 128;

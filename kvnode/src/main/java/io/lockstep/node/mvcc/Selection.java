@@ -9,9 +9,7 @@ import java.util.PriorityQueue;
 interface Selection {
     boolean wantsMore();
 
-    /**
-     * Offers the next pair. Returns the growth of the selection in bytes, which is negative if a larger pair left it.
-     */
+    /** Offers the next pair. Returns the selection's growth in bytes; negative if a larger pair was dropped. */
     long offer(byte[] encoded);
 
     /** A selection that keeps its pairs in memory. */

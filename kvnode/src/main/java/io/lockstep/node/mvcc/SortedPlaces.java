@@ -20,7 +20,7 @@ final class SortedPlaces {
     private long[] places = new long[FIRST_ROWS];
 
     private int size;
-    /** Rows with this number or a greater one can't be among the wanted ones. Set when surplus rows are dropped. */
+    /** Rows whose sort number is at least this value can't be in the result. Set when surplus rows are dropped. */
     private long bound = Long.MAX_VALUE;
 
     SortedPlaces(long wanted) {

@@ -8,10 +8,10 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the ranges of a transaction that writes. They are needed only for the response, and all writes of this member
- * wait meanwhile. Other members may already have applied the transaction, so it can't be rejected any more. If the
- * ranges need too much time or memory, the transaction therefore takes effect without a response. Apply thread only,
- * except for {@link #close}.
+ * Reads the ranges of a transaction that writes. The ranges are needed only for the response, and all writes of this
+ * member wait while they are read. If they need too much time or memory, the transaction takes effect without a
+ * response. It can't be rejected, because other members may already have applied it. Apply thread only, except for
+ * {@link #close}.
  */
 public final class TxnReads implements AutoCloseable {
     /** The time limit for all ranges together. It is checked between ranges, and periodically within long ones. */

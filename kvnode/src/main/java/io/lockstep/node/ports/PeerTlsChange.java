@@ -13,9 +13,10 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * The first step of a change from http to https: a member has peer certificates and still listens on an http:// URL. It
- * then talks to its peers with or without TLS. Only a member that its cluster knows by an http:// URL may do so; for
- * any other, these settings are a mistake that would leave the port open.
+ * Checks the first phase of moving a cluster's peer URLs from http to https. In this phase a member has peer
+ * certificates, still listens on an http:// URL, and talks to its peers with or without TLS. That is allowed only if
+ * the cluster knows the member by an http:// URL. For any other member, these settings are a mistake that would leave
+ * the port unprotected.
  */
 public final class PeerTlsChange {
     private PeerTlsChange() {}
@@ -24,7 +25,7 @@ public final class PeerTlsChange {
         return config.peerTls().isPresent() && !config.listenPeerUrl().tls();
     }
 
-    /** @throws ConfigException if the settings ask for this step, and the member is new or has TLS already */
+    /** @throws ConfigException if the settings ask for this phase, and the member is new or has TLS already */
     public static void check(NodeConfig config) throws IOException, RaftStartException {
         if (isUnderWay(config) && !isKnownWithoutTls(config.dataDirectory())) {
             throw new ConfigException("--listen-peer-urls: \"" + config.listenPeerUrl()

@@ -15,7 +15,8 @@ import picocli.CommandLine.Model.OptionSpec;
  *
  * <p>The images of 0.1.0 and 0.2.0 set {@code LOCKSTEP_DATA_DIR}, which overrides the settings file and
  * {@code ETCD_DATA_DIR}. A container with one of those settings therefore has its data in the image's directory, and
- * would start empty in the one that it names. So the image's directory is used as long as only that one holds a member.
+ * would start empty in the one that it names. The image's directory is therefore used if it holds a member's data and
+ * the named directory does not.
  *
  * @param environment the variables to read the settings from
  * @param warnings lines for the log
@@ -32,7 +33,8 @@ record ImageData(Map<String, String> environment, List<String> warnings) {
         if (image.isEmpty() || !environment.getOrDefault(OVERRIDE, "").isEmpty() || !holdsMember(image)) {
             return unchanged;
         }
-        // Null if a flag names the directory. A flag overrode the old images' variable too, so nothing changes then.
+        // The result is null if a flag names the directory. A flag also overrode the variable of the old images, so the
+        // directory stays the same.
         String chosen = SettingSources.of(arguments, environment, Settings.names())
                 .defaultValue(
                         OptionSpec.builder("--" + Settings.DATA_DIR.name()).build());

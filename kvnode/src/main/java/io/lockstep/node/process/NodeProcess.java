@@ -52,7 +52,7 @@ public class NodeProcess implements Callable<Integer> {
     public static final int EXIT_USAGE = 2;
     public static final int EXIT_FATAL = 3;
 
-    /** These flags work even if a setting is wrong. */
+    /** The flags that work even if a setting is wrong. */
     private static final Set<String> HELP = Set.of("-h", "-help", "--help", "-V", "-version", "--version");
 
     /** The launcher {@code bin/etcd} sets this variable to "etcd". */

@@ -25,8 +25,8 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * Makes a backup the first state of a member of a new cluster. Each founder is restored separately, from the same file
- * and with the same settings. Then the founders bootstrap the cluster as usual.
+ * Makes a backup the first state of a member of a new cluster. Each member is restored separately, from the same file
+ * and with the same settings. The members then bootstrap the cluster as usual.
  *
  * @param name the member's name in the cluster
  * @param directory its data directory; absent or empty
@@ -128,7 +128,8 @@ public record Restoration(
         List<String> sourceUrls = source.stream().map(HostPort::url).toList();
         String origin = HexFormat.of().formatHex(digest) + "+" + bumpRevisions
                 + (source.isEmpty() ? "" : "+" + String.join(",", sourceUrls));
-        // With the origin in its id, the new cluster refuses sessions of the old one, and founders with other data.
+        // The cluster id depends on the backup. So the new cluster refuses sessions of the old cluster, and members
+        // that were restored from other data.
         Founding founders = Founding.of(cluster, clusterToken, origin);
         RestoredState.make(
                 directory.resolve(DataDirectory.STATE),

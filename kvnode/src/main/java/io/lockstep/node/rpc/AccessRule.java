@@ -19,9 +19,7 @@ public enum AccessRule {
     /** The caller must have the role root. */
     ROOT;
 
-    /**
-     * Returns the rule for one request of a method with this rule. They differ only in that any user may list alarms.
-     */
+    /** Returns the rule for this request. That is the method's own rule, except that any user may list alarms. */
     public AccessRule forRequest(Message request) {
         boolean listsAlarms =
                 request instanceof AlarmRequest alarm && alarm.getAction() == AlarmRequest.AlarmAction.GET;

@@ -2,8 +2,8 @@ package io.lockstep.node.rpc;
 
 /**
  * The etcd version that this server reports. Clients parse both constants as three numbers, and choose features by
- * them. The calls and fields of etcd 3.6 and 3.7 are served too. Clients discover those by trying, whereas scripts and
- * the valid targets of Downgrade depend on these numbers.
+ * them. The server also supports the calls and fields of etcd 3.6 and 3.7, which clients discover by trying them. The
+ * reported version does not follow, because scripts and the valid targets of Downgrade depend on it.
  */
 public final class ApiLevel {
     public static final String SERVER_VERSION = "3.5.30";

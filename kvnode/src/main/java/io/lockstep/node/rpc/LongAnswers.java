@@ -96,9 +96,7 @@ public final class LongAnswers implements AutoCloseable {
         return limits.unreadPatience();
     }
 
-    /**
-     * Queues the work for the writing thread. Extends the call's deadline, because other answers may be ahead of it.
-     */
+    /** Queues the work for the writing thread, and extends the call's deadline to allow for the wait in the queue. */
     public <R> CompletableFuture<R> inTurn(RpcCall call, Supplier<CompletableFuture<R>> work) {
         call.extend(limits.maxWait());
         try {

@@ -13,8 +13,8 @@ public interface Members {
     CompletableFuture<Void> requireReady(long learnerId, long deadlineNanos);
 
     /**
-     * Completes once Raft's configuration reflects the change of this member. The change is committed already, so this
-     * also succeeds shortly before the deadline.
+     * Completes once Raft's configuration reflects the change of this member. If that takes too long, it still succeeds
+     * shortly before the deadline, because the change is already committed.
      */
     CompletableFuture<Void> settled(long memberId, long deadlineNanos);
 

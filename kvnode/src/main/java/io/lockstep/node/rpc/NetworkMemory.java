@@ -27,8 +27,8 @@ public record NetworkMemory(long heapBytes, long directBytes) {
     }
 
     /**
-     * The limit for unread answers of calls. Together with {@link #httpBytes} it is little more than half of the direct
-     * memory, because buffers are rounded up, and streams, requests and peers need the rest.
+     * The limit for unread answers of calls. This limit and {@link #httpBytes} add up to little more than half of the
+     * direct memory. The other half is needed for the rounding up of buffers, and for streams, requests and peers.
      */
     public long answerBytes() {
         return Math.min(256L << 20, Math.min(heapBytes / 4, directBytes / 8 * 3));

@@ -23,10 +23,10 @@ public final class RpcCall {
     private final long beginNanos = System.nanoTime();
     private final long latestNanos;
 
-    /** May be extended, but only before the call is passed to the thread that checks the deadline. */
+    /** The deadline may be extended, but only before the call is passed to the thread that checks it. */
     private long deadlineNanos;
 
-    /** This field and the next four are written before the service sees the call. */
+    /** This field and the next four are set before the call is passed to its service. */
     private CallDial dial = CallDial.NONE;
 
     private Credentials credentials = Credentials.NONE;

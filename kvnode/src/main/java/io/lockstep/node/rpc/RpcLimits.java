@@ -8,8 +8,8 @@ public record RpcLimits(Requests requests, Reads reads, Calls calls, Streams str
      * Limits of a single request.
      *
      * @param maxBytes the largest serialised write; etcd's {@code --max-request-bytes}
-     * @param maxTxnOps the most comparisons of a transaction, and the most steps of each branch; nested transactions
-     *     get what is left; etcd's {@code --max-txn-ops}
+     * @param maxTxnOps the most comparisons of a transaction, and the most operations of each branch; a nested
+     *     transaction may have as many as its parent leaves unused; etcd's {@code --max-txn-ops}
      * @param timeout how long a call may take if its client sets no earlier deadline
      */
     public record Requests(int maxBytes, int maxTxnOps, Duration timeout) {}

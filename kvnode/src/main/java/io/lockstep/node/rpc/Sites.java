@@ -27,15 +27,15 @@ public interface Sites {
      */
     CompletableFuture<SourceLink> linkOfLeader();
 
-    /** Whether this site leads, but serves nothing because a standby has not confirmed it within the site lease. */
+    /** Whether this leading site refuses requests because a standby has not confirmed it within the site lease. */
     boolean isFenced();
 
     /** Runs the work once this member has asked the other sites whether one of them has taken over. */
     <T> CompletableFuture<T> afterFirstCheck(long deadlineNanos, Supplier<CompletableFuture<T>> work);
 
     /**
-     * Extends the wait of a linearizable read of keys, if necessary, until this member knows that no other site has
-     * taken over. Usually that is known already, and the same future is returned.
+     * Delays a linearizable read of keys until this member knows that no other site has taken over. Usually that is
+     * known already, and the given future is returned.
      */
     CompletableFuture<?> confirmRead(CompletableFuture<?> gate);
 
@@ -44,7 +44,10 @@ public interface Sites {
     /** Returns the change that makes this site stop accepting writes, so that the successor can take over. */
     CompletableFuture<SetSite> yieldTo(Site successor);
 
-    /** Returns the change that makes this site lead. Waits until it has every revision of a source that has yielded. */
+    /**
+     * Returns the change that makes this site lead. First waits until this site has every revision of its source, which
+     * has stopped accepting writes.
+     */
     CompletableFuture<SetSite> lead(LeadSiteRequest request, SourceLink link, long deadlineNanos);
 
     SetSite decline(long yieldedEpoch);

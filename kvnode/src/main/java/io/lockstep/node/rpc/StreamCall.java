@@ -29,7 +29,10 @@ public final class StreamCall<R extends Message> {
         void close(Status status);
     }
 
-    /** The methods that report keys. Their streams must end if this member's state is corrupt or superseded. */
+    /**
+     * The methods whose answers contain keys. Their streams must end if this member's state is corrupt, or another site
+     * has taken over.
+     */
     private static final Set<String> REPORT_KEYS = Set.of(
             KVGrpc.getRangeStreamMethod().getFullMethodName(),
             WatchGrpc.getWatchMethod().getFullMethodName(),

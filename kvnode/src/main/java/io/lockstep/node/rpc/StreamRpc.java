@@ -5,7 +5,7 @@ import io.grpc.MethodDescriptor;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The row of a method with a stream of answers. Its client sends one request or a stream of them.
+ * The definition of a method with a stream of answers. Its client sends one request or a stream of them.
  *
  * @param maxOpenRequests how many requests of one stream may be in progress; further ones wait in the connection
  */

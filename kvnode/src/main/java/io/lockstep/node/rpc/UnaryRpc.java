@@ -5,7 +5,7 @@ import io.grpc.MethodDescriptor;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The row of a method with one request and one answer.
+ * The definition of a method with one request and one answer.
  *
  * @param mayAnswerInPieces whether the handler may answer null and leave an {@link RpcCall#longAnswer} instead. It does
  *     so only if the transport has called {@link RpcCall#takesPieces}

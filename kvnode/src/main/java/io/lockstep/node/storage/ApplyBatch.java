@@ -86,7 +86,10 @@ public final class ApplyBatch implements Reader {
         return database.longWalk(family, from, to);
     }
 
-    /** Returns a writer for more rows than fit into memory. They appear when the batch is written, which closes it. */
+    /**
+     * Returns a writer for more rows than fit into memory. The rows become visible when the batch is written, which
+     * also closes the writer.
+     */
     public SortedRows newSortedRows(Family family) {
         SortedRows rows = new SortedRows(database, family);
         sortedRows.add(rows);

@@ -63,7 +63,10 @@ public final class Database implements Reader, AutoCloseable {
     /** The ranges of {@link Family#CURRENT} that contain only tombstones. */
     private final DeletedStretches deleted;
 
-    /** Set by the closing thread before it releases its reference, and run by the thread that releases the last one. */
+    /**
+     * The task to run once the database has closed. The closing thread sets it before it releases its reference; the
+     * thread that releases the last reference runs it.
+     */
     private volatile Runnable afterClose = () -> {};
 
     private Database(Path directory, DatabaseOptions options, RocksDB rocks, List<ColumnFamilyHandle> handles) {
@@ -86,7 +89,7 @@ public final class Database implements Reader, AutoCloseable {
      * @throws IOException if the library can't be unpacked
      */
     public static void loadLibrary(Path folder) throws IOException {
-        // RocksDB loads its library only once, so the second call does not unpack it again.
+        // RocksDB loads its library only once, so the second call below does not unpack it again.
         NativeLibraryLoader.getInstance().loadLibrary(folder.toString());
         loadLibrary();
         try (DirectoryStream<Path> unpacked = Files.newDirectoryStream(folder, "librocksdbjni*")) {
@@ -136,7 +139,7 @@ public final class Database implements Reader, AutoCloseable {
         return recent;
     }
 
-    /** Returns the deleted stretches, which the apply thread must update with each write. */
+    /** Returns the index of key ranges that hold only tombstones. The apply thread must update it with each write. */
     DeletedStretches deleted() {
         return deleted;
     }
@@ -155,7 +158,7 @@ public final class Database implements Reader, AutoCloseable {
     }
 
     /**
-     * Opens a cursor that jumps over deleted stretches.
+     * Opens a cursor that jumps over key ranges that hold only tombstones.
      *
      * @param how creates the options for each part of the scan; the cursor closes them
      * @param asOfWrite the value of {@link RecentRows#writes} when the snapshot was taken

@@ -54,7 +54,7 @@ final class DatabaseOptions implements AutoCloseable {
 
     /**
      * The longest possible delay, in seconds, before RocksDB rewrites a table of the last level to drop its sequence
-     * numbers. Rows of history and landmarks never change, so that would rewrite all of them for nothing, in bursts.
+     * numbers. Rows of history and landmarks never change, so such rewrites would be useless bursts of work.
      * {@link Database#merge} frees the space of compacted history instead.
      */
     private static final String REWRITE_DELAY_OF_HISTORY = "4294967295";
@@ -94,10 +94,12 @@ final class DatabaseOptions implements AutoCloseable {
                 .setPinL0FilterAndIndexBlocksInCache(true)
                 .setFilterPolicy(own(new BloomFilter(BLOOM_BITS_PER_KEY, false)))
                 .setFormatVersion(5);
-        // Only the class Options has a setter for collectors. ColumnFamilyOptions copied from it keep the collector.
+        // Only RocksDB's class Options has a setter for table property collectors. ColumnFamilyOptions that are copied
+        // from an Options keep the collector.
         try (ColumnFamilyOptions given = isHistory(family) ? keptAsWritten() : new ColumnFamilyOptions();
                 Options options = new Options(dbOptions, given)) {
-            // A compaction deletes landmarks all over their family, so the collector would rewrite it after each flush.
+            // The landmarks get no deletion collector. Compacting history deletes landmarks all over that family, so
+            // the collector would make RocksDB rewrite the family after each flush.
             if (family != Family.LANDMARKS) {
                 options.setTablePropertiesCollectorFactory(
                         List.of(own(TablePropertiesCollectorFactory.NewCompactOnDeletionCollectorFactory(

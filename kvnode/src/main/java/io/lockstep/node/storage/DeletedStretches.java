@@ -16,17 +16,17 @@ import org.rocksdb.Slice;
  * Lets scans jump over stretches of keys whose rows were all deleted.
  *
  * <p><b>Problem.</b> RocksDB keeps a marker for each deleted row until a compaction drops it, and a scan steps over
- * every one of them. In a queue, all items that were ever taken from it precede the first one that is left.
+ * every one of them. In a queue, a scan for the first item steps over the markers of all items that were ever removed.
  *
  * <p><b>Rule.</b> A {@link Stretch} is a range of keys without any row. After each 1,024 deletions the writing thread
  * looks for the nearest rows before and after the key that it has just deleted. If there are enough markers in between,
  * that range becomes a stretch. A put into a stretch cuts it in two before the row becomes visible; once the row is
  * deleted again, the halves are joined.
  *
- * <p><b>Why it is safe.</b> A snapshot still has the rows that were deleted after it was taken. So each stretch knows
- * the write since which it is empty, and only snapshots of that write or a later one may jump over it. For these it is
- * empty: every later put has cut it, and halves that are joined count as empty only since the deletion that joined
- * them.
+ * <p><b>Why it is safe.</b> A snapshot still has the rows that were deleted after it was taken. So each stretch records
+ * the write since which it is empty, and only snapshots of that write or a later one may jump over it. These snapshots
+ * have no row in the stretch, because every later put has cut the stretch. Halves that are joined count as empty only
+ * since the deletion that joined them.
  *
  * <p><b>Example.</b> A queue had the items q1 to q5, and all but q5 were taken, the last one by write 90:
  *
@@ -44,7 +44,7 @@ final class DeletedStretches {
     private static final int MIN_MARKERS = 128;
 
     private static final int MAX_STRETCHES = 256;
-    /** After this many puts into a stretch, its range is in use again and the remaining parts are dropped. */
+    /** After this many puts into a stretch, its keys count as being in use again, and the stretch is dropped. */
     private static final int MAX_CUTS = 6;
 
     private static final byte[] FIRST_KEY = new byte[0];
@@ -207,7 +207,8 @@ final class DeletedStretches {
     }
 
     /**
-     * Returns the last row at or before the key, searching back no further than the stretch before index {@code place}.
+     * Returns the last row at or before the key. The search stops at the end of the preceding stretch, which has the
+     * index {@code place - 1}.
      */
     private byte @Nullable [] before(byte[] key, List<Stretch> all, int place) throws RocksDBException {
         try (ReadOptions how = new ReadOptions();

@@ -4,7 +4,7 @@ import io.lockstep.node.storage.DeletedStretches.Stretch;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** A cursor that jumps over deleted stretches. It reads up to the next stretch, and reopens after it. */
+/** A cursor that jumps over {@link DeletedStretches}. It reads up to the next stretch, and reopens behind it. */
 final class DetourCursor implements Cursor {
     interface Opener {
         Cursor open(byte[] from, byte @Nullable [] to);

@@ -27,7 +27,7 @@ import org.rocksdb.StringAppendOperator;
  * Removes the append that a power cut interrupted from the Raft log.
  *
  * <p>The disk may have stored any of that append's pages: the file ends early, or it has its full length with zeros or
- * old data in between. RocksDB takes the latter for corruption and refuses to open the log.
+ * old data in between. RocksDB treats the second case as corruption and refuses to open the log.
  *
  * <p>The append was never acknowledged. One thread appends to the log, and synchronises each write before
  * it reports the entries and before it makes the next write. So only the last write can be unsynchronised, and a
@@ -39,9 +39,9 @@ import org.rocksdb.StringAppendOperator;
  *   <li>the log without it still has every entry that {@code log.mark} proves to have been synchronised.
  * </ul>
  *
- * <p>In all other cases the file stays as it is, and the log must not be opened. After a power cut the mark may
- * be too low. So the log is also compared with the state and the snapshot once it is open. Only the removal of old
- * entries is written without synchronisation. It is repeated at each start, so it may be lost with the append.
+ * <p>In all other cases the file stays as it is, and the log must not be opened. After a power cut the mark may be too
+ * low. So the log is also compared with the state and the snapshot once it is open. Only the removal of old entries is
+ * written without synchronisation. Losing it with the append is harmless, because it is repeated at each start.
  */
 public final class RaftLogTail {
     private static final Pattern WAL = Pattern.compile("\\d+\\.log");
@@ -118,7 +118,7 @@ public final class RaftLogTail {
      */
     private static long lastEntryBefore(Path damaged, long wholeBytes) throws IOException {
         Path log = damaged.resolveSibling("before-damage");
-        delete(log); // an interrupted start may have left it
+        delete(log); // left by an interrupted start
         Files.createDirectory(log);
         try {
             for (Path file : filesIn(damaged.resolveSibling(""))) {
@@ -162,7 +162,8 @@ public final class RaftLogTail {
 
     private static long lastEntry(Path directory) throws IOException {
         List<ColumnFamilyHandle> families = new ArrayList<>();
-        // Without the log's own options RocksDB crashes on the list of files in its manifest.
+        // Open the copy with the same options as the log. With other options, RocksDB crashes while it reads the list
+        // of files in the manifest.
         try (DBOptions options = RaftLogOptions.dbOptions();
                 StringAppendOperator merge = new StringAppendOperator();
                 ColumnFamilyOptions family =

@@ -15,7 +15,10 @@ import org.jspecify.annotations.Nullable;
  * that includes this write, because the row has not changed since.
  */
 final class RecentRows {
-    /** Far more slots than rows fit: keys that share a slot evict each other, and a database lookup takes 25 µs. */
+    /**
+     * The number of slots, far more than the rows that fit into the cache. Keys that share a slot evict each other, and
+     * each miss costs a database lookup of 25 µs.
+     */
     private static final int PLACES = 1 << 19;
 
     /** The memory that a row needs in addition to its key and value: two objects and the array headers. */

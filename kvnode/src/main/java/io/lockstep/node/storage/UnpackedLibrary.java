@@ -23,7 +23,7 @@ final class UnpackedLibrary {
             return; // other systems than Linux may not allow deleting a mapped file
         }
         try (Stream<String> lines = Files.lines(maps)) {
-            for (String file : lines.filter(line -> line.contains("rocksdb")) // much faster than the pattern
+            for (String file : lines.filter(line -> line.contains("rocksdb")) // a cheap filter before the pattern
                     .map(MAPPED::matcher)
                     .filter(Matcher::find)
                     .map(match -> match.group(1))

@@ -126,7 +126,8 @@ final class WalScan {
             return block.get(at + 6) == FIRST;
         }
         long sequence = block.getLong(at + HEADER_BYTES);
-        // Each change takes more than a byte, so the file's size bounds the growth of the sequence number.
+        // A real write has a higher sequence number than the last one, but not higher by more than the file's size:
+        // each change takes more than a byte.
         return sequence > lastSequence && (lastSequence == 0 || sequence < lastSequence + bytes);
     }
 

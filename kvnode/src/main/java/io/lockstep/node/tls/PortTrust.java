@@ -85,7 +85,8 @@ final class PortTrust extends X509ExtendedTrustManager {
         if (host == null || host.indexOf('_') < 0) {
             authorities.checkServerTrusted(chain, authType, engine);
         } else {
-            // The JDK refuses a host name with an underscore, whatever the certificate says.
+            // Check the host name separately, because the JDK refuses a name with an underscore, whatever the
+            // certificate says.
             authorities.checkServerTrusted(chain, authType);
             if (!CertificateNames.coversAny(chain[0], List.of(host))) {
                 throw new CertificateException(

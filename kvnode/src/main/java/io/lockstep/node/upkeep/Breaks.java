@@ -5,8 +5,8 @@ import io.lockstep.node.error.KvException;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Throttles long background work to a quarter of a core; the work must call it regularly. The pauses end after 20 s,
- * because the view that the work reads expires eventually.
+ * Throttles long background work to a quarter of a core, by pausing when the work calls it. It stops pausing after 20
+ * s, so that the work finishes before its view of the state expires.
  */
 final class Breaks implements Runnable {
     private static final long WORK_NANOS = TimeUnit.MILLISECONDS.toNanos(5);

@@ -18,24 +18,31 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Compares the states of all members, since the same log must give the same hash. The leader compares periodically, and
- * soon after a member has started. A starting member notifies the leader until it has been asked for its hash. All
- * members hash the same range of revisions; a member that has compacted meanwhile is asked again later. A member that
- * differs from a majority gets the alarm CORRUPT. From then on no command changes keys, and that member serves no
- * reads.
+ * soon after a member has started. A starting member keeps notifying the leader until the leader has asked for its
+ * hash. All members hash the same range of revisions; a member that has compacted meanwhile is asked again later. A
+ * member that differs from a majority gets the alarm CORRUPT. From then on no command changes keys, and that member
+ * serves no reads.
  *
  * <p>Hashing reads the whole state, so it runs on its own thread, one hash at a time, with pauses for other work.
  */
 public final class CorruptionCheck {
     private static final Logger LOG = LoggerFactory.getLogger(CorruptionCheck.class);
-    /** Long enough to wait for another hash, and then to hash for as long as a view may be held. */
+    /**
+     * The timeout for a member's hash. It allows the member to wait for an earlier hash, and then to hash for as long
+     * as a view may be held.
+     */
     private static final Duration ANSWER_TIMEOUT = Duration.ofMinutes(3);
 
     /**
-     * The delay of a comparison after a start. Members often start together, and one comparison then covers them all.
+     * How long after a member's start the states are compared. Members often start together, and one comparison then
+     * covers them all.
      */
     private static final long START_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-    /** The extra delay before a member notifies the leader, which compares anyway if it has just started too. */
+    /**
+     * The extra delay before a starting member notifies the leader. If the leader has just started too, it compares all
+     * states without a notification.
+     */
     private static final long TELL_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -74,12 +81,13 @@ public final class CorruptionCheck {
 
     private enum Outcome {
         COMPARED,
-        /** A member had a different history, or its answer was lost. */
+        /** Not all members could be compared: one had compacted to another revision, or its answer was lost. */
         INCOMPLETE
     }
 
     /**
-     * @param away whether the member was unreachable. It is compared when it restarts and notifies the leader
+     * @param away whether the member was unreachable. Its state is compared later, when it restarts and notifies the
+     *     leader
      */
     private record Answer(Optional<Integer> hash, boolean away) {
         static CompletableFuture<Answer> of(CompletableFuture<Optional<Integer>> hash) {
@@ -218,7 +226,7 @@ public final class CorruptionCheck {
         }
     }
 
-    /** Postpones this member's next notification or comparison, because the leader is comparing it right now. */
+    /** Postpones this member's next notification or comparison, because the leader has just asked for its hash. */
     private synchronized void asked() {
         if (!cluster.leads()) {
             nextNanos = System.nanoTime() + ANSWER_TIMEOUT.toNanos();

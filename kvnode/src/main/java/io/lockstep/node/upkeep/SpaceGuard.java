@@ -51,8 +51,8 @@ public final class SpaceGuard {
     /** Whether a measurement is queued or running. The clock thread sets it, and the measuring thread clears it. */
     private final AtomicBoolean looking = new AtomicBoolean();
     /**
-     * The last measured size of the state, minus the bytes admitted by then. The measuring thread writes it, and the
-     * threads that admit writes read it.
+     * The last measured size of the state, minus the total of admitted bytes at that time. Adding the current total
+     * gives an estimate of the current size. The measuring thread writes it, and the threads that admit writes read it.
      */
     private volatile long baseBytes;
 
@@ -101,8 +101,8 @@ public final class SpaceGuard {
     }
 
     /**
-     * Returns whether a deletion may use this much disk space. It may use half of the reserve. Any thread may call
-     * this.
+     * Returns whether a deletion may use this much disk space. A deletion may use up half of the space that must
+     * otherwise stay free. Any thread may call this.
      */
     public boolean isDiskFreeFor(long bytes) {
         return freeBytes - bytes >= limits.minFreeBytes() / 2;

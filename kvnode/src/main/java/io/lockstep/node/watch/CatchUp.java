@@ -10,8 +10,9 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * One read of history, shared by all watchers that can use it. The watch thread hands it to the reading thread and gets
- * it back. Meanwhile no other thread touches the watchers' slots in an index.
+ * One read of history, shared by all watchers that can use it. The watch thread hands it to the reading thread, and
+ * gets it back when the read is done. Meanwhile no other thread may add these watchers to an index or remove them from
+ * one.
  */
 final class CatchUp implements ChangeHistory.Wanted {
     private final long from;
@@ -65,7 +66,10 @@ final class CatchUp implements ChangeHistory.Wanted {
         return wanted[0];
     }
 
-    /** Gives up on the watchers of this key, beginning with those that want previous values, which cost more memory. */
+    /**
+     * Drops watchers of this key from the read, because their events do not fit into memory. Watchers that want
+     * previous values are dropped first, since they need more memory.
+     */
     @Override
     public void leftOut(long revision, ByteString key) {
         boolean previous = of(revision, key) == Part.WITH_PREVIOUS;

@@ -116,7 +116,7 @@ final class WatchCore {
 
     private void add(Watcher watcher, long now) {
         if (watchers == 0 && now > syncedTo) {
-            // There are no other watchers, so nobody needs the revisions that are skipped here.
+            // This is the first watcher, so the core can skip ahead to the current revision.
             goOnFrom(now);
         }
         watchers++;
@@ -128,7 +128,7 @@ final class WatchCore {
         place(watcher);
     }
 
-    /** Files the watcher as synced or unsynced, depending on its next revision. */
+    /** Registers the watcher as synced or unsynced, depending on its next revision. */
     private void place(Watcher watcher) {
         if (watcher.next > syncedTo) {
             watcher.state = Watcher.State.SYNCED;
@@ -191,8 +191,8 @@ final class WatchCore {
     }
 
     /**
-     * Returns whether a watcher may get a progress notification. A watcher that history has taken beyond the live
-     * batches may not, because its revision would go backwards.
+     * Returns whether a watcher may get a progress notification. A watcher may not if a read of history has taken it
+     * ahead of live delivery: the notification would report an older revision than it has seen.
      */
     private boolean mayTellProgress(Watcher watcher) {
         return watcher.state == Watcher.State.SYNCED
@@ -338,7 +338,7 @@ final class WatchCore {
     /** Delivers the result of the read that {@link #nextCatchUp} returned. */
     void caughtUp(CatchUp.Found found) {
         if (found.asked() != reading) {
-            // The read belongs to an earlier core, which was discarded with its watchers after a bug.
+            // This read was started by an earlier WatchCore, which was discarded with its watchers after a bug.
             return;
         }
         reading = null;

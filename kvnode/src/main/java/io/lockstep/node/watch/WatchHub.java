@@ -118,7 +118,8 @@ public final class WatchHub implements AutoCloseable {
     private void drain(WatchCore to) {
         draining.set(false);
         if (lost.getAndSet(false)) {
-            // Drop the queued batches too. The watchers read them from disk together with the lost ones.
+            // Drop the queued batches too. The watchers read them from disk, together with the batches that did not fit
+            // into the queue.
             for (AppliedChanges waiting = batches.poll(); waiting != null; waiting = batches.poll()) {
                 queuedBytes.addAndGet(-sizeBytes(waiting));
             }

@@ -76,8 +76,8 @@ public final class WatchStream {
         try {
             outlet.send(answer, revision);
         } catch (RuntimeException | OutOfMemoryError e) {
-            // Fail only this stream. Even running out of memory, through responses that nobody reads, must not end the
-            // others.
+            // Fail only this stream. The other streams must continue, even if this one ran out of memory because its
+            // client reads no responses.
             outlet.fail(e);
         }
     }

@@ -89,7 +89,7 @@ final class AppliedEvents implements ApplyListener {
     @Override
     public void onStateReplaced(long appliedIndex) {
         calls().proposer().onStateReplaced();
-        // The skipped entries may have changed users, so everybody has to log in again.
+        // The log entries that the snapshot replaced may have changed users, so everybody has to log in again.
         tokens.onEvent(new AuthEvent.AllEnded());
         watches.onStateReplaced();
     }

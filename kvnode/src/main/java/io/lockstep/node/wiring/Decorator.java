@@ -22,7 +22,7 @@ public interface Decorator {
         return question;
     }
 
-    /** A replacement for the bound must allow for the same clock drift. */
+    /** Returns the staleness bound that the node uses. A test's replacement must allow for the same clock drift. */
     default StalenessBound bound(StalenessBound bound, double maxClockDrift) {
         return bound;
     }

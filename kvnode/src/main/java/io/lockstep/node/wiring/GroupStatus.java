@@ -58,7 +58,10 @@ final class GroupStatus implements NodeStatus {
         return raft().appliedIndex();
     }
 
-    /** Reports what it saw last rather than wait for JRaft's lock: probes must be answered while the disk hangs. */
+    /**
+     * Returns Raft's status. While the disk hangs, it returns the last known status instead of waiting for JRaft's
+     * lock, because probes must still be answered.
+     */
     private RaftStatus raft() {
         boolean mayWait = !stall().isEmpty() || group.membership().isLockedByDisk();
         RaftStatus status = mayWait ? lastStatus : group.status();

@@ -46,7 +46,7 @@ public final class Node implements AutoCloseable {
     private volatile Running running;
     /** The thread of {@link #rejoin}, which holds the lock while it waits. The closing thread interrupts it. */
     private final Thread rejoining = DaemonThreads.newThread(this::rejoin, "lockstep-rejoin");
-    /** Released by a thread of the Raft group when it finds that this node has lost its disk. */
+    /** A thread of the Raft group releases this semaphore when it finds that this node has lost its disk. */
     private final Semaphore lost = new Semaphore(0);
 
     private boolean closed;
@@ -97,7 +97,7 @@ public final class Node implements AutoCloseable {
         }
     }
 
-    /** Restarts the parts if this node began as a founder and then found that its cluster is already running. */
+    /** Restarts the node's parts if this node tried to bootstrap a cluster that turned out to be running already. */
     private void rejoin() {
         try {
             while (true) {

@@ -31,8 +31,8 @@ final class NodeJoins {
     private static final Logger LOG = LoggerFactory.getLogger(NodeJoins.class);
 
     /**
-     * The highest feature level, since levels are unsigned. Members that run the first release reject a node's claim to
-     * a membership if its level is too low: see {@code apply.MemberCommands}.
+     * The highest possible feature level: -1 read as unsigned. Members that run the first release reject a node's claim
+     * to a membership if its level is too low: see {@code apply.MemberCommands}.
      */
     private static final int ANY_LEVEL = -1;
 
@@ -53,7 +53,8 @@ final class NodeJoins {
 
     CompletableFuture<JoinReply> answer(JoinRequest request) {
         long deadlineNanos = System.nanoTime() + WAIT_NANOS;
-        // Catch up first: this node may lag, but must know every member that was added before the request.
+        // Catch up with the leader first. This node may lag, but must know every member that was added before the
+        // request.
         return replication
                 .gate
                 .awaitCluster(deadlineNanos)
@@ -95,7 +96,7 @@ final class NodeJoins {
         }
         return replication.proposer.propose(command.toBuilder(), deadlineNanos).thenApply(result -> {
             if (result.rejection() != null) {
-                // Another change of the members is under way, or another member has made this step.
+                // Another membership change is in progress, or another member has already proposed this command.
                 return refusal(result.rejection().text()).setTryAgain(true).build();
             }
             LOG.warn(

@@ -103,7 +103,8 @@ final class NodeMembers implements Members, MemberKeeper.Cluster {
                 .progress(member)
                 .map(progress -> progress.matchedIndex())
                 .orElse(0L);
-        // etcd requires only nine tenths of the log, which leaves too large a gap if the log is long.
+        // etcd counts a learner as caught up with nine tenths of the log. That leaves too large a gap if the log is
+        // long.
         return reaches(member) && matched > 0 && last - matched <= MARGIN_ENTRIES && matched >= last - last / 10;
     }
 
@@ -188,7 +189,7 @@ final class NodeMembers implements Members, MemberKeeper.Cluster {
         return wait.done();
     }
 
-    /** Ends the waits whose member has settled or whose time is up. The clock thread calls this on every tick. */
+    /** Ends each wait whose membership change is complete or overdue. The clock thread calls this on every tick. */
     void onTick(long nowNanos) {
         List<Wait> over = new ArrayList<>();
         synchronized (waiting) {

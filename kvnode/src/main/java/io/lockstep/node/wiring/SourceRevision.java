@@ -25,7 +25,8 @@ record SourceRevision(FollowedSite site, LongSupplier revision, Duration patienc
         return site.client()
                 .map(client -> client.newest(patience).thenApply(newest -> {
                     if (!isFollowed(newest, record) || newest.revision() < own) {
-                        // Another store may answer at this address: its revisions mean nothing here.
+                        // Another store may answer at the source's address. Its revisions can't be compared with this
+                        // site's.
                         throw unreachable();
                     }
                     return new Position(0, newest.revision());

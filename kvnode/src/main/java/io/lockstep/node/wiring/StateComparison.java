@@ -120,7 +120,7 @@ final class StateComparison implements CorruptionCheck.Cluster, AutoCloseable {
 
     @Override
     public void tellLeader() {
-        // Until this member has caught up, the others would compute hashes in vain.
+        // Catch up first. Until this member has caught up, the other members would compute their hashes in vain.
         var unused = caughtUp().thenCompose(ready -> {
             long leader = replication.group.leadership().leaderId();
             return replication.group.messenger().call(leader, STARTED, ByteString.EMPTY, TOLD_WITHIN);

@@ -23,7 +23,7 @@ public final class PassedOver {
             ignored.add(given.written());
             return;
         }
-        // A discovery URL contains the cluster's token.
+        // Don't print secrets. A discovery URL is one, since it contains the cluster's token.
         boolean isSecret = setting.endsWith("password") || setting.equals("discovery");
         unmet.add(given.place() + ": etcd's " + setting + (isSecret ? "" : " (\"" + value + "\")")
                 + " is not supported: " + refused.advice());

@@ -15,8 +15,8 @@ import java.util.regex.Pattern;
 /** Reads the text of a settings file in UTF-8, or in UTF-16 as PowerShell writes it, and normalises its line ends. */
 public final class SettingsText {
     /**
-     * The limit is far above any real settings file. It makes a log file or device that was named by mistake fail at
-     * once.
+     * The size limit of a settings file, far above any real one. A log file or device that was named by mistake then
+     * fails at once.
      */
     public static final int MAX_BYTES = 1 << 20;
 

@@ -47,7 +47,10 @@ final class YamlLines {
     /** The deepest name in etcd's file has four parts: discovery-config.client.secure.cert. */
     private static final int MAX_DEPTH = 4;
 
-    /** The limit is far above the number of settings. Aliases could expand a short file into millions of lines. */
+    /**
+     * The limit on the number of lines, far above the number of settings. YAML aliases could expand a short file into
+     * millions of lines.
+     */
     private static final int MAX_LINES = 10_000;
 
     private static final int MAX_NAME_CHARS = 200;
@@ -131,7 +134,8 @@ final class YamlLines {
             if (earlier == null) {
                 value(name, key, value);
             } else if (key.getValue().equals("<<") && !section.isEmpty()) {
-                // A mapping's own entries override merged ones, and the last line wins, so merged lines go first.
+                // Put merged lines first: a later line overrides an earlier one, and a mapping's own entries must
+                // override merged ones.
                 lines.addAll(start, renamed(earlier, section, key));
             } else {
                 lines.addAll(renamed(earlier, name, key));
@@ -203,7 +207,8 @@ final class YamlLines {
     private void requirePlainNode(Event event) throws UnreadableException {
         if (event instanceof AliasEvent alias) {
             String name = alias.getAlias().getValue();
-            // If no such anchor exists, this may be a properties file with a value that begins with a star.
+            // If the alias names no anchor, the text may not be YAML at all, but a properties file with a value that
+            // begins with "*".
             throw new UnreadableException(
                     "line " + line(event.getStartMark()) + " refers to another one (*" + name
                             + "): write the value out, or put it in quotes",

@@ -65,7 +65,8 @@ public final class AuthService {
         return List.of(
                 writing(AuthGrpc.getAuthEnableMethod(), ROOT, json("auth/enable"), Command.Builder::setAuthEnable),
                 writing(AuthGrpc.getAuthDisableMethod(), ROOT, json("auth/disable"), Command.Builder::setAuthDisable),
-                // Open, because a client that signs its own tokens needs the auth revision to make a valid one.
+                // Anyone may ask for the auth status, because a client that signs its own tokens needs the auth
+                // revision to make a valid token.
                 new UnaryRpc<>(
                         AuthGrpc.getAuthStatusMethod(),
                         OPEN,
@@ -121,7 +122,7 @@ public final class AuthService {
                         Command.Builder::setRoleRevokePermission));
     }
 
-    /** Returns the row of a method whose request goes into the log unchanged. */
+    /** Returns the definition of a method whose request goes into the log unchanged. */
     private <Q extends Message, R extends Message> UnaryRpc<Q, R> writing(
             MethodDescriptor<Q, R> method,
             AccessRule access,
@@ -139,7 +140,7 @@ public final class AuthService {
     private static <R extends Message> R withHeader(AckedWrites.Done done) {
         Message.Builder response = Objects.requireNonNull(done.response()).toBuilder();
         response.setField(response.getDescriptorForType().findFieldByName("header"), done.header());
-        @SuppressWarnings("unchecked") // Each command has one type of response.
+        @SuppressWarnings("unchecked") // Each command has one response type.
         R typed = (R) response.build();
         return typed;
     }

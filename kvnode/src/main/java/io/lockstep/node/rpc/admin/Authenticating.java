@@ -50,7 +50,8 @@ final class Authenticating {
     /**
      * The users that a password is checked against.
      *
-     * @param alone the error that kept this member from confirming that they are current; null if they are
+     * @param alone the error that kept this member from confirming that the users are current; null if it has confirmed
+     *     that
      */
     private record Known(Permissions now, ResponseHeader header, KvException.@Nullable Failed alone) {
         /**

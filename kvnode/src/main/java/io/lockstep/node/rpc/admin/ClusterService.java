@@ -171,8 +171,8 @@ public final class ClusterService {
     }
 
     /**
-     * Requires that all voters are reachable. A member that is still joining is skipped: another check rejects a second
-     * join.
+     * Fails unless all voters are reachable. A member that is still joining is ignored here, because another check
+     * rejects a second concurrent join.
      */
     private void requireAllReached(List<MemberRecord> members) {
         if (MemberRules.voters(members)

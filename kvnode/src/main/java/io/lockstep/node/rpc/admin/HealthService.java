@@ -64,8 +64,8 @@ public final class HealthService {
     }
 
     /**
-     * Whether a CORRUPT alarm names this member. Member id 0 names all members, when it is unknown whose state is
-     * right.
+     * Whether a CORRUPT alarm names this member. An alarm with member id 0 names all members; it is raised when nobody
+     * knows whose state is right.
      */
     private boolean isCorrupt() {
         return status.alarms().stream()

@@ -56,7 +56,7 @@ public final class MaintenanceService {
 
     public List<Rpc> rpcs() {
         return List.of(
-                // Any user may list the alarms, though: see AccessRule.forRequest.
+                // The rule is ROOT, but any user may list the alarms: see AccessRule.forRequest.
                 new UnaryRpc<>(MaintenanceGrpc.getAlarmMethod(), ROOT, json("maintenance/alarm"), this::alarm),
                 new UnaryRpc<>(MaintenanceGrpc.getStatusMethod(), USER, json("maintenance/status"), this::status),
                 new UnaryRpc<>(MaintenanceGrpc.getHashKVMethod(), ROOT, json("maintenance/hashkv"), this::hashKv),

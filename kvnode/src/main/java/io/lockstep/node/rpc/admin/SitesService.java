@@ -103,7 +103,7 @@ public final class SitesService {
     }
 
     private SiteRevisionResponse revision(ReadView view, ResponseHeader header) {
-        // The view is linearizable, so it shows any yield that was committed before the request.
+        // The view is linearizable, so this check fails if the site gave up leading before the request arrived.
         SiteRefusal.requireLeading(view.site());
         return SiteRevisionResponse.newBuilder()
                 .setHeader(header)

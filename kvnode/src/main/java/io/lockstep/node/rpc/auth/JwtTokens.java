@@ -26,13 +26,17 @@ import org.jspecify.annotations.Nullable;
  * Signed tokens (JWT) that name their user, so members need not store them. A token names the auth revision at which
  * its password was checked, and becomes invalid with the next change of users or roles.
  *
- * <p>The revision alone can't expose a token from another cluster with the same keys, or from this cluster before it
- * was restored from a backup. So a token also has a digest of the cluster id and of the user's salted password hash.
+ * <p>The auth revision alone does not reveal that a token comes from another cluster with the same keys, or from this
+ * cluster before it was restored from a backup. So a token also has a digest of the cluster id and of the user's salted
+ * password hash.
  */
 public final class JwtTokens implements Tokens {
     private static final String USER = "username";
     private static final String REVISION = "revision";
-    /** The claim with that digest. etcd and Lockstep 0.1.0 neither write nor read it. */
+    /**
+     * The JWT claim with the digest of the cluster id and the password hash. etcd and Lockstep 0.1.0 neither write nor
+     * read it.
+     */
     private static final String LOG_IN = "login";
 
     private static final int LOG_IN_BYTES = 16;
@@ -93,7 +97,7 @@ public final class JwtTokens implements Tokens {
         try {
             SignedJWT signed = SignedJWT.parse(token);
             JWSAlgorithm named = signed.getHeader().getAlgorithm();
-            // The token must not choose how it is verified.
+            // Verify with the configured algorithm, never with one that the token names.
             if (!named.equals(keys.algorithm()) || !signed.verify(keys.verifier())) {
                 return null;
             }
@@ -116,7 +120,7 @@ public final class JwtTokens implements Tokens {
     private boolean isOfThisCluster(Asker asker, @Nullable String logIn, Permissions now) {
         int age = Long.compareUnsigned(now.revision(), asker.authRevision());
         if (age > 0) {
-            return true; // The caller rejects it as too old, and its client logs in again.
+            return true; // the caller rejects a token with an old auth revision
         }
         return logIn == null
                 ? age == 0 && issuers.firstRelease().getAsBoolean()

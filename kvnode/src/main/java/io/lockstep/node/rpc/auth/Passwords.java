@@ -31,7 +31,8 @@ public final class Passwords implements AutoCloseable {
     private final int cost;
     private final ThreadPoolExecutor threads;
     /**
-     * The hash of a random password. Checking against it makes rejecting an unknown user take as long as a known one.
+     * The hash of a random password. An unknown user's password is checked against it, so that the rejection takes as
+     * long as for a known user.
      */
     private final byte[] nobodysHash;
 

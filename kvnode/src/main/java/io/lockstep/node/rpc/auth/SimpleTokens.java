@@ -15,9 +15,10 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Random tokens without content. Every member knows their users, because log-ins go through the log. Only their hashes
- * are kept, and only in memory. A member forgets a token when it has not seen it for a while, when the user is deleted
- * or gets a new password, and on restart. A lock is needed because event loops read while the apply thread adds.
+ * Random tokens without content. Every member knows the user of each token, because log-ins go through the log. Only
+ * the tokens' hashes are kept, and only in memory. A member forgets a token when it has not seen it for a while, when
+ * the user is deleted or gets a new password, and on restart. A lock is needed because event loops read while the apply
+ * thread adds.
  */
 public final class SimpleTokens implements Tokens {
     /** Above this number the least recently used token is dropped, and its client must log in again. */
@@ -42,8 +43,8 @@ public final class SimpleTokens implements Tokens {
         }
 
         /**
-         * Whether the token still belongs to this user. The user may have been replaced by another of the same name
-         * just before the event that drops the token.
+         * Whether the token still belongs to this user. The user may just have been deleted and created again under the
+         * same name, while the event that drops the token has not arrived yet.
          */
         boolean isOf(@Nullable User user) {
             return user != null && user.getPassword().equals(in.password());

@@ -16,7 +16,10 @@ import java.util.concurrent.atomic.AtomicLong;
  * never a client that makes progress. Any thread may call.
  */
 final class HeldMemory {
-    /** Each pass frees an extra eighth of the limit, because a pass has to look at every connection. */
+    /**
+     * Each pass that closes connections frees an extra eighth of the limit. That keeps passes rare, since each has to
+     * look at every connection.
+     */
     private static final int SPARE_SHARE = 8;
 
     /** A connection that has made progress within this time is never closed. */
@@ -43,8 +46,8 @@ final class HeldMemory {
     }
 
     /**
-     * Checks the limit again. Clients that arrived in a burst were too new to be closed then, and may send nothing
-     * more.
+     * Checks the memory limit again. Connections that arrived in a burst were too new to be closed at the last check,
+     * and may send nothing that triggers another.
      */
     void onTick() {
         if (bytes.get() > maxBytes) {
@@ -57,7 +60,7 @@ final class HeldMemory {
             return;
         }
         try {
-            // Connections that are being ended release what they hold a moment later.
+            // Don't count connections that are already closing: they release their memory a moment later.
             long ending = shares.stream()
                     .filter(share -> share.isEnded)
                     .mapToLong(share -> share.bytes.get())
@@ -132,8 +135,8 @@ final class HeldMemory {
         }
 
         /**
-         * Whether twice the limit is held. Requests that are being served then hold so much that closing others can't
-         * help.
+         * Whether all connections together hold more than twice the limit. Most of that then belongs to requests that
+         * are being served, so closing idle connections can't help.
          */
         boolean isTooMuch() {
             return HeldMemory.this.bytes.get() > 2 * maxBytes;

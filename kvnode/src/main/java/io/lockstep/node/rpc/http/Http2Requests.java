@@ -95,7 +95,7 @@ final class Http2Requests extends Http2FrameListenerDecorator {
             throws Http2Exception {
         StreamChannel open = channel(id);
         if (open != null) {
-            open.onData(Unpooled.EMPTY_BUFFER, true); // trailers
+            open.onData(Unpooled.EMPTY_BUFFER, true); // these headers are the trailers
         } else if (!isPlainHttp(headers)) {
             super.onHeadersRead(ctx, id, headers, dependency, weight, exclusive, padding, endOfStream);
         } else if (permits.tryAcquire()) {

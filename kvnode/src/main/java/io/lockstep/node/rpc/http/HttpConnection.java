@@ -68,7 +68,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
             return;
         }
         if (request.protocolVersion().majorVersion() != 1) {
-            // For example, an HTTP/2 preface with a wrong ending parses as a request.
+            // The HTTP version is unsupported. For example, a malformed HTTP/2 preface parses as such a request.
             refuse(HttpResponseStatus.HTTP_VERSION_NOT_SUPPORTED);
             return;
         }

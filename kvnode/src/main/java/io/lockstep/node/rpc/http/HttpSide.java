@@ -31,7 +31,7 @@ import java.util.concurrent.Semaphore;
 public final class HttpSide implements AutoCloseable {
     private static final int KEEP_ALIVE_SECONDS = 30;
 
-    /** The limit for all connections together. The limit on open files bounds HTTP/1 connections, but not streams. */
+    /** The limit on plain HTTP/2 streams of all connections. The limit on open files does not bound streams. */
     static final int MAX_HTTP2_STREAMS = 10_000;
 
     private final Semaphore http2Streams = new Semaphore(MAX_HTTP2_STREAMS);
@@ -101,7 +101,8 @@ public final class HttpSide implements AutoCloseable {
         HttpConnection connection = new HttpConnection(only(pages), timer, requests, openCalls, callLimitNanos);
         pipeline.addLast(timer);
         pipeline.addLast(requests);
-        // An address for probes skips the host check, because probes use the pod's IP address, which is in no list.
+        // An address that serves only metrics and health checks skips the Host check. Probes use the pod's IP address,
+        // which is not among the allowed hosts.
         boolean checksHosts = !tls && pages == PageSet.ALL && !access.allowsAllHosts();
         if (checksHosts || !access.allowsAllOrigins()) {
             pipeline.addLast(new BrowserGuard(access, checksHosts, connection));

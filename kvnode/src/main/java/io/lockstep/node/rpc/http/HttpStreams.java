@@ -108,7 +108,7 @@ final class HttpStreams extends ChannelInboundHandlerAdapter {
         if (done.isBodyComplete()) {
             requests.next();
         } else {
-            // The body was not read to its end, so the start of the next request can't be found.
+            // Close the connection: the body was not read to its end, so the start of the next request can't be found.
             requests.end(null);
         }
     }

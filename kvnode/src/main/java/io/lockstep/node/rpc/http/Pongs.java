@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Answers the pings of a WebSocket, with at most one pong in flight. Of the pings that arrive meanwhile only the newest
- * is answered, as RFC 6455 allows (section 5.5.3), so a client that does not read holds no memory with them. Runs on
- * the connection's event loop.
+ * is answered, as RFC 6455 allows (section 5.5.3). So pongs can't pile up for a client that does not read. Runs on the
+ * connection's event loop.
  */
 final class Pongs extends SimpleChannelInboundHandler<PingWebSocketFrame> {
     private boolean isWriting;

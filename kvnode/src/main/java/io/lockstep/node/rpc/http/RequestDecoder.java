@@ -28,7 +28,8 @@ final class RequestDecoder extends HttpRequestDecoder {
     private boolean isTaken;
 
     /**
-     * Whether that request has been answered. The next one still waits until the client has read most of the answer.
+     * Whether the current request has been answered. The next request still waits until the client has read most of the
+     * answer.
      */
     private boolean isAnswered;
 
@@ -59,7 +60,7 @@ final class RequestDecoder extends HttpRequestDecoder {
     @Override
     public void channelReadComplete(ChannelHandlerContext context) throws Exception {
         if (isTaken) {
-            // The superclass would read more from the socket, because the last read produced no message.
+            // Bypass the superclass, which would read more from the socket because the last read produced no message.
             context.fireChannelReadComplete();
         } else {
             super.channelReadComplete(context);

@@ -111,7 +111,7 @@ final class StreamAnswers<R extends Message> implements StreamCall.Outlet<R> {
             try {
                 pool.execute(this::print);
             } catch (RejectedExecutionException full) {
-                // The pool is full, but answers must not be lost.
+                // The pool is full, but the answers must still be printed.
                 ctx.executor().execute(this::print);
             }
         }

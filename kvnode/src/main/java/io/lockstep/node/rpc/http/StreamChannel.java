@@ -69,7 +69,8 @@ final class StreamChannel extends AbstractChannel {
         endIsUnread = false;
         releaseHeld();
         answer.consumed(body.readableBytes());
-        // A request that was rejected, for example as too slow, must not be executed when the rest of it arrives.
+        // Drop the data if the request has already been answered. A request that was rejected, for example as too slow,
+        // must not run when the rest of it arrives.
         if (!answer.isComplete()) {
             pipeline().fireChannelRead(last ? new DefaultLastHttpContent(body) : new DefaultHttpContent(body));
         }

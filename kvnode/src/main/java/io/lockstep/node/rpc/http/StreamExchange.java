@@ -83,10 +83,7 @@ final class StreamExchange<Q extends Message, R extends Message> {
         handOn();
     }
 
-    /**
-     * Whether a part of the body waits to be passed on. Reading from the socket pauses meanwhile, which keeps that part
-     * small.
-     */
+    /** Whether a part of the body waits to be parsed. The socket is not read meanwhile, so little data waits. */
     boolean hasUnread() {
         return !over && unread.isReadable();
     }
@@ -110,7 +107,7 @@ final class StreamExchange<Q extends Message, R extends Message> {
                 take(stream, json);
             }
             if (gateway.takesOneRequest() && requests > 0) {
-                // As in etcd's gateway, anything after the one request is ignored.
+                // As in etcd's gateway, a method that takes one request ignores the rest of the body.
                 unread.skipBytes(unread.readableBytes());
             }
         } catch (RuntimeException e) {
@@ -125,8 +122,8 @@ final class StreamExchange<Q extends Message, R extends Message> {
     }
 
     /**
-     * Starts the request timeout while the first object is missing or any object is incomplete, since that holds
-     * memory.
+     * Starts the request timeout if the first JSON object has not arrived or an object is incomplete, since such a
+     * request holds memory.
      */
     private void waitForMore() {
         if (bodyComplete) {

@@ -70,7 +70,7 @@ public final class Admission {
         check(metadata, call);
     }
 
-    /** Checks the request of a RangeStream. A learner serves the same requests there as in a Range. */
+    /** Checks the request of a RangeStream. A learner accepts it if it would accept the same request as a Range. */
     public static void checkRangeStream(NodeStatus status, RangeRequest request, RpcCall opened) {
         if (status.isLearner() && !learnerAnswers(request, opened.dial().maxStalenessMillis())) {
             throw new KvException.Failed(opened.learnerRefusal());

@@ -119,8 +119,8 @@ public final class OpenStreams {
     }
 
     /**
-     * Ends the streams that report keys when another site takes over. Later streams are allowed, because {@code kv site
-     * lost} reads a superseded site's history.
+     * Ends the open streams that return keys when another site takes over. Streams that open later are allowed, because
+     * {@code kv site lost} must read the history of the replaced site.
      */
     private void onSite(SiteRecord site) {
         boolean now = site.getRole() == SiteRecord.Role.SUPERSEDED;

@@ -13,7 +13,7 @@ public final class UnreadAnswers {
     /** Smaller answers are not tracked: a client would need thousands of calls to hold much memory with them. */
     public static final int MIN_BYTES = 16 << 10;
 
-    /** An answer gets the base timeout once more for each part of this size. */
+    /** The timeout of an answer grows by the base timeout for every this many bytes. */
     private static final double PART_BYTES = 64 << 20;
 
     /** An answer that is being sent. Compared by identity. */

@@ -65,7 +65,10 @@ public final class Headers {
         return header(0, 0).build();
     }
 
-    /** Returns the id of this site's newest timeline. A view is published before its changes reach any watcher. */
+    /**
+     * Returns the id of this site's newest timeline. It is current for any watch event, because a view is published
+     * before its changes reach a watcher.
+     */
     long timeline() {
         return Timelines.newestId(services.status().site().getTimelinesList());
     }

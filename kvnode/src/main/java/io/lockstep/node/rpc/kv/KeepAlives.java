@@ -53,7 +53,7 @@ final class KeepAlives implements StreamListener<LeaseKeepAliveRequest> {
         synchronized (this) {
             open++;
         }
-        // As in etcd, the header is taken before the renewal.
+        // As in etcd, the response header is built before the renewal.
         ResponseHeader before = headers.now(services.views());
         CompletableFuture<Long> renewal = authorization
                 .renew(call.beginRequest(), request.getID())

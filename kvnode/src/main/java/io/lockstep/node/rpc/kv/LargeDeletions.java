@@ -13,15 +13,16 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Handles deletions that exceed what an ordinary command may change. Members of an older release reject them, and the
- * deleted versions take disk space on each member until they are compacted. So a deletion is first proposed as an
- * ordinary command. It is proposed as a large one only if that is rejected, or is certain to be.
+ * Handles deletions that exceed what an ordinary command may change. Members of an older release reject such deletions,
+ * and the deleted versions take disk space on each member until they are compacted. So a deletion is first proposed as
+ * an ordinary command. It is proposed as a large deletion only if the ordinary command is rejected, or is certain to be
+ * rejected.
  */
 final class LargeDeletions {
     /** The time limit of a large deletion, unless its client's is shorter. 10,000,000 keys take 30 s of CPU time. */
     private static final Duration PATIENCE = Duration.ofMinutes(5);
 
-    /** The text of {@link KvError#DELETES_TOO_MUCH} repeats these numbers. */
+    /** The limits of a large deletion. The text of {@link KvError#DELETES_TOO_MUCH} repeats these numbers. */
     private static final DeletionBounds BOUNDS = DeletionBounds.newBuilder()
             .setMaxKeys(10_000_000)
             .setMaxBytes(4L << 30)

@@ -104,8 +104,8 @@ public final class LeaseService {
 
     private CompletableFuture<LeaseTimeToLiveResponse> timeToLive(LeaseTimeToLiveRequest request, RpcCall call) {
         Reads.Cost cost = request.getKeys() ? Reads.Cost.SCAN : Reads.Cost.POINT;
-        // This read must not ask the source: a site that takes over sends it to the site that has yielded, whose source
-        // it now is.
+        // Read only this cluster's state, without asking the source. During a switch, the new leading site sends this
+        // request to the old one, whose source is now the caller itself.
         return reads.ofCluster(call, cost, (view, header) -> timeToLive(request, view, header));
     }
 
@@ -114,7 +114,8 @@ public final class LeaseService {
                 LeaseTimeToLiveResponse.newBuilder().setHeader(header).setID(request.getID());
         Optional<Lease> lease = view.leases(table -> table.find(request.getID()));
         if (lease.isEmpty()) {
-            // A standby does not know leases without keys, so this lease may exist at the source.
+            // At a standby, fail instead of reporting the lease as missing. A standby knows only leases with keys, so
+            // this lease may exist at the source.
             SiteRefusal.requireLeading(view.site());
             return response.setTTL(-1).build();
         }

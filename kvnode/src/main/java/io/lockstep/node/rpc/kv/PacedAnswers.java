@@ -33,7 +33,7 @@ public final class PacedAnswers<R extends Message> {
     private @Nullable Source<R> source;
 
     private boolean reading;
-    /** Whether the client has become ready for more since the current turn began. */
+    /** Whether the client has become ready for more answers since the current sending task began. */
     private boolean asked;
 
     private boolean over;
@@ -100,8 +100,8 @@ public final class PacedAnswers<R extends Message> {
         synchronized (this) {
             reading = false;
             gone = over;
-            // Read under the same lock that ends the turn. Otherwise a signal could be lost, and it may be the last
-            // one.
+            // Check the flag under the same lock that ends this turn of sending. Otherwise a ready signal could be
+            // lost, and no further signal may come.
             again = more || asked;
         }
         if (gone) {
@@ -111,7 +111,7 @@ public final class PacedAnswers<R extends Message> {
         }
     }
 
-    /** Sends the answers of one turn, and returns whether to start another turn at once. */
+    /** Sends a few answers, and returns whether the next sending task should start at once. */
     private boolean sendSome() throws IOException {
         Source<R> from;
         synchronized (this) {
@@ -140,7 +140,7 @@ public final class PacedAnswers<R extends Message> {
         synchronized (this) {
             over = true;
             if (reading) {
-                return; // the end of the turn drops the source
+                return; // the running task releases the source
             }
         }
         drop();

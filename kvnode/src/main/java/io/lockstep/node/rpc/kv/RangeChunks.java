@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * revision, unless that revision is compacted. Only one thread may call at a time.
  */
 final class RangeChunks implements AutoCloseable {
-    /** A chunk ends with the key that reaches this size. */
+    /** A chunk ends with the key that brings it to this size. */
     static final int CHUNK_BYTES = 256 << 10;
 
     private final RangeRequest whole;
@@ -56,7 +56,8 @@ final class RangeChunks implements AutoCloseable {
         try {
             return read();
         } catch (KvException.Failed failed) {
-            // If the timelines have changed, the same revision may mean a different state.
+            // Continue in the newer view only if the timelines are the same. Otherwise the same revision may mean a
+            // different state.
             boolean sameHistory =
                     newest.site().getTimelinesList().equals(view.site().getTimelinesList());
             if (failed.error() != KvError.VIEW_TOO_OLD || !sameHistory || !newest.tryAcquire()) {

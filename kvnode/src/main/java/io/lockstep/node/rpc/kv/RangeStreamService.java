@@ -32,7 +32,8 @@ import org.jspecify.annotations.Nullable;
  * consistency. Each chunk is read once the client has received the one before.
  *
  * <p>So a stream holds about one chunk in memory. All streams together may use half of the memory for unread answers,
- * which leaves the rest to other reads. New streams are rejected at a quarter, so that running ones can finish.
+ * which leaves the rest to other reads. New streams are rejected once a quarter is in use, so that running streams can
+ * finish.
  */
 public final class RangeStreamService {
     private static final int CHUNKS_A_TURN = 4;
@@ -124,7 +125,7 @@ public final class RangeStreamService {
             }
         }
 
-        /** Counts this chunk in place of the one before. */
+        /** Counts the memory of this chunk, and stops counting that of the previous chunk. */
         private synchronized void hold(long bytes) {
             if (!ended) {
                 unreadBytes.addAndGet(bytes - heldBytes);

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * for example if only one of the nested branches can run, so it passes here too. If it does change a key twice, it is
  * rejected when it is applied.
  *
- * <p>The cost is O(n log n) in the number of steps, because any client can make an event loop run this check.
+ * <p>The cost is O(n log n) in the number of operations, because any client can make an event loop run this check.
  */
 final class TxnChanges {
     private static final Comparator<ByteString> BYTES = ByteString.unsignedLexicographicalComparator();
@@ -102,8 +102,8 @@ final class TxnChanges {
     }
 
     /**
-     * Adds a nested transaction. Only one of its branches runs, so they are checked against the rest but not against
-     * each other.
+     * Adds a nested transaction. Each of its branches is checked against the operations outside it. The two branches
+     * are not checked against each other, because only one of them runs.
      */
     private void addNested(TxnRequest txn) {
         TxnChanges success = of(txn.getSuccessList());

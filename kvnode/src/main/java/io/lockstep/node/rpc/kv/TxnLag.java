@@ -9,8 +9,8 @@ final class TxnLag {
     private TxnLag() {}
 
     /**
-     * Whether the transaction may read stale state. One without any range is linearizable. That differs from etcd,
-     * where a transaction with only comparisons may be stale although its client never asked for that.
+     * Whether the transaction may read stale state. A transaction without any range is linearizable. In etcd, a
+     * transaction with only comparisons may read stale state although its client never asked for that.
      */
     static boolean allowed(TxnRequest txn) {
         return hasRange(txn) && allSerializable(txn.getSuccessList()) && allSerializable(txn.getFailureList());

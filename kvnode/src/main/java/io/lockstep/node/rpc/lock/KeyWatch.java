@@ -14,8 +14,8 @@ final class KeyWatch implements WatchOutlet {
     private KeyWatch() {}
 
     /**
-     * Starts a watch. The future completes on the watch thread, which callbacks must not hold up. Cancelling it ends
-     * the watch.
+     * Starts a watch. The future completes on the watch thread, so its callbacks must not block. Cancelling the future
+     * ends the watch.
      */
     static CompletableFuture<Void> next(WatchHub hub, WatchCreateRequest request) {
         KeyWatch watch = new KeyWatch();

@@ -102,8 +102,8 @@ final class Observation implements StreamListener<LeaderRequest> {
     }
 
     /**
-     * Watches the leader's key or, while nobody leads, all candidates. Runs on the watch thread, except to start and
-     * end.
+     * Watches the leader's key or, while nobody leads, all candidates. Apart from starting and ending, it runs on the
+     * watch thread.
      */
     private final class Wait implements WatchOutlet {
         private final WatchStream stream;

@@ -160,7 +160,8 @@ public final class Queueing {
                 .addSuccess(put(key, value, lease))
                 .addSuccess(get(one(key)))
                 .addSuccess(get(oldest(prefix(name))));
-        // This write is not cancelled with the call, because its outcome must be known to release the place.
+        // Cancelling the call does not cancel this write. Its outcome must be known, so that a key that it created can
+        // be deleted.
         return txn(enqueue, step(call)).thenCompose(queued -> {
             long created = kv(queued, 1).getCreateRevision();
             boolean first = kv(queued, 2).getCreateRevision() == created;
@@ -230,7 +231,7 @@ public final class Queueing {
                         .thenApply(look -> headerIfThere(place, look));
         return turn.thenApply(header -> {
                     if (call.isCancelled()) {
-                        throw new KvException.Failed(KvError.CANCELLED); // Nobody would use the turn.
+                        throw new KvException.Failed(KvError.CANCELLED); // The caller has gone, so release its place.
                     }
                     return header;
                 })

@@ -39,7 +39,10 @@ import org.slf4j.LoggerFactory;
 public final class ClientPort implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ClientPort.class);
 
-    /** etcd's clients ping this often. By default, gRPC would disconnect them for that. */
+    /**
+     * The shortest allowed interval between a client's pings. etcd's clients ping this often, and by default gRPC would
+     * disconnect them for it.
+     */
     private static final long PERMITTED_PING_SECONDS = 5;
 
     /** The metadata limit of a call, which is gRPC's default. Every open call may hold this much memory. */
@@ -183,7 +186,7 @@ public final class ClientPort implements AutoCloseable {
                 .maxConcurrentCallsPerConnection(config.limits().calls().maxPerConnection())
                 .maxInboundMessageSize(config.limits().maxMessageBytes())
                 .maxInboundMetadataSize(MAX_METADATA_BYTES)
-                // Large enough for the largest message, so that no request waits for a window update.
+                // The flow-control window fits the largest message, so that no request waits for a window update.
                 .flowControlWindow(Math.max(1 << 20, config.limits().maxMessageBytes()))
                 .maxRstFramesPerWindow(MAX_RESETS, RESET_WINDOW_SECONDS)
                 .permitKeepAliveTime(PERMITTED_PING_SECONDS, TimeUnit.SECONDS)

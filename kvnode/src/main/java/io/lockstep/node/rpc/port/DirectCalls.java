@@ -35,7 +35,8 @@ import org.jspecify.annotations.Nullable;
  * later frames: the request is large, compressed or unreadable, or it has not arrived by the end of the same read from
  * the socket. So gRPC still handles every error of its protocol, and netty every error of HTTP/2.
  *
- * <p>Both ways lead to {@link UnaryCall}, so limits, permissions and metrics are the same. Runs on the event loop.
+ * <p>Direct calls and gRPC's calls both lead to {@link UnaryCall}, so limits, permissions and metrics are the same.
+ * Runs on the event loop.
  */
 final class DirectCalls extends Http2FrameListenerDecorator {
     private final Map<AsciiString, UnaryMethod<?, ?>> methods;
@@ -129,7 +130,10 @@ final class DirectCalls extends Http2FrameListenerDecorator {
         super.onPingRead(ctx, data);
     }
 
-    /** Whether this is exactly one message that is not compressed. A frame is smaller than any limit for messages. */
+    /**
+     * Whether the frame holds exactly one uncompressed gRPC message. Its size needs no check, since a frame is smaller
+     * than any limit for messages.
+     */
     private static boolean isOneMessage(ByteBuf data) {
         return data.readableBytes() >= GrpcConnection.PREFIX_BYTES
                 && data.getByte(data.readerIndex()) == 0
@@ -191,8 +195,8 @@ final class DirectCalls extends Http2FrameListenerDecorator {
     }
 
     /**
-     * Passes all held calls to gRPC after a read from the socket, so that gRPC counts and times those without a
-     * request.
+     * Passes all held calls to gRPC after a read from the socket. Their requests have not arrived, and gRPC must count
+     * them and enforce their deadlines.
      */
     private void handOverAll(ChannelHandlerContext ctx) {
         handOverScheduled = false;

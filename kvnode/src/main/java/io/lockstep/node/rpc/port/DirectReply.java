@@ -86,8 +86,9 @@ final class DirectReply<R> implements Reply<R> {
 
     @Override
     public void close(Status status, Map<String, String> trailers) {
-        // Only a small answer is written at once. An error must wait until netty has finished reading the request.
-        // Otherwise netty closes the stream too early, and a client that does not read can queue unlimited errors.
+        // Only a small answer is written at once. An error is written in a later task, after netty has finished reading
+        // the request. If it were written now, netty would close the stream too early, and a client that does not read
+        // could queue unlimited errors.
         if (small != null && connection.isHere()) {
             write(status, trailers);
         } else {

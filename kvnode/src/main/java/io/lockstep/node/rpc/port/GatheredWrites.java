@@ -21,7 +21,7 @@ final class GatheredWrites extends ChannelOutboundHandlerAdapter {
     /** Larger writes are passed on without a copy. */
     static final int MAX_COPIED_BYTES = 512;
 
-    /** The most bytes that are held back. The connection ignores them when it decides whether it is writable. */
+    /** The most bytes that are held back. They do not count towards the connection's limit for writability. */
     static final int BUFFER_BYTES = 2048;
 
     private @Nullable ByteBuf gathered;
@@ -60,7 +60,10 @@ final class GatheredWrites extends ChannelOutboundHandlerAdapter {
         ctx.flush();
     }
 
-    /** Netty removes all handlers of a closed connection. The write then fails, which releases the buffer. */
+    /**
+     * The connection may be closed, since netty then removes all handlers. The write then fails, which releases the
+     * buffer.
+     */
     @Override
     public void handlerRemoved(ChannelHandlerContext ctx) {
         passOn(ctx);

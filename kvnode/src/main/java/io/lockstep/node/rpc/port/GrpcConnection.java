@@ -49,7 +49,10 @@ final class GrpcConnection {
         return handler;
     }
 
-    /** Notes the stream whose headers gRPC gets next. gRPC runs the call's handler at once. */
+    /**
+     * Records the id of the stream whose headers are passed to gRPC next. gRPC then runs the call's handler at once,
+     * which reads the id.
+     */
     void starting(int stream) {
         startingStream = stream;
     }

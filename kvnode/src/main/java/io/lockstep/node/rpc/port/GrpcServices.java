@@ -52,7 +52,8 @@ final class GrpcServices {
     }
 
     private ServerServiceDefinition definition(ServiceDescriptor service) {
-        // Build from the name, because building from the descriptor would require the generated marshallers.
+        // Build the definition from the service's name. Building it from the descriptor would require the generated
+        // marshallers.
         ServerServiceDefinition.Builder definition = ServerServiceDefinition.builder(service.getName());
         for (MethodDescriptor<?, ?> method : service.getMethods()) {
             UnaryRpc<?, ?> rpc = table.find(method.getFullMethodName());
@@ -62,14 +63,14 @@ final class GrpcServices {
             } else if (stream != null) {
                 addStream(definition, stream);
             }
-            // Only tests have tables that lack methods. gRPC rejects calls to those.
+            // A method may be missing from the table, but only in tests. gRPC rejects calls to such a method.
         }
         return definition.build();
     }
 
     private <Q extends Message, R> void addUnary(ServerServiceDefinition.Builder definition, UnaryRpc<Q, R> rpc) {
-        // A long answer bypasses gRPC, and gRPC lets a call end without a message only if the method is streaming. The
-        // client sees no difference.
+        // Declare the method as streaming if it may have a long answer. Such an answer bypasses gRPC, and gRPC lets
+        // only a streaming call end without a message. The client sees no difference.
         MethodDescriptor<Q, R> method = rpc.mayAnswerInPieces()
                 ? rpc.method().toBuilder().setType(MethodType.SERVER_STREAMING).build()
                 : rpc.method();

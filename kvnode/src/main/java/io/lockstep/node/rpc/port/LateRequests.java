@@ -33,7 +33,10 @@ final class LateRequests {
         }
     }
 
-    /** Removes the call. Only the first caller gets true, and so decides alone how the call continues. */
+    /**
+     * Removes the call from the waiting ones. If several threads try this, only the first gets true, and that thread
+     * handles the call.
+     */
     boolean take(Waiting call) {
         synchronized (calls) {
             return calls.remove(call);

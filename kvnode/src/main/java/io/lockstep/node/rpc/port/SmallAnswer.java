@@ -23,7 +23,7 @@ final class SmallAnswer implements FlowControlled {
     /** The largest answer that is written this way. Every HTTP/2 client accepts frames of this size. */
     static final int MAX_BYTES = Http2CodecUtil.DEFAULT_MAX_FRAME_SIZE;
 
-    /** Enough for three frame heads and the usual headers. The buffer grows if it has to. */
+    /** The initial buffer space for three frame headers and the usual HTTP headers. The buffer grows if it has to. */
     private static final int FRAMING_BYTES = 128;
 
     private final GrpcConnection connection;
@@ -54,8 +54,8 @@ final class SmallAnswer implements FlowControlled {
     }
 
     /**
-     * Writes with netty's frame writer, which gRPC watches. Clients in Go ping whenever they receive data, and gRPC
-     * disconnects a client that pings often unless it has seen an answer between the pings.
+     * Writes through netty's frame writer, so that gRPC notices the answer. Clients in Go ping whenever they receive
+     * data, and gRPC disconnects a client that pings often unless it has seen an answer between the pings.
      */
     private ChannelFuture writeApart(ChannelHandlerContext ctx, int bytes) {
         Http2FrameWriter writer = connection.handler().encoder().frameWriter();
@@ -79,7 +79,8 @@ final class SmallAnswer implements FlowControlled {
                 addHeaders(frames, trailers, Http2Flags.END_STREAM);
             }
         } catch (Http2Exception tooLargeForTheClient) {
-            // The compression may have noted headers that the client will never see, so no later answer would be right.
+            // Close the connection. The header compression may have recorded headers that the client will never see, so
+            // the client could not decode later answers.
             frames.release();
             return ctx.close();
         }

@@ -115,8 +115,8 @@ final class StreamCallHandler<Q extends Message, R extends Message> implements S
         private final StreamListener<Q> listener;
 
         /**
-         * Requests that completed while the client was not reading answers. As many new ones are requested once it
-         * reads again. Any thread may update the count.
+         * The number of requests that completed while the client was not reading answers. Once it reads again, gRPC is
+         * asked for that many new requests. Any thread may update the count.
          */
         private final AtomicInteger owed = new AtomicInteger();
 

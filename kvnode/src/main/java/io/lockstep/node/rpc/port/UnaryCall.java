@@ -125,7 +125,8 @@ final class UnaryCall<Q extends Message, R> implements UnreadAnswers.Unread {
         }
         int bytes = rpc.sizeBytes(response);
         if (connection != null && rpc.mayAnswerInPieces() && bytes < LARGE_BYTES && !connection.isHere()) {
-            // From another thread, gRPC would flush the headers, the message and the trailers separately.
+            // Send the answer from the event loop. From another thread, gRPC would flush the headers, the message and
+            // the trailers separately.
             connection.loop().execute(() -> answer(response, bytes));
         } else {
             answer(response, bytes);
@@ -154,7 +155,7 @@ final class UnaryCall<Q extends Message, R> implements UnreadAnswers.Unread {
         metrics.sent(answer.sizeBytes());
         reply.sendHeaders();
         pieces = new PieceSender(connection, reply.stream(), answer, this::close);
-        // gRPC writes the headers in a task of its own, which must run first.
+        // Start in a later task: gRPC writes the headers in a task of its own, which must run first.
         connection.loop().execute(pieces::start);
     }
 

@@ -102,7 +102,8 @@ final class UnaryCallHandler<Q extends Message, R> implements ServerCallHandler<
             if (metadata != null && lateRequests.take(this)) {
                 call.countCancelled();
             }
-            // Clear both, because the transport may keep this listener until the client ends the call.
+            // Clear the metadata and the request, because the transport may keep this listener until the client ends
+            // the call.
             metadata = null;
             request = null;
             call.end();

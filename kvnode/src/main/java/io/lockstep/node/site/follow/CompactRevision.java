@@ -12,8 +12,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Finds the source's compact revision. The source reports it when it refuses a watch that starts before that revision.
- * If an etcd accepted the watch instead, it would read all later history, so a read of one key first checks that the
- * watch will be refused.
+ * If an etcd accepted the watch instead, it would read all later history, which is expensive. So a read of one key
+ * first checks that the watch will be refused.
  */
 final class CompactRevision implements SourceWatch.Listener {
     private final CompletableFuture<Long> revision = new CompletableFuture<>();

@@ -31,12 +31,12 @@ import org.slf4j.LoggerFactory;
  * example because the source has compacted history that this site lacks.
  *
  * <p>Both sites list their keys without values, in the same order. A key with the same modRevision on both is skipped.
- * Other keys are fetched, or deleted if the source lacks them. If an operator ordered a copy regardless of this site's
- * content, equal revisions prove nothing, and all keys are fetched.
+ * Other keys are fetched, or deleted if the source lacks them. If an operator has forced the copy, this site's keys may
+ * come from another store. Then equal revisions prove nothing, and all keys are fetched.
  *
- * <p>A source may compact its history more often than a copy takes. So a watch collects its changes from the start.
- * When the copied revision is compacted, the copy stores those changes, which brings the keys that it already has to a
- * newer revision, and continues with the remaining keys at that revision. It starts over only if the watch has failed.
+ * <p>The source may compact the copied revision before the copy is complete. So a watch collects the source's changes
+ * from the start. After such a compaction the copy stores those changes, which brings the keys copied so far to a newer
+ * revision. It then copies the remaining keys at that revision. It starts over only if the watch has failed.
  *
  * <p>The copy runs on its own thread and blocks. An interrupt stops it.
  */
@@ -62,7 +62,7 @@ final class Copy {
     /** The copy's progress: all keys before this one already match the source at the copied revision. */
     private ByteString copiedUpTo = SourceClient.FIRST_KEY;
 
-    /** Whether the source has a key that this site had before the copy. */
+    /** Whether the source has a key that this site had before the copy, which is evidence of a common history. */
     private boolean isConfirmed;
 
     private @Nullable EarlyWatch watch;
@@ -197,7 +197,7 @@ final class Copy {
                 }
             }
             if (isFirstPage && page.getKvsCount() > 0) {
-                checkpoint(page.getKvs(page.getKvsCount() - 1)); // progress survives even if the source compacts soon
+                checkpoint(page.getKvs(page.getKvsCount() - 1)); // record progress in case the source compacts soon
             }
             ranges.onPage(page, PAGE_KEYS);
         }
@@ -233,7 +233,8 @@ final class Copy {
             own.remove();
         }
         if (theirs.getCreateRevision() <= ownRevision && !link.record().getCopyFirst()) {
-            // With the same history, this site has seen the key's creation, and every change up to its own revision.
+            // If both sites have the same history, this site has seen the key's creation, and all its changes up to
+            // this site's revision.
             if (created != theirs.getCreateRevision()
                     || (theirs.getModRevision() <= ownRevision && revision != theirs.getModRevision())) {
                 throw distrust("the source has a key of revision " + theirs.getCreateRevision()
@@ -259,8 +260,9 @@ final class Copy {
     }
 
     /**
-     * Checks that the source has not been replaced during the copy. Without timelines, only keys can show that it has
-     * this site's history, and a source that came back empty must not empty its standby.
+     * Checks that the source has not been replaced by another store during the copy. Without timelines, the only
+     * evidence of a common history is a key that both sites have. This check keeps a source that has lost its data from
+     * emptying its standby.
      */
     private void requireSameHistory() throws InterruptedException {
         Blocking.on(link.here().verify(link.source()));

@@ -38,7 +38,7 @@ final class Following implements ReplicationAttempt, SourceWatch.Listener {
     private final RevisionFeed feed;
     private final long firstRevision;
 
-    /** The watch that the preceding copy started; null if there was none, or if it can't be continued. */
+    /** The watch that was opened while the source was copied; null if there was none, or it can't be continued. */
     private @Nullable EarlyWatch early;
 
     private final boolean mayCopy;
@@ -48,23 +48,23 @@ final class Following implements ReplicationAttempt, SourceWatch.Listener {
     private long sourceTimeline;
 
     /**
-     * Whether the timelines in watch answers can be checked. They can't behind a proxy that forwards only etcd's
-     * services.
+     * Whether the timeline ids in watch answers can be checked. That is impossible behind a proxy that forwards only
+     * etcd's services.
      */
     private boolean namesTimelines;
 
     /** Whether the source has accepted the watch. */
     private boolean accepted;
 
-    /** Whether the source may send an answer now. */
+    /** Whether the next answer of the watch has been requested from the source. */
     private boolean awaitsAnswer = true;
 
     private long movedNanos = System.nanoTime();
     private long movedBytes;
 
     /**
-     * Completes once all commands so far are proposed. It keeps them in order while each waits for the TTLs of its
-     * leases.
+     * Completes once all commands so far are proposed. Chaining on this future keeps the commands in order while each
+     * waits for the TTLs of its leases.
      */
     private CompletableFuture<?> order = CompletableFuture.completedFuture(null);
 
@@ -138,7 +138,7 @@ final class Following implements ReplicationAttempt, SourceWatch.Listener {
                 awaitsAnswer = false;
                 movedNanos = System.nanoTime();
                 if (namesTimelines && answer.getTimeline() != sourceTimeline) {
-                    interrupt(""); // the events may be of another history: the next attempt checks that first
+                    interrupt(""); // the source's timeline changed: check its history again
                 }
                 feed.onAnswer(answer);
                 proceed();
@@ -213,7 +213,8 @@ final class Following implements ReplicationAttempt, SourceWatch.Listener {
             movedNanos = nowNanos;
         } else if (nowNanos - movedNanos > STUCK_NANOS) {
             if (heard != null && isTooLong(heard.newest(), 0)) {
-                // The etcd may still be reading its history, and a new watch would make it start over.
+                // The etcd may be silent because it is still reading its history. A new watch would make it start over,
+                // so copy the keys instead.
                 feed.endFor(new RevisionFeed.End.TooMany(heard.newest().revision() - feed.last()));
             }
             interrupt("a member of the source sends nothing, although there are newer revisions");
@@ -230,7 +231,7 @@ final class Following implements ReplicationAttempt, SourceWatch.Listener {
         SourceWatch watched = watch;
         if (watched != null) {
             if (feed.end().filter(RevisionFeed.End.OutOfOrder.class::isInstance).isPresent()) {
-                watched.leave(); // another member may have the revisions that this one skipped
+                watched.leave(); // another member may have the skipped revisions
             } else {
                 watched.close();
             }

@@ -54,7 +54,7 @@ final class KeyTransfer {
     private final List<RangeRequest.Builder> ranges = new ArrayList<>();
 
     private int wanted;
-    /** Whether the source's previous key ends the last range, so that the next key can extend that range. */
+    /** Whether the last collected range ends with the source's previous key, so that the next key can extend it. */
     private boolean adjacent;
 
     private PlacedKeys.Builder absent = PlacedKeys.newBuilder();

@@ -97,7 +97,7 @@ final class LeaseTtls {
                 return before.lease();
             }
             forget(id);
-            forgetIfWitness(key); // another thread may have used the same hash meanwhile
+            forgetIfWitness(key); // another thread may have cached this witness
             if (known.size() == MAX_KNOWN) {
                 forget(known.keySet().iterator().next());
             }
@@ -144,7 +144,7 @@ final class LeaseTtls {
                     if (failure == null) {
                         asked.complete(Math.max(ENDED_TTL_SECONDS, answer.getGrantedTTL()));
                     } else if (SourceClient.isSiteRefusal(failure)) {
-                        // A site that has yielded refuses the call if the lease has ended.
+                        // A source that has stopped leading refuses the call if the lease has ended.
                         asked.complete(ENDED_TTL_SECONDS);
                     } else {
                         asked.completeExceptionally(failure);

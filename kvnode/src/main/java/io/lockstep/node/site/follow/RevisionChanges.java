@@ -57,7 +57,7 @@ final class RevisionChanges implements SourceWatch.Listener {
 
     private void end(RevisionFeed.End end) {
         if (end.equals(new RevisionFeed.End.TooFarBehind(revision + 1))) {
-            changes.complete(Optional.empty()); // a source that copied this revision has its keys, but no events
+            changes.complete(Optional.empty()); // the source copied this revision: no events
         } else if (end instanceof RevisionFeed.End.TooFarBehind) {
             changes.completeExceptionally(Status.OUT_OF_RANGE.asRuntimeException());
         } else if (end instanceof RevisionFeed.End.OutOfOrder) {

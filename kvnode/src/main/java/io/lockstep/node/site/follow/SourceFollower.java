@@ -37,24 +37,24 @@ public final class SourceFollower implements AutoCloseable {
     private static final long MAX_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final long IDLE_SECONDS = 10;
     /**
-     * Limits how many copies in a row are made to spare an etcd a long watch. The second copy has less to fetch, so
-     * fewer changes pile up while it runs. A third would gain little.
+     * The most copies in a row that are made only to avoid a long watch at an etcd. The second copy has less to fetch,
+     * so fewer changes pile up while it runs. A third would gain little.
      */
     private static final int MAX_COPIES_IN_ROW = 2;
 
     private static final long COMPACTION_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     /**
-     * The source counts as disconnected after this long without an answer. Each member calls it every second to bound
-     * its own staleness.
+     * The source counts as disconnected after this long without an answer. Answers are frequent, because each member
+     * calls the source every second to bound its own staleness.
      */
     private static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final FollowedSite site;
     private final Standby here;
     /**
-     * The pool's queue is bounded by what may be in flight: one tick, one check, one watch answer, and command
-     * outcomes.
+     * The pool's queue needs no limit. At most one tick, one check and one watch answer are queued, plus the outcomes
+     * of the commands in flight.
      */
     private final ThreadPoolExecutor pool = new ThreadPoolExecutor(
             1,
@@ -208,7 +208,8 @@ public final class SourceFollower implements AutoCloseable {
             LOG.info("the source has skipped revision {}, so this site copies its keys", gap.expected());
             copyNext = true;
         } else if (why instanceof End.OutOfOrder gap) {
-            // A gap can also mean that the source compacted its history while the watch was reading it.
+            // A gap in the revisions can also mean that the source compacted its history while the watch was reading
+            // it.
             var unused = CompactRevision.of(known.source(), gap.expected() - 1)
                     .thenAcceptAsync(
                             compacted -> {

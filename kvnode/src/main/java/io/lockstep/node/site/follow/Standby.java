@@ -37,8 +37,8 @@ public interface Standby {
     boolean hasOtherTtl(long id, long ttlSeconds);
 
     /**
-     * Whether commands of feature level 3 may be proposed. Until then, members must be able to go back to an older
-     * release.
+     * Whether commands of feature level 3 may be proposed. They are held back while the members must still be able to
+     * go back to an older release.
      */
     boolean hasFinishedUpgrade();
 

@@ -41,7 +41,7 @@ final class ContentSample {
                 view.range(firstKeys(FIRST_KEYS).build()).toResponse().getKvsList());
         RangeRequest.Builder read = firstKeys(FIRST_KEYS + 1);
         if (first.size() == FIRST_KEYS) {
-            // Bound the range, because etcd counts all of its keys whatever the limit.
+            // Give the range an end, because etcd counts all keys of a range regardless of the limit.
             read.setRangeEnd(SourceClient.keyAfter(first.get(FIRST_KEYS - 1).getKey()));
         }
         probes.add(new Probe(read, first));
@@ -72,7 +72,8 @@ final class ContentSample {
     }
 
     private CompletableFuture<Content> compare(Probe probe, SourceClient source) {
-        // The read is stale: a source that has yielded refuses linearizable reads, and a past revision can't change.
+        // A stale read is enough, because a past revision can't change. A source that has stopped leading would also
+        // refuse a linearizable read.
         RangeRequest read =
                 probe.read().setRevision(revision).setSerializable(true).build();
         return source.call(KVGrpc.getRangeMethod(), read, SourceClient.ANSWER_TIMEOUT)

@@ -18,8 +18,8 @@ import java.util.function.BooleanSupplier;
  */
 public final class FirstTimeline {
     /**
-     * How long a follower waits for the leader to propose the timeline. A leader that joined later does not know that
-     * the cluster is new, and never proposes it.
+     * How long a follower waits for the leader to propose the timeline, before it proposes one itself. A leader that
+     * joined the cluster later does not know that the cluster is new, and never proposes a timeline.
      */
     private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 

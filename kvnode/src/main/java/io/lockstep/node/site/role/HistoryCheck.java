@@ -17,11 +17,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Checks that the store at the source's address has this site's history, before any change is taken from it. This is
- * the shell around {@link SourceRules}.
+ * Checks that the store at the source's address has this site's history, before this site accepts any change from it.
+ * {@link SourceRules} makes the decision, and this class does the I/O.
  *
- * <p>It also registers this site there. So the source knows every standby that has its data and could be promoted,
- * unless the registration failed.
+ * <p>This class also registers this site at the source. So the source knows every standby that has its data and could
+ * be promoted, unless the registration failed.
  */
 public final class HistoryCheck {
     private static final long UNDO_NANOS = TimeUnit.MINUTES.toNanos(10);
@@ -37,7 +37,8 @@ public final class HistoryCheck {
     /**
      * Reads the disk on the calling thread, and then asks the source.
      *
-     * @return the source's newest revision and timeline. Fails with {@link FollowException} if nothing may be taken
+     * @return the source's newest revision and timeline. Fails with {@link FollowException} if this site must not
+     *     accept the source's changes
      */
     public CompletableFuture<Newest> verify(SourceClient client) {
         SiteState here;
@@ -82,7 +83,8 @@ public final class HistoryCheck {
             return fail("");
         }
         if (!proceed.change().equals(SiteState.NO_CHANGE)) {
-            // The next attempt starts from the new record. If the change is rejected, the record has changed too.
+            // Propose the change to the site record, and end this attempt, so that the next one starts from the new
+            // record. A rejection also means that the record has changed.
             return self.propose(proceed.change())
                     .handle((done, rejected) -> null)
                     .thenCompose(done -> fail(""));

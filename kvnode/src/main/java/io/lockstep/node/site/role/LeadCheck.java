@@ -42,7 +42,10 @@ public final class LeadCheck implements AutoCloseable {
     private long askedNanos = System.nanoTime();
     private boolean closed;
 
-    /** Whether the first check is done. Set by the thread that completes it, read by the threads of all calls. */
+    /**
+     * Whether this member has completed its first check of the other sites. Set by the thread that completes that
+     * check, read by the threads of all calls.
+     */
     private volatile boolean checked;
 
     /**
@@ -95,8 +98,8 @@ public final class LeadCheck implements AutoCloseable {
     }
 
     /**
-     * Returns a future that completes when a linearizable read may proceed: after {@code gate}, the first check and any
-     * confirmations.
+     * Returns a future that completes when a linearizable read may proceed. It waits for {@code gate}, for the first
+     * check of the other sites and, with a site lease, for the standbys' confirmations.
      */
     public CompletableFuture<?> read(CompletableFuture<?> gate) {
         if (checked && !fence.isOn()) {
@@ -166,7 +169,7 @@ public final class LeadCheck implements AutoCloseable {
         return seen().stream().anyMatch(PeerSite.Seen::leadsToo);
     }
 
-    /** Whether the fence keeps this site from serving. */
+    /** Whether this site refuses requests because a standby's confirmation is missing: see {@link Fence}. */
     public boolean isFenced() {
         return unconfirmed() != null;
     }

@@ -24,10 +24,10 @@ import org.slf4j.LoggerFactory;
 final class PeerSite implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PeerSite.class);
 
-    /** How long the first write waits for the site to answer. */
+    /** How long this member's first write waits for the other site to answer. */
     private static final Duration ANSWER = Duration.ofSeconds(2);
 
-    /** The minimum time between polls, however many calls are waiting for a confirmation. */
+    /** The minimum time between two polls of the other site, however many calls wait for its confirmation. */
     private static final long MIN_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final ThisSite self;
@@ -63,8 +63,8 @@ final class PeerSite implements AutoCloseable {
     CompletableFuture<?> ask(long nowNanos) {
         if (asking == null || (asking.isDone() && nowNanos - askedNanos >= MIN_PAUSE_NANOS)) {
             askedNanos = nowNanos;
-            // Only a confirmation needs a linearizable read. A stale read works even if that site has lost its
-            // majority, and still shows who leads.
+            // Ask for a linearizable read only if the answer counts as a confirmation for the site lease. A stale read
+            // works even if the other site has lost its majority, and still shows which site leads.
             SiteStatusRequest request =
                     SiteStatusRequest.newBuilder().setLinearizable(fence.isOn()).build();
             asking = client.status(request, ANSWER)

@@ -32,8 +32,8 @@ public final class Promotion {
 
     /**
      * @param heardRevision the newest revision that the source has reported; 0 if it has not
-     * @return the change to propose. If it fails with SITE_NOT_READY, the request has to be repeated; a promotion that
-     *     waits for the lease of its source also completes by itself
+     * @return the change to propose. If it fails with SITE_NOT_READY, the request has to be repeated; but a promotion
+     *     that is only waiting for the source's site lease to expire completes without another request
      */
     public CompletableFuture<SetSite> prepare(boolean force, long heardRevision, long deadlineNanos) {
         SiteState here = self.state();
@@ -45,7 +45,7 @@ public final class Promotion {
                 .thenCompose(look -> rest.thenCompose(looks -> {
                     if (!force && !here.record().getPromoting()) {
                         if (canTakeOver(here, look.site())) {
-                            return takeOver.prepare(deadlineNanos); // completing the planned switch loses nothing
+                            return takeOver.prepare(deadlineNanos); // finish the planned switch: it loses nothing
                         }
                         PromotionRules.objection(here, look, heardRevision)
                                 .or(() -> PromotionRules.objection(here, looks))

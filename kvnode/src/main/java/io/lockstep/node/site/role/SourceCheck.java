@@ -25,9 +25,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Polls the source once a second, on the leader of a standby. If the source leads, this site records its timelines and
- * epoch, and registers with it. If it has yielded to this site, the check completes the switch. If a third site leads,
- * this site follows that one. A promotion that has waited for its source's lease is completed here too.
+ * Polls the source once a second, on the leader of a standby. If the source leads, this site records the source's
+ * timelines and epoch, and registers there. If the source has yielded to this site in a planned switch, the check
+ * completes the switch. If a third site leads, this site follows that one. The check also completes a promotion once
+ * the source's site lease has expired.
  *
  * <p>Every member of a superseded site polls as well, only to advise the operator.
  */
@@ -47,7 +48,8 @@ public final class SourceCheck {
     /**
      * The result of the newest poll.
      *
-     * @param lasts whether the previous poll found a problem too. Every switch looks like a problem for a moment
+     * @param lasts whether the previous poll found a problem too. A single poll proves little, because every switch
+     *     looks like a problem for a moment
      */
     private record Found(Advice advice, boolean lasts) {}
 
@@ -205,7 +207,8 @@ public final class SourceCheck {
     }
 
     /**
-     * Returns why the source refused to register this site. Empty if it has not, or if this member does not poll it.
+     * Returns why the source refused to register this site. Empty if the source has not refused, or if this member does
+     * not poll the source.
      */
     public String refusal() {
         return asks() ? others.introduction().refusal() : "";

@@ -18,8 +18,8 @@ final class Standstill {
     private long answeredNanos;
 
     /**
-     * Whether the quiet period is over. It is measured from the first answer with this revision to the start of the
-     * latest poll that returned it.
+     * Whether the etcd's revision has stayed the same for long enough. The time is measured from the first answer with
+     * this revision to the start of the latest poll that returned it.
      */
     synchronized boolean isOver(long newest, long askedNanos, long nowNanos) {
         if (newest != revision) {

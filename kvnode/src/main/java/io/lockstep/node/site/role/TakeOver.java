@@ -76,7 +76,7 @@ public final class TakeOver {
                         return decide(source, here, yielded(answer, here), deadlineNanos);
                     }
                     if (!isSame(self.state(), here)) {
-                        return prepare(deadlineNanos); // another call has changed the role, which closed the client
+                        return prepare(deadlineNanos); // another call changed the role: start over
                     }
                     return SourceClient.codeOf(failure) == Status.Code.UNIMPLEMENTED
                             ? fromEtcd(source, here, deadlineNanos)
@@ -131,7 +131,7 @@ public final class TakeOver {
         if (here.hasYieldedTo(source)) {
             return OtherSite.refused("this site has yielded to " + source.name() + ", or has taken the switch back");
         }
-        // The member that answered may lag behind, so a linearizable call checks whether the source still leads.
+        // The source reports that it still leads, but the member that answered may lag. Check with a linearizable call.
         return client.newest(ANSWER)
                 .handle((newest, notLeading) -> newest != null
                         ? OtherSite.<SetSite>refused("the site that this one follows still takes writes: make it"

@@ -3,8 +3,8 @@ package io.lockstep.node.site.rules;
 import io.lockstep.proto.site.Site;
 
 /**
- * Words the {@code kv} commands that messages recommend. Each has {@code --endpoints}, because it would otherwise go to
- * whichever site the operator's environment names.
+ * Builds the {@code kv} commands that messages recommend. Each has {@code --endpoints}, because it would otherwise go
+ * to whichever site the operator's environment names.
  */
 public final class AdvisedCommands {
     private AdvisedCommands() {}

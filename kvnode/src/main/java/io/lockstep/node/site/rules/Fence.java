@@ -12,9 +12,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Keeps a leading site from serving while one of its standbys may have been promoted.
  *
- * <p><b>Rule.</b> The site serves only while each registered standby has confirmed it, in response to a poll that was
- * sent less than one site lease ago. A standby that is being promoted first commits that it stops confirming, and then
- * waits for the length of the lease. So its last confirmation has expired before it accepts a write.
+ * <p><b>Rule.</b> The site serves only while each registered standby has confirmed that this site leads, in response to
+ * a poll that was sent less than one site lease ago. A standby that is being promoted first commits that it stops
+ * confirming, and then waits for the length of the lease. So its last confirmation has expired before it accepts a
+ * write.
  *
  * <p>The caller passes in the time. Any thread may call.
  */
@@ -40,7 +41,10 @@ public final class Fence {
         return TimeUnit.MILLISECONDS.toNanos(standby.getLeaseMillis() + standby.getLeaseMillis() / 10);
     }
 
-    /** Whether the standby would wait for this site's lease before it leads. */
+    /**
+     * Whether the standby's state counts as a confirmation: the standby follows this site, and would wait for this
+     * site's lease to expire before it leads.
+     */
     static boolean confirms(SiteState standby, SiteState here) {
         return standby.follows(here)
                 && !standby.record().getPromoting()
@@ -48,8 +52,8 @@ public final class Fence {
     }
 
     /**
-     * Returns why a site can't be registered as a standby; empty if it can. A standby that gives no confirmations would
-     * stop all writes here, and would register again each time the operator removes it.
+     * Returns why a site can't be registered as a standby; empty if it can. A standby that can't confirm this site's
+     * lease would stop all writes here. Removing that standby would not help, because it would register again.
      */
     public static Optional<String> objection(SiteState here, SiteAnswer look) {
         SiteState standby = look.site();
@@ -75,7 +79,7 @@ public final class Fence {
         confirmations.keySet().retainAll(registered);
     }
 
-    /** Returns the first standby whose confirmation is missing or too old, or null if this site may serve. */
+    /** Returns the first standby that has not confirmed this site's lease in time, or null if this site may serve. */
     public @Nullable Site unconfirmed(SiteRecord here, long nowNanos) {
         for (int i = 0; isOn() && i < here.getStandbysCount(); i++) {
             Confirmation last = confirmations.get(here.getStandbys(i).getClusterId());

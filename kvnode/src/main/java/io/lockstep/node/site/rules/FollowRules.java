@@ -63,14 +63,15 @@ public final class FollowRules {
     private static boolean needsCopy(SiteState here, SiteState source, boolean force) {
         boolean isKnown = isSource(here, source);
         if (isKnown && force && source.revision() > here.revision()) {
-            return true; // replication may be stalled for a reason that only a copy fixes
+            return true; // only a copy may fix stalled replication
         }
         if (continuesOrderedCopy(here, source)) {
             return true;
         }
         Relation.Kind kind = here.relationTo(source).kind();
         if (kind == Relation.Kind.BEHIND) {
-            // The keys of an unfinished copy may be those of another store, unless this site's timelines describe them.
+            // The keys of an unfinished copy may come from another store. They can be kept only if they are known to
+            // belong to this source's history.
             boolean areDescribed = !here.record().getCopyFirst() && (isKnown || here.sharesTimelineWith(source));
             return here.record().getCopiedRevision() > 0 && !areDescribed;
         }

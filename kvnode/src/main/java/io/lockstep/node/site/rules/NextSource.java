@@ -36,7 +36,8 @@ public final class NextSource {
     }
 
     /**
-     * Returns the leading candidate that the source has yielded to, or that has the same history and a higher epoch.
+     * Returns the site that leads in place of the source, if any. That is the site to which the source has handed over,
+     * or a leading site with the same history and a higher epoch.
      */
     static Optional<SiteState> leader(SiteState here, SiteAnswer look, List<SiteAnswer> candidates) {
         return candidates.stream()

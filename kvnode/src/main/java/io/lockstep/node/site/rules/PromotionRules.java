@@ -11,31 +11,34 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * Decides how a site begins to lead without its source: by a promotion, because the source is lost, or by a detach,
- * which leaves the source leading too. Pure.
+ * Decides how a standby begins to lead without a handover from its source. A promotion is for a source that is lost. A
+ * detach leaves the source leading too. Pure.
  *
  * <p><b>Problem.</b> A lost source may have used the next revisions for changes that never arrived, and another standby
  * may be promoted later. Clients use revisions as fencing tokens, so no number may name two changes.
  *
  * <p><b>Rule.</b> A promoted site's next revision is the number of microseconds since 1970, plus a billion for each
- * epoch. No site writes a million revisions a second, so a later promotion starts above all that an earlier one has
- * written, as long as the clocks of both differ by less than half the time between them. The number stays below 2^53
- * until the year 2255.
+ * epoch. No site writes a million revisions a second, so a later promotion starts above every revision that an earlier
+ * promoted site has written. This holds as long as the two sites' clocks differ by less than half the time between the
+ * promotions. The number stays below 2^53 until the year 2255.
  */
 public final class PromotionRules {
     /**
-     * The minimum number of revisions that a promotion skips. It exceeds what a source can write after its last contact
-     * with this site.
+     * The minimum number of revisions that a promotion skips. It exceeds the number of revisions that a source can
+     * write after its last contact with this site.
      */
     private static final long MIN_SKIPPED = 1_000_000_000;
 
-    /** Leaves space for a trillion writes below 2^53, above which JavaScript and Lua round a number. */
+    /**
+     * The highest revision at which a promoted site may start. It leaves space for a trillion writes below 2^53, above
+     * which JavaScript and Lua round a number.
+     */
     private static final long MAX_START = (1L << 53) - 1_000_000_000_000L;
 
     private PromotionRules() {}
 
     /**
-     * Returns why a promotion needs force; empty if it does not.
+     * Returns why this site may be promoted only with {@code --force}; empty if nothing stands in the way.
      *
      * @param heardRevision the newest revision that the source has reported; 0 if it has not
      */
@@ -55,7 +58,7 @@ public final class PromotionRules {
                     + "); with --force this site leads all the same");
         }
         if (source == null || (source.leads() && !look.serves())) {
-            return Optional.empty(); // a surviving member of a lost site also reports that its site leads
+            return Optional.empty(); // a source without a majority counts as lost
         }
         if (!source.leads()) {
             return Optional.of("the site that this one follows answers, but does not lead: "
@@ -67,7 +70,10 @@ public final class PromotionRules {
                 + "; with --force this site leads, and that one stops accepting writes");
     }
 
-    /** Returns the change that ends this site's confirmations of its source, if its source may rely on them. */
+    /**
+     * Returns the change that makes this site stop confirming its source's site lease. There is no change if no lease
+     * is set, or a promotion has already begun.
+     */
     public static SetSite stopConfirming(SiteState here) {
         return here.record().getLeaseMillis() == 0 || here.record().getPromoting()
                 ? SiteState.NO_CHANGE
@@ -75,8 +81,8 @@ public final class PromotionRules {
     }
 
     /**
-     * Returns why a promotion needs force, given what the sites other than the source have answered; empty if it does
-     * not.
+     * Returns why this site may be promoted only with {@code --force}, judging by the answers of the sites other than
+     * the source. Empty if nothing stands in the way.
      */
     public static Optional<String> objection(SiteState here, List<SiteAnswer> others) {
         Optional<String> leads = others.stream()
@@ -115,7 +121,7 @@ public final class PromotionRules {
         // A clock that is centuries ahead must not use up the revision numbers.
         long skipped = start > MAX_START ? MIN_SKIPPED : Math.max(MIN_SKIPPED, start - here.revision());
         Lead.Builder lead = Lead.newBuilder().setEpoch(epoch).setSkippedRevisions(skipped);
-        lead.setAllLeases(true); // the source may have revoked the leases that have no keys here
+        lead.setAllLeases(true); // the source may have revoked leases without keys
         if (here.software().knowsTimelines()) {
             lead.setTimeline(fresh.toBuilder().setCause(Timeline.Cause.PROMOTION));
         }

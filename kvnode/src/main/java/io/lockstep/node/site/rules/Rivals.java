@@ -19,7 +19,8 @@ import java.util.List;
  * that either can reach the other.
  *
  * <p>A store without a common timeline is only reported. It may be somebody else's cluster at reused addresses. The
- * exception is a former source with its old cluster id, to which this site's clients would still write.
+ * exception is this site's former source, if it still has its old cluster id. It is ranked too, because this site's
+ * clients would still write to it.
  */
 public final class Rivals {
     private static final Comparator<Timeline> RANK = Comparator.comparingLong(Timeline::getEpoch)
@@ -41,7 +42,7 @@ public final class Rivals {
 
     private Rivals() {}
 
-    /** @param listed the entry of this site's record by which the other site was asked */
+    /** @param listed the other site's entry in this site's record */
     public static Verdict verdict(SiteState here, Site listed, SiteState other) {
         if (!here.leads() || other.software() == Software.ETCD) {
             return Verdict.NONE;
@@ -84,8 +85,8 @@ public final class Rivals {
     }
 
     /**
-     * Whether a promoted site has replaced this source although they share no timeline. That happens if the standby
-     * kept no timelines: it then does not know that its source had once been detached.
+     * Whether a promoted site has replaced this source although they share no timeline. That happens if the promoted
+     * site kept no timelines as a standby, and so does not know that the source had once been detached.
      */
     private static boolean hasReplacedUnlisted(SiteState promoted, SiteState source) {
         return !promoted.sharesTimelineWith(source)
@@ -112,7 +113,7 @@ public final class Rivals {
                 : namesThisSite && other.epoch() > here.epoch();
     }
 
-    /** Whether a leading site must stop because another one demands it. */
+    /** Whether this site must stop leading because the calling site leads too and outranks it. */
     public static boolean mustObey(SiteState here, SiteState caller) {
         return here.leads() && caller.leads() && outranks(caller, here) && !areIndependent(here, caller);
     }

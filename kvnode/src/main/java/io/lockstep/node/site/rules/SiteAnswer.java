@@ -10,9 +10,9 @@ import org.jspecify.annotations.Nullable;
  */
 public record SiteAnswer(SiteAnswer.Reach reach, @Nullable SiteState site, String why) {
     public enum Reach {
-        /** The site leads and has a majority, so its revision includes every write that it has acknowledged. */
+        /** The site leads and has a majority, so its reported revision includes all acknowledged writes. */
         SERVES,
-        /** A member answered, which may lag behind. The site does not lead, or has lost its majority. */
+        /** A member answered, perhaps with stale data, but the site does not lead or has lost its majority. */
         ANSWERS,
         /** The site is running but refuses this site's calls, for example because the password is wrong. */
         REFUSES,

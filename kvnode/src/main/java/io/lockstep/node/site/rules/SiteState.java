@@ -26,7 +26,8 @@ public record SiteState(Site site, long revision, SiteRecord record, SiteFitness
         /** At least one member runs a release without timelines. */
         OLD,
         /**
-         * All members support timelines, but may still be downgraded. Timelines are first used when an operator acts.
+         * All members support timelines, but may still be downgraded. The site starts to use timelines only after an
+         * operator's action, such as a switch.
          */
         UPGRADED,
         CURRENT;
@@ -36,7 +37,7 @@ public record SiteState(Site site, long revision, SiteRecord record, SiteFitness
         }
     }
 
-    /** The result that tells the caller that there is no change to propose. */
+    /** The value that means that there is no change to propose. */
     public static final SetSite NO_CHANGE = SetSite.getDefaultInstance();
 
     public long clusterId() {
@@ -73,7 +74,10 @@ public record SiteState(Site site, long revision, SiteRecord record, SiteFitness
                 && epoch() > other.epoch();
     }
 
-    /** Whether a copy of the source was ordered or has begun, and is not complete. */
+    /**
+     * Whether an operator has requested a full copy of the source's keys, or a copy has begun, and that copy is not
+     * complete yet.
+     */
     boolean isCopying() {
         return record.getCopyFirst() || record.getCopiedRevision() > 0;
     }
@@ -99,7 +103,7 @@ public record SiteState(Site site, long revision, SiteRecord record, SiteFitness
         return SetSite.newBuilder().setKnownEpoch(epoch());
     }
 
-    /** Returns a builder for the terms of following a source, filled with the record's current values. */
+    /** Returns a builder for the settings with which this site follows a source, preset to the current values. */
     FollowTerms.Builder terms() {
         return FollowTerms.newBuilder()
                 .setOrderedCopy(record.getOrderedCopy())

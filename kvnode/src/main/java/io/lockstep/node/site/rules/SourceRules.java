@@ -21,25 +21,28 @@ public final class SourceRules {
 
     /** The result of comparing a sample of the standby's keys with the source's, from weakest to most decisive. */
     public enum Content {
-        /** The source has compacted the revision. */
+        /** The keys could not be compared, because the source has compacted the revision. */
         NOT_COMPARED,
         SAME,
         DIFFERENT
     }
 
     public sealed interface Step {
-        /** Returns the change to this site's record that the step requires, if any. */
+        /** Returns the change to this site's record that this decision requires, if any. */
         default SetSite change() {
             return SiteState.NO_CHANGE;
         }
 
-        /** The timelines match. The standby also compares a sample of keys, and then proposes the change, if any. */
+        /**
+         * The timelines of both sites match. The standby must still compare a sample of keys, and then proposes the
+         * change to its record, if any.
+         */
         record Proceed(SetSite change) implements Step {}
 
-        /** The source can't supply its newest changes at the moment. */
+        /** The standby waits, because the source can't supply its newest changes at the moment. */
         record Wait() implements Step {}
 
-        /** The unfinished copy has keys of another history, and must be rolled back first. */
+        /** The standby's unfinished copy has keys of another store's history, and must be rolled back first. */
         record UndoCopy() implements Step {}
 
         /** The standby refuses the source's changes, and proposes the change to its record, if any. */
@@ -67,8 +70,8 @@ public final class SourceRules {
         Relation relation =
                 here.record().getCopyFirst() ? Relation.of(needed, source.history()) : here.relationTo(source);
         if (serves && source.revision() < needed.getRevision() && isSameStore(needed, source, relation)) {
-            // A wiped source has no timeline until all its members run. Its first timeline will show that it is another
-            // store, so it need not be marked as distrusted.
+            // A source whose data was wiped has no timeline until all its members run. It need not be marked as
+            // distrusted, because its first timeline will show that it is another store.
             boolean isNew = needed.getTimelinesCount() > 0 && source.timelines().isEmpty();
             return new Step.Refuse(
                     "the source has gone back to revision " + source.revision() + ", from " + needed.getRevision(),
@@ -80,14 +83,15 @@ public final class SourceRules {
         return holdsForeignCopy(here, source) ? new Step.UndoCopy() : new Step.Proceed(learned(here, source));
     }
 
-    /** Decides again after {@link Step.Proceed}, using the result of comparing a sample of keys. */
+    /** Repeats the decision once a sample of keys has been compared, as {@link Step.Proceed} requires. */
     public static Step check(SiteState here, SiteState source, boolean serves, Content content) {
         if (content == Content.DIFFERENT) {
             return new Step.Refuse(
                     "the source has other keys at revision " + here.revision() + " than this site",
                     distrust(here.record()));
         }
-        // This site adopts the source's timelines only with evidence that its own revisions came from them.
+        // This site adopts the source's timelines only if the sample of keys has shown that both sites have the same
+        // history.
         boolean isUnproven =
                 content == Content.NOT_COMPARED && here.relationTo(source).kind() == Relation.Kind.UNKNOWN;
         return check(here, isUnproven ? source.withoutTimelines() : source, serves);
@@ -98,7 +102,8 @@ public final class SourceRules {
     }
 
     /**
-     * Whether the source's timelines would look like this site's history once the source has written more revisions.
+     * Whether the source may be the store that this site has followed, but with its newest revisions lost. Once it has
+     * written more revisions, its timelines would not reveal the loss.
      */
     private static boolean isSameStore(History needed, SiteState source, Relation relation) {
         return relation.kind() == Relation.Kind.UNKNOWN
@@ -114,7 +119,7 @@ public final class SourceRules {
                                 .hasOwnChanges());
     }
 
-    /** Says how a site differs from its source. */
+    /** Describes, for a message, how a site's history differs from that of its source. */
     static String difference(Relation relation) {
         return relation.kind() == Relation.Kind.UNRELATED
                 ? "the source is another store, which has none of this site's changes"
@@ -122,8 +127,8 @@ public final class SourceRules {
     }
 
     /**
-     * Returns the change that marks the source as distrusted. During a promotion there is no change, since it would
-     * cancel the promotion.
+     * Returns the change that marks the source as distrusted. During a promotion it returns no change, because the mark
+     * would cancel the promotion.
      */
     public static SetSite distrust(SiteRecord here) {
         return here.getPromoting()
@@ -131,10 +136,14 @@ public final class SourceRules {
                 : withSource(here, here.getSource().toBuilder().setClusterId(Relation.DISTRUSTED), here.getEpoch());
     }
 
-    /** Returns the change that records the source's timelines, epoch and related sites, unless the record has them. */
+    /**
+     * Returns the change that records the source's timelines, epoch and related sites, unless this site's record
+     * already has them.
+     */
     private static SetSite learned(SiteState here, SiteState source) {
         SiteRecord record = here.record();
-        // A source that has yielded is one epoch ahead, which is how this site knows that it may take over.
+        // Adopt the source's epoch only if the source leads. A source that has yielded must stay one epoch ahead,
+        // because that tells this site that it may take over.
         long epoch = source.leads() ? Math.max(here.epoch(), source.epoch()) : here.epoch();
         Site.Builder site = record.getSource().toBuilder().setClusterId(source.clusterId());
         boolean needsLease =

@@ -18,9 +18,10 @@ import java.util.Optional;
 /**
  * Decides the steps of a planned switch, which loses nothing. Pure.
  *
- * <p>The leading site yields: it follows its successor, in a higher epoch than the successor's. Neither site accepts
- * writes now. The successor leads once it has all changes. If it declines instead, it yields back in a still higher
- * epoch. Each step names the epoch that it expects, so a successor can't both decline and lead.
+ * <p>First the leading site yields: it becomes a standby of its successor, with a higher epoch than the successor's.
+ * Neither site accepts writes now. The successor leads once it has all changes. If the successor declines instead, it
+ * hands the role back with a still higher epoch. Each step names the epoch that it expects, so a successor can't both
+ * decline and lead.
  */
 public final class SwitchRules {
     /** The successor may lag by at most this many revisions, which it can apply in about a second. */
@@ -93,7 +94,7 @@ public final class SwitchRules {
         return new KvException.Failed(KvError.SITE_NOT_READY, why);
     }
 
-    /** Returns why this site can never take over from the source that has yielded to it; empty if it can. */
+    /** Returns why this site can never take over from the source that has yielded to it; empty if it can take over. */
     public static Optional<String> obstacle(SiteState here, SiteState source) {
         Relation relation = here.relationTo(source);
         if (here.record().getCopyFirst() || relation.kind() == Relation.Kind.AHEAD) {

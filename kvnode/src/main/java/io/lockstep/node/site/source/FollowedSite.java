@@ -128,7 +128,7 @@ public final class FollowedSite implements AutoCloseable {
         return calls.apply(other).whenComplete((answer, failure) -> other.close());
     }
 
-    /** Whether a pending promotion has waited until this site's last confirmation of its source has expired. */
+    /** Whether a promotion is pending, and has waited long enough for the source's site lease to expire. */
     public boolean hasWaitedForLease() {
         SiteRecord now = record;
         return now.getPromoting() && System.nanoTime() - promotingNanos >= Fence.waitNanos(now);

@@ -35,7 +35,7 @@ public final class SiteQuery {
                     if (isOf(newest, site)) {
                         return CompletableFuture.completedFuture(serving(site, newest));
                     }
-                    // The member lagged when it gave its record, and has caught up for this answer.
+                    // The member's first answer was stale. It has caught up since, so ask for its record again.
                     return client.status(SiteStatusRequest.getDefaultInstance(), timeout)
                             .thenApply(status ->
                                     OtherSite.state(status, site.site().getEndpointsList()))

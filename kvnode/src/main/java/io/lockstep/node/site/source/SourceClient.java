@@ -238,7 +238,7 @@ public final class SourceClient implements AutoCloseable {
     private <Q, A> CompletableFuture<A> send(
             Channel channel, String token, MethodDescriptor<Q, A> method, Q request, long deadlineNanos, int left) {
         long nanos = deadlineNanos - System.nanoTime();
-        // A member that does not answer must leave time for the next one.
+        // Use only half of the time, so that the next member can still be tried if this one does not answer.
         CallOptions withDeadline = options.withDeadlineAfter(left > 1 ? nanos / 2 : nanos, TimeUnit.NANOSECONDS);
         return UnaryAnswer.of(with(token, channel).newCall(method, withDeadline), request);
     }
@@ -264,7 +264,7 @@ public final class SourceClient implements AutoCloseable {
             @Override
             public void onAnswer(SourceWatch watch, WatchResponse answer) {
                 if (answer.getCanceled() && answer.getCompactRevision() == 0) {
-                    logIn.forgetAny(); // the token may have expired, which a watch reports as a cancellation
+                    logIn.forgetAny(); // a watch reports an expired token as a cancellation
                 }
                 listener.onAnswer(watch, answer);
             }

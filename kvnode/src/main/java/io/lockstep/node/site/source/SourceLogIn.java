@@ -51,7 +51,10 @@ final class SourceLogIn {
                         || (status.getDescription() != null && REFUSALS.contains(status.getDescription())));
     }
 
-    /** The next call logs in again, unless another call has already done so. */
+    /**
+     * Drops the refused token, so that the next call logs in again. Does nothing if another call has already replaced
+     * the token.
+     */
     synchronized void forget(String refused) {
         if (token != null
                 && refused.equals(token.exceptionally(failure -> refused).getNow(null))) {

@@ -48,7 +48,7 @@ public final class GatewayJson {
         if (built.getSerializedSize() > maxBytes) {
             throw new Unreadable(ErrorMapping.messageTooLarge(built.getSerializedSize(), maxBytes));
         }
-        @SuppressWarnings("unchecked") // The prototype is that of the method's own request.
+        @SuppressWarnings("unchecked") // The prototype has the request type.
         Q typed = (Q) built;
         return typed;
     }

@@ -27,7 +27,7 @@ public final class LongJsonSender implements UnreadAnswers.Unread {
     private final Executor pool;
     private final UnreadAnswers unread;
 
-    /** Set once, before anything is sent. */
+    /** The client's connection. Set once, before anything is sent. */
     private @Nullable ChannelHandlerContext connection;
 
     private Runnable whole = () -> {};

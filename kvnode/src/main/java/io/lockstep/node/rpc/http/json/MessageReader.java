@@ -187,7 +187,7 @@ final class MessageReader {
                 return value;
             }
         } catch (ArithmeticException | NumberFormatException e) {
-            // Not an integer; its text must not get into the error.
+            // The value is not an integer. Drop the exception, because its message quotes the value.
         }
         throw new Misfit(expected);
     }

@@ -34,7 +34,7 @@ final class HealthPages {
 
     HealthPages(NodeServices services) {
         this.services = services;
-        // A gauge, since the library would append _total to the name of a counter.
+        // Register a gauge, since the Prometheus library would append _total to the name of a counter.
         new LiveMetrics(services.metrics())
                 .gauge(
                         "etcd_server_health_failures",

@@ -54,7 +54,7 @@ public final class Router implements Pages {
     @Override
     public CompletableFuture<HttpAnswer> answer(HttpRequestIn request, RpcCall call) {
         if (request.method().equals(HttpMethod.OPTIONS)) {
-            // This is a browser's CORS preflight request. Every answer has the headers that it asks for.
+            // This is a browser's CORS preflight request. The CORS headers that it needs are added to every answer.
             return CompletableFuture.completedFuture(HttpAnswer.empty(HttpResponseStatus.OK));
         }
         String cleanUri = request.target().cleanUri();

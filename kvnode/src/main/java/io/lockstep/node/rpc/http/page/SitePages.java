@@ -39,8 +39,8 @@ final class SitePages {
     }
 
     /**
-     * Whether this standby rejects its source's changes. It then needs an operator, but stays ready, because it may
-     * have the last good copy.
+     * Whether this standby rejects its source's changes. The standby then needs an operator, but still reports that it
+     * is ready, because it may have the last good copy of the data.
      */
     static CompletableFuture<Boolean> refusesSource(NodeServices services) {
         return services.status().site().getRole() == Role.FOLLOWS
@@ -56,14 +56,20 @@ final class SitePages {
         }
     }
 
-    /** A linearizable read shows that the site has a majority, has asked the other sites, and is not fenced. */
+    /**
+     * Answers {@code /site/leader}. It makes a linearizable read, which succeeds only if this site has a majority and
+     * knows that no other site has taken over.
+     */
     CompletableFuture<HttpAnswer> leader(HttpRequestIn request, RpcCall call) {
         return inRole(
                 Role.LEADS,
                 () -> services.sites().confirmRead(services.readGate().await(call.deadlineNanos())));
     }
 
-    /** Asks only this cluster, because a standby serves stale reads even while its source is down. */
+    /**
+     * Answers {@code /site/standby}. It does not ask the source, because a standby serves stale reads even while its
+     * source is down.
+     */
     CompletableFuture<HttpAnswer> standby(HttpRequestIn request, RpcCall call) {
         return inRole(Role.FOLLOWS, () -> services.readGate().awaitCluster(call.deadlineNanos()));
     }

@@ -58,7 +58,7 @@ public final class StreamGateway<Q extends Message, R extends Message> {
             return null;
         }
         StreamCall<R> call = new StreamCall<>(outlet, rpc, metrics, opened, needsLeader, intake.limitNanos());
-        // An HTTP stream begins with its request.
+        // Over HTTP, the first request has already arrived when the stream opens.
         call.asked();
         if (!openStreams.begin(call)) {
             refuse(outlet, new KvException.Failed(KvError.TOO_MANY_REQUESTS));
