@@ -29,7 +29,8 @@ public final class Delegate {
 
     static int run(Commands.Row command, List<String> arguments, Console console) {
         String[] words = arguments.stream().map(Bytes::text).toArray(String[]::new);
-        // The help of these commands offers --version, but only the node implements it.
+        // The help of all these commands offers --version, but only the node implements it, so answer it here for the
+        // others.
         if (!command.name().equals("node") && words.length > 0 && words[words.length - 1].matches("-V|--version")) {
             return new VersionCommand(console).call();
         }

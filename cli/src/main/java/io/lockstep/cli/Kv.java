@@ -44,9 +44,9 @@ public final class Kv {
             exitCode = new ErrorLine(Console.ofProcess()).report(new CommandFailed(Text.LOST));
         }
         if (arguments.length > 0 && (arguments[0].equals("jepsen") || arguments[0].equals("lab"))) {
-            System.exit(exitCode); // runs the hook that changes the owner of their output files
+            System.exit(exitCode); // runs the hook that hands files to the sudo user
         }
-        // The client's threads need no orderly shutdown.
+        // Halt instead of exiting: the client's threads need no orderly shutdown.
         Runtime.getRuntime().halt(exitCode);
     }
 
@@ -96,7 +96,10 @@ public final class Kv {
         return line.execute(rest.toArray(String[]::new));
     }
 
-    /** @param first whether the command was the first argument, from which the launcher chooses the class path */
+    /**
+     * @param first whether the command's name was the first argument; the launcher chooses the class path from that
+     *     argument
+     */
     private static int delegate(Commands.Row command, List<String> arguments, boolean first, Console console) {
         if (!first && !Delegate.isHere(command) && Subprocess.isPossible()) {
             String[] words = Stream.concat(Stream.of(command.name().split(" ")), arguments.stream())

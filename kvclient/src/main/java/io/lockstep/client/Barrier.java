@@ -68,7 +68,8 @@ public final class Barrier {
         try {
             var unused = Blocking.await(arrived::entered);
         } catch (ClientException failure) {
-            // Wait for the withdrawal, so that the others don't count this attempt if the caller retries.
+            // Wait until this party's key is deleted, so that the other parties don't count it twice if the caller
+            // retries.
             Blocking.awaitRelease(arrived.place().givenUp());
             throw failure;
         } catch (CancellationException interrupted) {

@@ -33,8 +33,8 @@ public abstract sealed class ClientException extends RuntimeException permits De
      * @param count how often the call was tried; 0 if it never left the client
      * @param endpoint the endpoint whose failure the exception reports, as {@code host:port}
      * @param endpoints how many endpoints the client has
-     * @param unreachable the endpoints, as {@code host:port}, to which the call's latest attempt there could not
-     *     connect
+     * @param unreachable the endpoints, as {@code host:port}, to which the call could not connect when it last tried
+     *     them
      */
     public record Attempts(int count, String endpoint, int endpoints, List<String> unreachable)
             implements Serializable {}

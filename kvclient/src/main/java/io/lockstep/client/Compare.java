@@ -34,12 +34,12 @@ public final class Compare {
         return value(ByteString.copyFromUtf8(key));
     }
 
-    /** Compares how often the key was written since it was created. That is 0 for a missing key. */
+    /** Compares how often the key was written since it was created. The count is 0 for a missing key. */
     public static OfNumber version(ByteString key) {
         return new OfNumber(key, CompareTarget.VERSION);
     }
 
-    /** Compares how often the key was written since it was created. That is 0 for a missing key. */
+    /** Compares how often the key was written since it was created. The count is 0 for a missing key. */
     public static OfNumber version(String key) {
         return version(ByteString.copyFromUtf8(key));
     }
@@ -95,7 +95,8 @@ public final class Compare {
     }
 
     /**
-     * Applies the condition to every key that has its key as a prefix. If there is none, it applies to a missing key.
+     * Applies the condition to every key that starts with the condition's key. If no such key exists, the condition is
+     * evaluated as for a missing key.
      */
     public Compare forPrefix() {
         KeyRange range = KeyRange.prefix(message.getKey());
@@ -103,12 +104,12 @@ public final class Compare {
                 message.toBuilder().setKey(range.key()).setRangeEnd(range.end()).build(), whole);
     }
 
-    /** Applies the condition to every key from its own up to {@code end}, which is excluded. */
+    /** Applies the condition to every key from the condition's key up to {@code end}, which is excluded. */
     public Compare forRange(ByteString end) {
         return new Compare(message.toBuilder().setRangeEnd(end).build(), whole);
     }
 
-    /** Applies the condition to every key from its own up to {@code end}, which is excluded. */
+    /** Applies the condition to every key from the condition's key up to {@code end}, which is excluded. */
     public Compare forRange(String end) {
         return forRange(ByteString.copyFromUtf8(end));
     }

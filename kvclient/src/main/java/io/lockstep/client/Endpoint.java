@@ -59,7 +59,7 @@ public record Endpoint(String host, int port, boolean tls) {
         if (rest.contains("@") && !rest.startsWith("unix")) {
             throw bad("***" + rest.substring(rest.lastIndexOf('@')), "a user and a password can't be part of it");
         }
-        // "unix:2379" is a host with its port.
+        // Don't mistake "unix:2379" for a socket: it is the host "unix" with a port.
         if (rest.startsWith("unix") && rest.matches("unixs?:(?!\\d+$).*")) {
             return unixSocket(rest);
         }
@@ -103,7 +103,7 @@ public record Endpoint(String host, int port, boolean tls) {
     /** Parses a comma-separated list of endpoints. Surrounding spaces and empty entries are ignored. */
     static List<Endpoint> parseAll(String text) {
         if (text.contains("@") && !text.strip().startsWith("unix")) {
-            return List.of(parse(text)); // fails without showing the password, which may contain a comma
+            return List.of(parse(text)); // fails without printing the password
         }
         return Arrays.stream(text.split(","))
                 .filter(each -> !each.isBlank())

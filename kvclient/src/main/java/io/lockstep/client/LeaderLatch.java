@@ -33,7 +33,7 @@ public final class LeaderLatch implements AutoCloseable {
         ByteString stored = port.prefix().nonEmptyName(name);
         Claim claim = new Claim(parts.caller(), parts.managedLease(), stored, ByteString.copyFromUtf8(value));
         this.candidate = new Candidate(claim, port::saw);
-        // The condition uses a key that candidates are permitted to read.
+        // A condition that is never true. It names a key that candidates are permitted to read.
         this.never = Compare.createRevision(stored.concat(ByteString.copyFromUtf8("/")))
                 .lessThan(0)
                 .whole();
@@ -91,9 +91,9 @@ public final class LeaderLatch implements AutoCloseable {
     }
 
     /**
-     * Adds a listener, and returns this latch. It gets true when the latch becomes the leader, or leads already, and
-     * false when that ends. Each listener gets every change in order, on a thread that it may block. What it throws
-     * goes to that thread's uncaught exception handler.
+     * Adds a listener, and returns this latch. The listener gets true when the latch becomes the leader, or leads
+     * already, and false when the leadership ends. Each listener gets every change in order, on a thread that it may
+     * block. What it throws goes to that thread's uncaught exception handler.
      */
     public LeaderLatch onChange(Consumer<Boolean> listener) {
         candidate.onChange(Objects.requireNonNull(listener, "listener"));

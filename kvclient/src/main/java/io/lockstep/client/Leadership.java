@@ -29,8 +29,8 @@ public final class Leadership implements AutoCloseable {
     }
 
     /**
-     * Returns the stored key that exists as long as this caller leads, and the revision that created it, which rises
-     * from leader to leader.
+     * Returns the stored key that exists as long as this caller leads, and the revision that created that key. The
+     * revision rises from leader to leader.
      */
     public LeaderKey key() {
         return leader;

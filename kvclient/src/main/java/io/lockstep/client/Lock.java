@@ -26,8 +26,9 @@ public final class Lock implements AutoCloseable {
     }
 
     /**
-     * Returns a fencing token for other systems: the revision at which the lock was acquired. It rises from holder to
-     * holder. Holders of read locks or permits overlap, so a system must not refuse their smaller tokens.
+     * Returns a fencing token for other systems: the revision at which the lock was acquired. Each later holder gets a
+     * higher token. Read locks and permits have several holders at once, so for those a system must not refuse a token
+     * only because it has seen a higher one.
      */
     public long revision() {
         return place.seen().revision();

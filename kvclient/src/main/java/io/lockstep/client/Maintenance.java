@@ -42,7 +42,7 @@ public final class Maintenance {
         return caller.outer(caller.read(MaintenanceGrpc.getAlarmMethod(), AlarmRequest.getDefaultInstance()));
     }
 
-    /** Clears an alarm. The answer contains the alarm if it was raised. */
+    /** Clears an alarm. The answer contains the alarm if it had been raised before this call. */
     public CompletableFuture<AlarmResponse> disarm(AlarmMember alarm) {
         AlarmRequest request = AlarmRequest.newBuilder()
                 .setAction(AlarmRequest.AlarmAction.DEACTIVATE)
@@ -86,8 +86,8 @@ public final class Maintenance {
     }
 
     /**
-     * Asks a member for the hash of its keys up to the revision, which is the same on all members. The call is tried
-     * once.
+     * Asks a member for the hash of its keys up to the revision. All healthy members return the same hash. The call is
+     * tried once.
      *
      * @param revision the last revision to include, or 0 for the newest
      */

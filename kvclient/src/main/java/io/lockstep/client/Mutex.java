@@ -133,8 +133,8 @@ public final class Mutex implements java.util.concurrent.locks.Lock {
     }
 
     /**
-     * Throws if the cluster is down. The local thread ahead of the caller may be waiting for the cluster rather than
-     * holding the lock, and then the lock must not be reported as busy.
+     * Throws if the cluster is down. Another thread of this client may be ahead of the caller only because it is
+     * waiting for the cluster. In that case nobody is known to hold the lock, so it must not be reported as busy.
      */
     private void confirmBusy() {
         if (!parts.gates().isHeld(stored)) {

@@ -8,9 +8,9 @@ import io.lockstep.api.RequestOp;
 import io.lockstep.client.internal.keys.Prefix;
 import java.util.function.Function;
 
-/** One step of a transaction. */
+/** One operation of a transaction, also called a step. */
 public final class Op {
-    /** Builds the step for a keyspace with the given prefix. */
+    /** Builds the operation for a keyspace with the given prefix. */
     private final Function<Prefix, RequestOp> message;
 
     private Op(Function<Prefix, RequestOp> message) {
@@ -22,7 +22,7 @@ public final class Op {
         return put(key, value, PutOptions.DEFAULT);
     }
 
-    /** Writes the key with these options. Their acknowledgement is ignored: set it with {@link Txn#ack}. */
+    /** Writes the key with these options. Their acknowledgement level is ignored: use {@link Txn#ack} instead. */
     public static Op put(ByteString key, ByteString value, PutOptions options) {
         PutRequest request = options.toRequest(key, value);
         return new Op(prefix ->
@@ -34,7 +34,7 @@ public final class Op {
         return put(key, value, PutOptions.DEFAULT);
     }
 
-    /** Writes the key with these options. Their acknowledgement is ignored: set it with {@link Txn#ack}. */
+    /** Writes the key with these options. Their acknowledgement level is ignored: use {@link Txn#ack} instead. */
     public static Op put(String key, String value, PutOptions options) {
         return put(ByteString.copyFromUtf8(key), ByteString.copyFromUtf8(value), options);
     }
@@ -91,7 +91,7 @@ public final class Op {
                 RequestOp.newBuilder().setRequestTxn(txn.toRequest(prefix)).build());
     }
 
-    /** Returns the step with this prefix added to its keys. No keyspace adds a further prefix. */
+    /** Returns the operation with this prefix added to its keys. No keyspace adds a further prefix. */
     Op in(Prefix prefix) {
         RequestOp stored = toMessage(prefix);
         return new Op(other -> stored);

@@ -43,8 +43,8 @@ public final class QueueWorker implements AutoCloseable {
 
     /**
      * Stops taking items, and waits up to the {@linkplain WorkerOptions#stopTimeout stop timeout} for running handlers.
-     * Then it interrupts them and releases their items, which takes at most five more seconds and costs no attempt. The
-     * worker may be started again.
+     * Then it interrupts them and releases their items, which takes at most five more seconds. A released item is not
+     * charged an attempt. The worker may be started again.
      */
     public void stop() {
         worker.stop();

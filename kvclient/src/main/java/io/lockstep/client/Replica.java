@@ -59,8 +59,8 @@ public final class Replica implements AutoCloseable {
     }
 
     /**
-     * Returns whether the keys were loaded. Only a {@linkplain Keyspace#replicaInBackground background replica} starts
-     * without them.
+     * Returns whether the keys have been loaded. Only a {@linkplain Keyspace#replicaInBackground background replica} is
+     * returned before its keys are loaded.
      */
     public boolean isLoaded() {
         return revision() > 0;

@@ -46,7 +46,7 @@ public final class Session {
                     return new Token(Long.parseUnsignedLong(text.substring(0, colon), 16), revision);
                 }
             } catch (NumberFormatException notANumber) {
-                // Reported below.
+                // The exception below reports the invalid token.
             }
             throw new IllegalArgumentException("\"" + text + "\" is not a session token, such as cafe:42");
         }

@@ -222,7 +222,7 @@ public record SiteStatus(
                 && record.getTimelines(count - 1).getCause() == Timeline.Cause.DETACH;
     }
 
-    /** Returns how many revisions of the source this member lacks, as far as it knows; 0 at a site that leads. */
+    /** Returns how many of the source's revisions this member is known to lack; 0 at a site that leads. */
     public long behind() {
         return link.map(known -> Math.max(0, known.newestRevision() - revision)).orElse(0L);
     }

@@ -39,8 +39,8 @@ public final class Sites {
          */
         FORCE,
         /**
-         * Don't follow yet, but check that {@link #FORCE} would work. If it would delete changes, this site stops
-         * accepting writes, so that they can be saved. Release 0.2.0 ignores this option.
+         * Don't follow yet, but check that {@link #FORCE} would work. If following would delete changes, this site
+         * stops accepting writes, so that the operator can save those changes. Release 0.2.0 ignores this option.
          */
         KEEP_CHANGES,
         /** Replicate the source's users and roles from now on. They replace this site's own. */
@@ -233,8 +233,8 @@ public final class Sites {
     }
 
     /**
-     * Makes an upgraded cluster use the newest feature level, and so timelines. Its members can't go back to an older
-     * release afterwards. Refused until all of them are upgraded.
+     * Makes an upgraded cluster use the newest feature level, which enables timelines. Its members can't go back to an
+     * older release afterwards. The call is refused until all members are upgraded.
      */
     public CompletableFuture<SiteStatus> finishUpgrade() {
         return caller.outer(caller.write(SitesGrpc.getFinishUpgradeMethod(), FinishUpgradeRequest.getDefaultInstance())
@@ -256,7 +256,8 @@ public final class Sites {
     CompletableFuture<Promoted> promoteInner(boolean force) {
         LeadSiteRequest request =
                 LeadSiteRequest.newBuilder().setPromote(true).setForce(force).build();
-        // The retries end, since the site lease is finite. They don't spin, since the server holds each call.
+        // Retry while the promotion waits for the source's site lease. The retries end because the lease expires, and
+        // they need no pause because the server holds each call for a while.
         return calls.lead(request)
                 .thenApply(Promoted::of)
                 .exceptionallyCompose(failure -> Futures.cause(failure) instanceof ClientException known

@@ -14,10 +14,10 @@ public final class Watch implements AutoCloseable {
     }
 
     /**
-     * Returns whether the watch has started, and so sees every write that begins from now on. A watch that a blocking
-     * call returns has started, unless the cluster did not answer within the client's timeout, the thread was
-     * interrupted, or the call was made on the client's event loop. In those cases the watch keeps trying, and misses
-     * the writes before its start. If the server refuses the watch, it never starts.
+     * Returns whether the watch has started, and so sees every write that begins from now on. A blocking call returns a
+     * started watch, unless the cluster did not answer within the client's timeout, the thread was interrupted, or the
+     * call was made on the client's event loop. In those cases the watch keeps trying, and misses the writes before its
+     * start. If the server refuses the watch, it never starts.
      */
     public boolean isStarted() {
         return stream.isStarted();

@@ -220,7 +220,7 @@ public final class WorkQueue {
             if (!OnceTxn.isNoLease(failure)) {
                 throw failure;
             }
-            commit(put); // the delay was over before the write arrived
+            commit(put); // the delay has already passed
         }
     }
 
@@ -228,23 +228,24 @@ public final class WorkQueue {
         var unused = write(mark -> Txn.when(mark.isUnchanged()).then(steps).then(mark.change(ByteString.EMPTY)));
     }
 
-    /** Returns a step that adds text; see {@link #adding(ByteString)}. */
+    /** Returns a transaction operation that adds text; see {@link #adding(ByteString)}. */
     public Op adding(String value) {
         return adding(ByteString.copyFromUtf8(value));
     }
 
-    /** Returns a step that adds a value of one of your own types; see {@link #adding(ByteString)}. */
+    /** Returns a transaction operation that adds a value of one of your own types; see {@link #adding(ByteString)}. */
     public <V> Op adding(V value, Codec<V> codec) {
         return adding(ByteString.copyFrom(codec.encode(value)));
     }
 
     /**
-     * Returns a step that adds an item, for a transaction of any keyspace. This method blocks for one read, which
-     * places the item behind all that were added before. Steps keep the order in which they were created.
+     * Returns an operation that adds an item. It works in the transactions of every keyspace. This method blocks for
+     * one read, which places the item behind all that were added before. Items keep the order in which their operations
+     * were created.
      *
-     * <p>A step stands for one item, so create a new one for each. Committing it again adds nothing while the item is
-     * in the queue, and adds the item again once it is finished. {@link Keyspace#commitOnce} saves you from committing
-     * twice.
+     * <p>An operation stands for one item, so create a new operation for each item. Committing the same operation twice
+     * adds nothing while the item is still in the queue, but adds the item again if it was finished.
+     * {@link Keyspace#commitOnce} saves you from committing twice.
      */
     public Op adding(ByteString value) {
         return Op.put(keys.item(newId()), value).in(Prefix.NONE);
@@ -305,7 +306,7 @@ public final class WorkQueue {
     public long retryDeadLetters() {
         WorkQueue dead = deadLetters();
         long moved = 0;
-        // Use a separate lease, so that a failure releases the item that is being moved.
+        // Use a lease of its own. If the move fails, closing that lease releases the item that was being moved.
         try (Lease lease = new Keyspace(parts, port).openLease(Duration.ofSeconds(30))) {
             for (long length = dead.length(); moved < length; moved++) {
                 Optional<Item> item = dead.take(lease, Duration.ZERO);

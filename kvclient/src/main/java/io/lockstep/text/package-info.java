@@ -1,6 +1,6 @@
 /**
- * What the project's commands print alike. It is in the client's module because they all depend on that one; it is no part
- * of the client's API.
+ * Output that all of the project's commands format alike. It is in the client's module because every command depends on
+ * that module, but it is not part of the client's API.
  */
 @NullMarked
 package io.lockstep.text;

@@ -55,7 +55,7 @@ public abstract sealed class EndpointCommand extends ClientCommand {
 
     private static String reason(Throwable error) {
         Throwable cause = error instanceof CompletionException && error.getCause() != null ? error.getCause() : error;
-        // The caller prints the endpoint, so the reason leaves it out.
+        // Use the reason without the endpoint, because the caller prints the endpoint.
         String message = cause instanceof ClientException failed ? failed.reason() : cause.getMessage();
         return message == null ? cause.getClass().getSimpleName() : message;
     }
@@ -97,7 +97,7 @@ public abstract sealed class EndpointCommand extends ClientCommand {
             super(console);
         }
 
-        /** Returns the form that {@code kv status} uses: a table of all members. */
+        /** Returns the variant of this command that {@code kv status} runs, which prints a table of all members. */
         public static Status ofCluster(Console console) {
             Status status = new Status(console);
             status.wholeCluster = true;

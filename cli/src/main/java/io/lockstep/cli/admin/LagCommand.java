@@ -115,7 +115,7 @@ final class LagCommand implements Callable<Integer> {
                 throw new CommandFailed(
                         Explain.failure(failed, connection.who(console).isPresent()));
             }
-            // After any other failure, the table shows which endpoints don't answer.
+            // Ignore any other failure: the table will show which endpoints don't answer.
         } catch (IllegalArgumentException badUrl) {
             // A member has an invalid client URL, so the given endpoints are used.
         }

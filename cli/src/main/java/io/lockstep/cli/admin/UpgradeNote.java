@@ -9,7 +9,10 @@ import java.util.Optional;
 public final class UpgradeNote {
     private UpgradeNote() {}
 
-    /** Uses the status of the member that has applied most. Returns an empty string if no upgrade is in progress. */
+    /**
+     * Returns the line, from the status of the member that has applied most of the log. It is empty if no upgrade is in
+     * progress.
+     */
     public static String of(List<Optional<StatusResponse>> statuses) {
         return statuses.stream()
                 .flatMap(Optional::stream)

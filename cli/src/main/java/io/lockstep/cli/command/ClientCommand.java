@@ -57,7 +57,7 @@ public abstract class ClientCommand implements Callable<Integer> {
             try {
                 out.writeTo(console.out());
             } finally {
-                // The client is closed even just before exit, or the JVM would wait 300 ms for its network thread.
+                // Close the client even just before exit, or the JVM would wait 300 ms for its network thread.
                 if (console.shared().isEmpty()) {
                     client.close();
                 }

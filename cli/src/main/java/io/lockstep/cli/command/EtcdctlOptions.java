@@ -62,7 +62,10 @@ public final class EtcdctlOptions {
         domain = domain == null ? shell.domain : domain;
     }
 
-    /** etcdctl allows this time in addition to the command's timeout. Here the two are added into one timeout. */
+    /**
+     * Returns the dial timeout. etcdctl allows this time in addition to the command's timeout; {@code kv} adds the two
+     * into one timeout.
+     */
     Duration dialTimeout(Console console) {
         Duration given = dialTimeout;
         if (given != null) {

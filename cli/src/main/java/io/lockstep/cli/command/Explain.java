@@ -18,7 +18,8 @@ public final class Explain {
     /** @param loggedIn whether the client had to log in before the call */
     public static String failure(ClientException failed, boolean loggedIn) {
         if (isNoSpace(failed)) {
-            // The client counts this outcome as unknown, because etcd applies the very write that crosses its quota.
+            // For a full quota, the client reports an unknown outcome, because etcd applies the very write that crosses
+            // its quota.
             return NO_SPACE + "; the alarm NOSPACE blocks writes (\"kv alarm list\" names the member): free some space"
                     + " with \"kv compact REVISION --physical\" and \"kv defrag --cluster\", then run \"kv"
                     + " alarm disarm\"";
@@ -37,7 +38,7 @@ public final class Explain {
         return advice.isEmpty() ? what : what + "; " + advice;
     }
 
-    /** Explains a failure after earlier calls succeeded, when endpoints and certificates can't be the cause. */
+    /** Explains a failure that follows successful calls, so that wrong endpoints or certificates can't be the cause. */
     public static String midway(ClientException failed, boolean loggedIn) {
         return failed.code() == Status.Code.UNAVAILABLE && !isOfServer(text(failed))
                 ? text(failed) + "; see \"kv endpoint status\", then run the command again"
@@ -56,7 +57,7 @@ public final class Explain {
         };
     }
 
-    /** Lists the unreachable endpoints, if the error itself came from a server that answered. */
+    /** Lists the endpoints that were unreachable, if the reported error came from another endpoint that answered. */
     private static String away(ClientException.Attempts made) {
         List<String> away = made.unreachable();
         if (away.isEmpty() || away.contains(made.endpoint())) {
@@ -94,7 +95,7 @@ public final class Explain {
             return "the server wants a client certificate from an authority that it trusts: check --cert and --key, and"
                     + " the server's log";
         }
-        if (text.contains("alert: handshake_failure")) { // TLS 1.2 gives no more detail
+        if (text.contains("alert: handshake_failure")) { // TLS 1.2 does not say why the handshake failed
             return "the server may want a client certificate from an authority that it trusts: check --cert and --key,"
                     + " and the server's log";
         }

@@ -5,7 +5,10 @@ import java.util.regex.Pattern;
 
 /** Adds the failed command's connection options to each command that an error message suggests. */
 public final class Hints {
-    /** The pattern leaves out {@code kv site}, because advice about sites already names the cluster to use. */
+    /**
+     * Matches a suggested command. The pattern leaves out {@code kv site}, because advice about sites already names the
+     * cluster to use.
+     */
     private static final Pattern COMMAND =
             Pattern.compile("\"(kv (?:get|del|compact|defrag|endpoint|alarm|member|lease|user|role|auth) [^\"]*)\"");
 

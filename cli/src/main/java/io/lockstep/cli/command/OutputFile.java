@@ -34,7 +34,7 @@ public final class OutputFile {
     }
 
     private final Path path;
-    /** Present if the destination is standard output. */
+    /** The standard output stream, if that is the destination; otherwise empty. */
     private final Optional<PrintStream> standard;
 
     private OutputFile(Path path, Optional<PrintStream> standard) {
@@ -106,7 +106,7 @@ public final class OutputFile {
             }
             Path next = target.resolveSibling(Files.readSymbolicLink(target));
             if (Files.exists(target) && !Files.exists(next)) {
-                return target; // a link in /proc, whose text is not a path
+                return target; // a link in /proc, whose target is not a real path
             }
             target = next;
         }

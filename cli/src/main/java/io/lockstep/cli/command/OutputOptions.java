@@ -17,13 +17,16 @@ public final class OutputOptions {
                     + " Default: ETCDCTL_WRITE_OUT, or simple.")
     public @Nullable Format given;
 
-    /** Valid after {@link #choose}. */
+    /** The output format. It is valid only after {@link #choose}. */
     public Format format = Format.simple;
 
     @Option(names = "--hex", description = "Print keys and values as \\x68\\x69.")
     public boolean hex;
 
-    /** Chooses the format. The variable applies to all commands, so a command without that format uses simple. */
+    /**
+     * Chooses the output format. The environment variable applies to all commands, so a command that lacks the
+     * variable's format falls back to simple.
+     */
     void choose(ClientCommand command) {
         Console console = command.console();
         if (given != null) {

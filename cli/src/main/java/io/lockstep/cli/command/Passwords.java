@@ -61,7 +61,7 @@ public final class Passwords {
         if (terminal != null) {
             return Optional.of(prompt -> typed(terminal, prompt));
         }
-        // The JVM sees no terminal if output is redirected, but the launcher reports whether input is one.
+        // Java has no console if output is redirected. The launcher still reports whether input comes from a terminal.
         return Boolean.getBoolean("kv.typed") ? Optional.of(Passwords::typedUnseen) : Optional.empty();
     }
 

@@ -134,7 +134,7 @@ public final class Progress implements AutoCloseable, Runnable {
                 Thread.sleep(EVERY_MILLIS);
             }
         } catch (InterruptedException closed) {
-            // The line is erased already.
+            // The progress was closed, and its line is already erased.
         }
     }
 

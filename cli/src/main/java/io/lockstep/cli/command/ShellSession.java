@@ -46,7 +46,7 @@ public final class ShellSession implements AutoCloseable {
         List<String> wanted = command.settings(console);
         KvClient kept = client;
         if (kept == null || !settings.equals(wanted)) {
-            // Without a terminal the rest of standard input is the script.
+            // Without a terminal, the rest of standard input is the shell's script, so no password may be read from it.
             KvClient opened = command.open(console, inputIsTaken || prompter.isEmpty(), true);
             close();
             client = opened;

@@ -32,7 +32,7 @@ public final class Waiting {
         return new CancellationException("interrupted");
     }
 
-    /** Also clears an interrupt that may have ended the wait, because it would abort the clean-up that follows. */
+    /** Removes the hook. Also clears the thread's interrupt flag, which would abort the clean-up that follows. */
     public static void removeShutdownHook(Thread hook) {
         var unused = Thread.interrupted();
         try {

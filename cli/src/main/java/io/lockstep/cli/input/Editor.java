@@ -181,7 +181,8 @@ public final class Editor implements Lines, AutoCloseable {
             candidates.add(new Candidate(word, word, null, null, null, null, found.ends()));
         }
         if (!found.areAll()) {
-            // This candidate equals the typed part, so JLine does not insert the common prefix of a truncated list.
+            // Add a candidate that equals the typed text. It keeps JLine from inserting the common prefix of a
+            // truncated list.
             candidates.add(new Candidate(line.word(), "...and more", null, null, null, null, false, 1));
         }
     }

@@ -62,7 +62,7 @@ final class ExportCommand extends ClientCommand {
     @Mixin
     ReadOptions read = new ReadOptions();
 
-    /** Accepted and ignored, because users of {@code kv get} type it out of habit. */
+    /** An option that is accepted and ignored, because users of {@code kv get} type it out of habit. */
     @Option(names = "--prefix", hidden = true)
     boolean isPrefix;
 
@@ -133,7 +133,8 @@ final class ExportCommand extends ClientCommand {
                         .toList());
         Text lines = console().text();
         for (KeyValue key : page) {
-            // A lease that has ended since that revision has no TTL, so it is exported with one second.
+            // A lease that has ended since the exported revision has no TTL, so it is exported with a TTL of one
+            // second.
             long ttl = key.getLease() == 0
                     ? 0
                     : Math.max(

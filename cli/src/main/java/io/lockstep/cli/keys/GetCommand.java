@@ -127,7 +127,7 @@ final class GetCommand extends ClientCommand {
     public int run(KvClient client, Text out) {
         RangeResponse answer = read(client);
         if (countOnly && output.format == Format.simple) {
-            // etcdctl refuses this and wants -w fields.
+            // etcdctl refuses --count-only in the simple format, and demands -w fields. Here the count is printed.
             out.line(Long.toString(answer.getCount()));
         } else {
             output.format.printer(output.hex, valueOnly).get(out, answer);

@@ -56,7 +56,8 @@ final class KeyHistory {
         if (hasBegun || compacted > newest) {
             throw compactedMeanwhile();
         }
-        // A compaction keeps the version that was current then, however old it is.
+        // Read the key at the compact revision too: a compaction keeps the version that was current at that revision,
+        // however old it is.
         RangeResponse oldest = Waiting.on(
                 client.raw().range(KeyPages.at(compacted, KeyRange.single(key)).build()));
         oldest.getKvsList()

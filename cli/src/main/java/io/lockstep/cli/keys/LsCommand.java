@@ -50,7 +50,7 @@ final class LsCommand extends ClientCommand {
     @Mixin
     ReadOptions read = new ReadOptions();
 
-    /** Accepted and ignored, because users of {@code kv get} type it out of habit. */
+    /** An option that is accepted and ignored, because users of {@code kv get} type it out of habit. */
     @Option(names = "--prefix", hidden = true)
     boolean isPrefix;
 

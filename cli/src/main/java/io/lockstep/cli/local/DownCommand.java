@@ -43,7 +43,7 @@ final class DownCommand implements Callable<Integer> {
         List<LocalSite> sites =
                 new ArrayList<>(cluster.named(console).map(List::of).orElse(cluster.all(console)));
         if (sites.isEmpty()) {
-            sites.add(cluster.site(console)); // opening this site reports that there is no cluster
+            sites.add(cluster.site(console)); // no site exists: opening this one reports that
         }
         Collections.reverse(sites); // standbys stop before their source
         if (sites.size() == 1) {

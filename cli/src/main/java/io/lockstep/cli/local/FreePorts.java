@@ -15,7 +15,7 @@ import java.util.Set;
 /** Chooses client ports for an additional local site: from 12379 up, not in use, and not assigned to another site. */
 public final class FreePorts {
     private static final int LOWEST = 12_379;
-    /** The search ends at the port of the first site's second node. */
+    /** The search for free ports stops here, at the client port of the first site's second node. */
     private static final int BEYOND = 22_379;
 
     private static final int STEP = 100;

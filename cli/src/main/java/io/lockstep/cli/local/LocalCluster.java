@@ -75,7 +75,7 @@ public final class LocalCluster implements AutoCloseable {
                 && clientPorts.isPresent()
                 && !clientPorts.get().equals(found.get().clientPorts());
         if (others && neverStarted(directory)) {
-            found = Optional.empty(); // the first attempt failed because its ports were in use
+            found = Optional.empty(); // it never started, so create it with these ports
         } else if (others) {
             throw new CommandFailed("the cluster in " + directory + " has "
                     + found.get().size() + " nodes on client ports "
@@ -100,7 +100,7 @@ public final class LocalCluster implements AutoCloseable {
         try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
             for (Path file : files) {
                 String name = file.getFileName().toString();
-                // A new disk has lost+found.
+                // Allow lost+found, which every new disk has.
                 boolean harmless =
                         List.of(LOCK_FILE, LocalSite.FOLDER, "lost+found").contains(name);
                 if (!harmless && !name.startsWith(ClusterFile.FILE)) {

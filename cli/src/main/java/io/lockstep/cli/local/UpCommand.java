@@ -109,7 +109,10 @@ final class UpCommand implements Callable<Integer> {
         return CommandFailed.DONE;
     }
 
-    /** A new cluster sets its feature level just after it starts serving. Until then its status reports an upgrade. */
+    /**
+     * Waits until a new cluster has set its feature level, which it does just after it starts serving. Until then its
+     * status would report an unfinished upgrade.
+     */
     private static void awaitFeatureLevel(Readiness readiness, Duration timeout) {
         long deadline = System.nanoTime() + timeout.toNanos();
         while (System.nanoTime() - deadline < 0 && !hasLevel(readiness.statuses())) {

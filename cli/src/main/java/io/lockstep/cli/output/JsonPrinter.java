@@ -73,7 +73,7 @@ record JsonPrinter(boolean hex) implements Printer {
         Json json = hex ? new Json().text("ID", Go.id(member.getID())) : new Json().unsigned("ID", member.getID());
         return json.text("name", member.getName())
                 .texts("peerURLs", member.getPeerURLsList())
-                // etcdctl spells this field differently in the hexadecimal form.
+                // etcdctl spells this field differently when it prints ids in hexadecimal.
                 .texts(hex ? "clientURLS" : "clientURLs", member.getClientURLsList())
                 .flag("isLearner", member.getIsLearner());
     }

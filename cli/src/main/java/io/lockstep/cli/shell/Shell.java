@@ -95,7 +95,8 @@ final class Shell {
                 throw new IOException(
                         "the quote " + open + " is not closed within " + (Script.MAX_LINE_BYTES >> 20) + " MiB");
             }
-            // Only the new line is read, or a quote that is never closed would take quadratic time.
+            // Parse only the new line. Parsing all lines again would take quadratic time for a quote that is never
+            // closed.
             open = Words.read(open + "\n" + more.get()).open();
         }
         return Optional.of(whole.toString());
@@ -116,7 +117,7 @@ final class Shell {
                 return code;
             }
         } catch (NumberFormatException bad) {
-            // The error is thrown below.
+            // The exception below reports the error.
         }
         throw CommandFailed.usage("write exit, or exit and a number up to 255");
     }
@@ -129,7 +130,7 @@ final class Shell {
         Thread thread = new Thread(() -> complete(code, words), "kv-command");
         thread.setDaemon(true);
         interruptedNanos = 0;
-        running.set(thread); // before the start, or an early Ctrl-C would be lost
+        running.set(thread); // set first, or an early Ctrl-C would be lost
         thread.start();
         try {
             return await(code);

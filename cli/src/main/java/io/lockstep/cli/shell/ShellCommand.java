@@ -77,7 +77,10 @@ final class ShellCommand implements Callable<Integer> {
         }
     }
 
-    /** The completions need the shell's console, which needs the editor, which needs the completions. */
+    /**
+     * The reference is set later, to break a cycle: the completions need the shell's console, which needs the editor,
+     * which needs the completions.
+     */
     private static final class KeptCompletions {
         private @Nullable Completions now;
 

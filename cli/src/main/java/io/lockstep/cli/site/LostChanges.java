@@ -103,7 +103,7 @@ final class LostChanges {
                 .map(answer -> answer.getHeader())
                 .toList();
         if (answers.stream().noneMatch(header -> header.getMemberId() == current)) {
-            Waiting.on(site.raw().range(any)); // throws the reason if the caller may not read
+            Waiting.on(site.raw().range(any)); // throws if the caller may not read
             throw new CommandFailed("the newest revision is unknown: member " + Long.toHexString(current)
                     + " has stopped answering; run the command again with the endpoints of single members");
         }
@@ -160,7 +160,10 @@ final class LostChanges {
                 "the list is incomplete: the site compacted its history while it was read; run the command again");
     }
 
-    /** History does not say why a key was deleted. The end of a lease deletes its keys and nothing else. */
+    /**
+     * Returns whether these changes look like the end of a lease, which deletes the lease's keys and nothing else.
+     * History itself does not say why a key was deleted.
+     */
     private boolean isEndOfLease(List<Event> changes) {
         long lease = changes.get(0).getPrevKv().getLease();
         return changes.stream()

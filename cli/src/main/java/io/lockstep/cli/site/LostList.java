@@ -65,7 +65,8 @@ final class LostList {
         Optional<ByteString> key = fields.bytes("key").filter(bytes -> !bytes.isEmpty());
         Optional<Value> now = value("");
         Optional<Value> previous = value("previous_");
-        // Only a key that exists can be deleted.
+        // A deletion without a previous value means that the value is unknown, since only an existing key can be
+        // deleted.
         boolean unknown = fields.flag("previous_unknown") || (now.isEmpty() && previous.isEmpty());
         require(fields.unread().isEmpty(), "\"kv site lost\" writes no field " + fields.unread());
         require(type.equals("PUT") || type.equals("DELETE"), "\"type\" is \"" + type + "\"; it must be PUT or DELETE");

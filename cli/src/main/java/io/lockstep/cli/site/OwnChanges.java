@@ -23,7 +23,10 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The changes that a site would lose by becoming a copy of another site. If unknown, all of its keys count. */
+/**
+ * The changes that a site would lose by becoming a copy of another site. If these changes can't be determined, all of
+ * the site's keys count as such changes.
+ */
 final class OwnChanges implements AutoCloseable {
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss.SSS'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
@@ -33,7 +36,9 @@ final class OwnChanges implements AutoCloseable {
     private final Optional<KvClient> source;
     private final Console console;
 
-    /** @param opens connects to the other site, which may be unreachable from here although the members reach it */
+    /**
+     * @param opens connects to the other site, which this command may be unable to reach although the members reach it
+     */
     OwnChanges(KvClient site, Supplier<KvClient> opens, Console console) {
         this.site = site;
         this.source = ifItAnswers(opens);
@@ -56,7 +61,7 @@ final class OwnChanges implements AutoCloseable {
 
     boolean mayExist() {
         SiteStatus status = new SiteLook(console).of(site).status();
-        // A site that leads may accept a write at any moment, so what it has now proves nothing.
+        // A leading site always counts as having changes of its own, because it may accept a write at any moment.
         return status.revision() > Timelines.EMPTY
                 && (status.role() == SiteStatus.Role.LEADS || compare().kind() != Comparison.Kind.BEHIND);
     }

@@ -18,7 +18,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Reads the keys of lost changes at the leading site, and writes the changes only if those keys are still unchanged.
+ * Reads the current values of the lost changes' keys at the leading site. It then writes the changes only if no client
+ * has modified those keys since that read.
  */
 final class Replay {
     private static final int READS_AT_ONCE = 100;

@@ -92,7 +92,8 @@ final class ReplayPlan {
         boolean unchanged = !first.previousUnknown()
                 && has(now, first.previous())
                 && (now == null || now.getModRevision() < revision);
-        // A list from release 0.2.0 has no leases, so a deletion of a key that has a lease here may be an expiry.
+        // A list from release 0.2.0 does not record leases. So if the key has a lease at the leading site, its listed
+        // deletion may be an expiry.
         boolean unlistedLease = unchanged
                 && now != null
                 && now.getLease() != first.previous().map(Value::lease).orElse(0L);
@@ -119,7 +120,8 @@ final class ReplayPlan {
     private void keepRevisionsWhole() {
         Set<ByteString> blocked = new HashSet<>();
         for (List<LostChange> revision : revisions) {
-            // Only a revision that takes several transactions can be left half-written by an earlier run.
+            // An earlier run can have written only part of a revision, but only if the revision is too large for one
+            // transaction.
             boolean mayBeHalf = !ReplayBatches.fits(revision);
             boolean conflicts = revision.stream()
                     .anyMatch(change -> blocked.contains(change.key())
@@ -135,8 +137,9 @@ final class ReplayPlan {
     }
 
     /**
-     * A key that the list creates and then deletes looks unchanged after a first run, although the other keys of its
-     * transactions don't. That is no conflict: the key is as the list leaves it.
+     * Accepts keys that already have the state in which the list leaves them. For example, a key that the list creates
+     * and then deletes looks unchanged after a first run, although the other keys of its transactions have changed.
+     * That is no conflict.
      */
     private void acceptRestoredKeys(List<LostChange> changes) {
         Set<ByteString> restored = ReplayBatches.lastOfEachKey(changes).stream()

@@ -166,7 +166,8 @@ final class SiteFollowCommand extends SiteCommand {
         try {
             Waiting.on(client.sites().follow(endpoints(), keep));
         } catch (DefiniteFailure refused) {
-            // Release 0.2.0 gives this answer, because it can't stop its writes without following.
+            // Tolerate the refusal "has keys of its own". Release 0.2.0 gives it, because that release can't stop a
+            // site's writes without making the site follow.
             if (!refused.reason().contains("has keys of its own")) {
                 throw refused;
             }

@@ -111,7 +111,10 @@ final class SiteLostCommand extends ClientCommand {
         return there;
     }
 
-    /** With --since, the list needs the other site only where history is compacted. An etcd knows no other site. */
+    /**
+     * Connects to the other site if it is known; an etcd knows no other site. With {@code --since}, the other site is
+     * needed only if history has been compacted.
+     */
     private Optional<KvClient> otherIfKnown(KvClient client) {
         return other.endpoints != null
                 ? Optional.of(other.open(other.endpoints, connection, console()))
@@ -133,8 +136,8 @@ final class SiteLostCommand extends ClientCommand {
     }
 
     /**
-     * Without timelines, sites remember only the newest promotion. If the shared revision is uncertain, this fails,
-     * because a wrongly empty list would claim that nothing was lost.
+     * Without timelines, sites remember only the newest promotion, so the last revision that they share may be
+     * uncertain. This method then fails, because a wrongly empty list would claim that nothing was lost.
      */
     private static long sharedRevision(SiteStatus here, SiteStatus there, String name) {
         if (there.sharedRevision() != here.revision()) {

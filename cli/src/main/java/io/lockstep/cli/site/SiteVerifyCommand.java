@@ -59,7 +59,7 @@ final class SiteVerifyCommand extends ClientCommand {
         }
         boolean differs = switch (comparison.kind()) {
             case PARTED -> true;
-            case UNRELATED -> here.role() != SiteStatus.Role.LEADS; // separate clusters may well be equal
+            case UNRELATED -> here.role() != SiteStatus.Role.LEADS; // independent clusters may still have equal keys
             case AHEAD ->
                 here.role() != SiteStatus.Role.LEADS
                         && here.link().flatMap(SiteStatus.Link::problem).isPresent();

@@ -54,7 +54,10 @@ final class StoreComparison {
         }
     }
 
-    /** All stores are equal at revision 1, so that says nothing about a standby whose first copy is incomplete. */
+    /**
+     * Returns the newest revision that both sites have. Fails if only one site is still empty: comparing at revision 1
+     * would report them as equal, even while a standby's first copy is incomplete.
+     */
     private long newestOfBoth() {
         long one = newest(here);
         long other = newest(there);

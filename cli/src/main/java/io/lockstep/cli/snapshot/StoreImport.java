@@ -38,7 +38,7 @@ final class StoreImport {
 
     private final KvClient client;
     private final BackupBuilder.Origin origin;
-    /** Whether the copied revision itself wrote one of the keys. */
+    /** Whether any of the keys was last written at the copied revision. */
     private boolean hasNewestKey;
 
     private StoreImport(KvClient client, BackupBuilder.Origin origin) {
@@ -109,7 +109,10 @@ final class StoreImport {
         }
     }
 
-    /** A silent watch proves nothing. The revision has no changes if it wrote no key and deleted none. */
+    /**
+     * Fails if the copied revision must have had changes, although the watch delivered none. A revision has no changes
+     * only if it wrote no key and deleted none.
+     */
     private void requireNoChanges() {
         long keys = count(origin.revision()); // refused if the store has compacted the revision
         if (hasNewestKey || (origin.revision() > 1 && countBefore().orElse(keys) != keys)) {

@@ -45,7 +45,7 @@ public final class ConsistencyConverter implements ITypeConverter<Consistency> {
                 return revision;
             }
         } catch (NumberFormatException bad) {
-            // The error is thrown below.
+            // The exception below reports the error.
         }
         throw new TypeConversionException("has no revision: write revision:42");
     }

@@ -39,7 +39,7 @@ public final class HelpSections implements IHelpSectionRenderer {
         List<OptionSpec> output = of(command, "output");
         own.removeAll(of(command, CONNECTION));
         own.removeAll(output);
-        own.addAll(Math.max(0, own.size() - 1), output); // before --help
+        own.addAll(Math.max(0, own.size() - 1), output); // insert them before --help
         return own;
     }
 

@@ -27,7 +27,8 @@ public final class Misuse {
         if (argument != null && value != null && error.getCause() instanceof TypeConversionException why) {
             String name = argument instanceof OptionSpec option ? option.longestName() : argument.paramLabel();
             String problem = problem(argument, value, String.valueOf(why.getMessage()));
-            // This module's converters return the rest of a sentence. Those of other modules return a whole one.
+            // This module's converters return only the end of a sentence, such as "is too large". Converters of other
+            // modules return a whole sentence.
             if (problem.matches("(is|has|must) .*")) {
                 return name + " \"" + value + "\" " + problem;
             }
@@ -69,7 +70,7 @@ public final class Misuse {
             return "is none of "
                     + Arrays.stream(type.getEnumConstants())
                             .map(String::valueOf)
-                            .filter(name -> !name.equals("UNRECOGNIZED")) // protobuf adds it
+                            .filter(name -> !name.equals("UNRECOGNIZED")) // protobuf adds this constant
                             .collect(Collectors.joining(", "));
         }
         if (List.of(int.class, Integer.class, long.class, Long.class).contains(type)) {

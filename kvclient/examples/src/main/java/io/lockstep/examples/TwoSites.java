@@ -88,7 +88,7 @@ public final class TwoSites {
      * @param lostOrders orders that were lost with their site before they had a receipt
      * @param repeated transactions that were sent again after a failure
      * @param conflicts purchases that failed because the stock had changed
-     * @param longestPause the longest time before a receipt in which nothing was sold
+     * @param longestPause the longest time that the shop sold nothing before it issued another receipt
      */
     public record Result(
             long stocked,
@@ -217,7 +217,7 @@ public final class TwoSites {
     private void loseSiteB(Runnable loss) {
         loss.run();
         say("%s is lost", b.name());
-        // The promotion is refused as long as site b still answers.
+        // Retry, because the promotion is refused as long as site b still answers.
         long endNanos = System.nanoTime() + SWITCH_TIMEOUT.toNanos();
         Promoted done = retry(
                 () -> Answers.of(a.client().sites().promote(false)), () -> System.nanoTime() - endNanos < 0, () -> {});

@@ -21,9 +21,9 @@ import org.springframework.core.env.StandardEnvironment;
 /**
  * Adds the keys below {@code lockstep.config.prefix} to Spring's environment.
  *
- * <p>It does so after all initializers, because one of them sets the endpoints of a test's cluster, and before
- * configuration classes are read, so that their conditions see the keys. No bean exists at that time, so a separate
- * client reads the keys.
+ * <p>The keys are added after all initializers have run, because one of them sets the endpoints of a test's cluster.
+ * They are added before configuration classes are read, so that the conditions of those classes see them. No bean
+ * exists at that time, so a separate client reads the keys.
  */
 final class ConfigInitializer implements ApplicationContextInitializer<ConfigurableApplicationContext> {
     private static final String PREFIX = "lockstep.config.prefix";

@@ -53,7 +53,7 @@ public final class LockstepAutoConfiguration {
         return new LatchesAndWorkers(beans);
     }
 
-    /** For applications that were written for 0.2.0. */
+    /** This bean is for applications that were written for release 0.2.0. */
     @Bean
     @ConditionalOnMissingBean
     @ConditionalOnSingleCandidate(KvClient.class)

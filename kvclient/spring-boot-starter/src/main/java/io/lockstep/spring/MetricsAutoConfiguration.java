@@ -9,8 +9,8 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.context.annotation.Bean;
 
 /**
- * Records the client's calls, if the application has Micrometer. It names two auto-configurations of the registry,
- * because that class has moved between Spring Boot 3 and 4.
+ * Records the client's calls, if the application has Micrometer. It names the meter registry's auto-configuration
+ * twice, because that class has moved between Spring Boot 3 and 4.
  */
 @AutoConfiguration(
         before = LockstepAutoConfiguration.class,

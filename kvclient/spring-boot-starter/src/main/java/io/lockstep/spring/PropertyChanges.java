@@ -45,8 +45,8 @@ final class PropertyChanges implements ApplicationListener<ApplicationContextEve
     }
 
     /**
-     * Publishes unless the change is already known. The first change of a transaction publishes the whole transaction,
-     * so its other changes skip the comparison of all keys.
+     * Publishes an event, unless this change has been published already. The event for the first change of a
+     * transaction covers the whole transaction, so its other changes need no comparison of all keys.
      */
     private synchronized void changed(WatchEvent change) {
         if (!Objects.equals(known.get(change.key()), change.deleted() ? null : change.value())) {

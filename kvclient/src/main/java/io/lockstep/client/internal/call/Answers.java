@@ -12,7 +12,7 @@ public final class Answers {
         return answer.getKvsCount() == 0 ? KeyValue.getDefaultInstance() : answer.getKvs(0);
     }
 
-    /** Returns the key that this step of the transaction has read. */
+    /** Returns the key that this operation of the transaction has read. */
     public static KeyValue key(TxnResponse answer, int step) {
         return key(answer.getResponses(step).getResponseRange());
     }

@@ -22,8 +22,8 @@ public final class Attempt<Q, A> extends ClientCall.Listener<A> {
             Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
 
     /**
-     * Lifts the limit on a response's size, which a user's channel may have: an oversized response would make a
-     * successful write look failed.
+     * Lifts any limit on the size of a response that a user's channel may have. Otherwise an oversized response would
+     * make a successful write look failed.
      */
     private static final CallOptions OPTIONS = CallOptions.DEFAULT.withMaxInboundMessageSize(Integer.MAX_VALUE);
 
@@ -71,8 +71,8 @@ public final class Attempt<Q, A> extends ClientCall.Listener<A> {
     }
 
     /**
-     * Logs in, and then restarts this attempt. The wait has its own timer, since another call with a later deadline may
-     * have started the log-in.
+     * Logs in, and then restarts this attempt. The attempt limits its wait with its own timer, because the shared
+     * log-in may have been started by another call with a later deadline.
      */
     private void logIn(LogIn user) {
         CompletableFuture<Status> ended = new CompletableFuture<>();
@@ -83,7 +83,7 @@ public final class Attempt<Q, A> extends ClientCall.Listener<A> {
                 timer.cancel(false);
             }
             if (!status.isOk()) {
-                // The request itself was not sent, so the failure is definite for a write too.
+                // Only the log-in failed. The request itself was not sent, so the failure is definite even for a write.
                 failed(Failure.of(status, false, true), true);
             } else if (!call.isDone()) {
                 start();
@@ -109,7 +109,8 @@ public final class Attempt<Q, A> extends ClientCall.Listener<A> {
         own.request(2);
         own.sendMessage(call.order().request());
         own.halfClose();
-        // Publish the call only now: gRPC throws if one thread sends on a call that another has cancelled.
+        // Make the gRPC call visible to other threads only now: gRPC throws if one thread sends on a call that another
+        // has cancelled.
         sent = own;
         call.cancelIfUnwanted(this);
     }

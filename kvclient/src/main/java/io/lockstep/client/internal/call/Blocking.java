@@ -55,7 +55,7 @@ public final class Blocking {
         try {
             var unused = done.get(EventLoop.isCurrentThread() ? 0 : RELEASE_SECONDS, TimeUnit.SECONDS);
         } catch (ExecutionException | TimeoutException endsWithItsLease) {
-            // The key or lease is no longer renewed, so it will expire.
+            // Ignore the failure: the key or lease is no longer renewed, so it will expire.
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         }
@@ -90,7 +90,7 @@ public final class Blocking {
             }
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
-            drain(); // The result may have arrived, and may be a lock that only the caller can release.
+            drain(); // a lock may have arrived, and must not be dropped
             if (result.cancel(false)) {
                 throw new CancellationException("interrupted; a write may still happen");
             }

@@ -201,7 +201,7 @@ public final class Call<Q, A> {
 
     void failed(Slot slot, RetryPlan.Failed attempt) {
         if (result.isDone()) {
-            return; // The caller has cancelled the call, which says nothing about the member.
+            return; // The caller has cancelled the call, so the member does not count as failed.
         }
         channels.failed(slot, attempt.failure(), order.kind());
         // A closed client makes no further attempt.
@@ -226,7 +226,10 @@ public final class Call<Q, A> {
         fail(Failure.ofClient(code, why), lastAsked());
     }
 
-    /** Fails the call because the client was closed. Earlier attempts were definite failures, as they are repeated. */
+    /**
+     * Fails the call because the client was closed. The failure is definite, since a call is retried only after
+     * definite failures.
+     */
     void clientClosed() {
         Failure before = plan.mostInformative();
         String why = before == null ? "" : " (before that: " + before.text() + ")";
@@ -240,7 +243,7 @@ public final class Call<Q, A> {
         }
     }
 
-    /** Cancels an attempt that missed a cancellation or the closing of the client, because it was just being sent. */
+    /** Cancels an attempt if the call was cancelled, or the client closed, while that attempt was being sent. */
     void cancelIfUnwanted(Attempt<Q, A> attempt) {
         if (result.isCancelled()) {
             attempt.cancel("cancelled by the caller");

@@ -13,10 +13,10 @@ import org.jspecify.annotations.Nullable;
  * The threads on which the user's futures complete. They may block, unlike the event loop, and end when idle. Listeners
  * may block for a long time, so each has its own thread: otherwise a few of them would delay all futures.
  *
- * <p>The queue of completions has no capacity, and is bounded by the user's calls instead: it has at most one entry for
- * each future that the user has requested and that is not complete yet. With a capacity, the overflow would have to be
- * dropped, so that a future never completes, or run on the event loop, where blocking user code would stop all calls
- * and keep-alives. The event loop runs a completion only if the user's executor is a direct executor.
+ * <p>The queue of completions has no fixed limit. The user's calls bound it instead: it has at most one entry for each
+ * future that the user has requested and that is not complete yet. With a limit, the overflow would have to be dropped,
+ * so that a future never completes, or run on the event loop, where blocking user code would stop all calls and
+ * keep-alives. The event loop runs a completion only if the user's executor is a direct executor.
  */
 public final class Callbacks implements AutoCloseable {
     private static final int MAX_THREADS = 4;
@@ -58,8 +58,8 @@ public final class Callbacks implements AutoCloseable {
     }
 
     /**
-     * Wraps the user's executor. A task that it rejects, or hands back to the event loop because it is full, runs on
-     * the client's own threads.
+     * Wraps the user's executor. If that executor rejects a task, or tries to run it on the event loop because it is
+     * full, the task runs on the client's own threads.
      */
     private final class Guarded implements Executor {
         private final Executor users;

@@ -32,7 +32,7 @@ public final class Channels {
      */
     private static final double QUICKER = 0.8;
 
-    /** The pause before the client retries a failed stream or background step. */
+    /** The pause before the client retries a failed stream or background request. */
     public static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
 
     private final List<Slot> slots;
@@ -41,7 +41,7 @@ public final class Channels {
     private final Turnstile turnstile;
     private final @Nullable LogIn logIn;
     /**
-     * The slots of members that a call addresses directly, and that are not among the client's endpoints. Any thread
+     * The channels to members that a call addresses directly, and that are not among the client's endpoints. Any thread
      * adds to them.
      */
     private final Map<Endpoint, Slot> others = new ConcurrentHashMap<>();
@@ -118,7 +118,7 @@ public final class Channels {
         return slots.get(first);
     }
 
-    /** Returns the slot of a member, which need not be among the client's endpoints. */
+    /** Returns the {@link Slot} with the channel to a member, which need not be among the client's endpoints. */
     Slot of(Endpoint endpoint) {
         for (Slot slot : slots) {
             if (slot.endpoint().equals(endpoint)) {
@@ -138,7 +138,8 @@ public final class Channels {
         if (slots.size() == 1) {
             return current();
         }
-        // Probe only from the second read on: a command that makes one call needs no further connections.
+        // Start probing the endpoints only at the second read: a command that makes a single call should open no
+        // further connections.
         if (nearReads.incrementAndGet() > 1) {
             probe();
         }
@@ -164,7 +165,7 @@ public final class Channels {
         return best;
     }
 
-    /** Ranks an endpoint for a near read. The lowest rank wins. */
+    /** Ranks an endpoint for a read that goes to the nearest member. The lowest rank wins. */
     private static int rank(Slot slot, List<Endpoint> asked, long nowNanos) {
         int known = slot.nearness().roundTripNanos() == Nearness.UNKNOWN ? 1 : 0;
         int left = slot.nearness().isLeftAlone(nowNanos) ? 2 : 0;
@@ -187,7 +188,7 @@ public final class Channels {
         if (another ? !near : failure.evidence() == Failure.Evidence.NO_ANSWER) {
             moveOn(slot, failure.text());
         }
-        // A member that refuses writes for lack of a leader still answers stale reads.
+        // A member that refuses writes for lack of a leader still answers stale reads, so stale reads keep using it.
         if (another && (near || failure.evidence() != Failure.Evidence.SERVER)) {
             slot.nearness().failed(System.nanoTime());
         }

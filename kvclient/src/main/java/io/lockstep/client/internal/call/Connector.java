@@ -50,9 +50,9 @@ public final class Connector {
     ManagedChannel open(Endpoint endpoint, BooleanSupplier wasUsed) {
         NettyChannelBuilder builder = eventLoop
                 .channelTo(endpoint)
-                // Safe because gRPC's listeners in this client never block; see Call.
+                // A direct executor is safe because gRPC's listeners in this client never block; see Call.
                 .directExecutor()
-                // For name lookups. gRPC's default executor has a thread that would outlive the client.
+                // The executor for name lookups. gRPC's default executor has a thread that would outlive the client.
                 .offloadExecutor(lookups)
                 .disableServiceConfigLookUp()
                 .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS)

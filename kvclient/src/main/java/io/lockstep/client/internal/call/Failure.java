@@ -172,8 +172,8 @@ public record Failure(
                     FAILED_PRECONDITION,
                     OUT_OF_RANGE,
                     UNIMPLEMENTED -> true;
-            // Only the two limits on a request's size count. The limit on the response ("trying to send message larger
-            // than max") is checked after the write.
+            // Only the two errors about a request's size are definite. The limit on the response ("trying to send
+            // message larger than max") is checked after the write has happened.
             case RESOURCE_EXHAUSTED ->
                 text.startsWith("grpc: received message larger than max")
                         || text.startsWith("gRPC message exceeds maximum size");
@@ -193,10 +193,11 @@ public record Failure(
         if (text.equals(TOO_MANY_REQUESTS) || (code == Status.Code.UNAVAILABLE && text.startsWith("etcdserver: "))) {
             return Retry.AFTER_BACKOFF;
         }
-        // INTERNAL: the connection broke inside a frame. CANCELLED: the server went down. Only reads get here with
-        // these codes.
+        // INTERNAL means that the connection broke inside a frame, and CANCELLED that the server went down. Writes with
+        // these codes have an unknown outcome, so only reads reach this line.
         boolean broken = handedOver && (code == Status.Code.INTERNAL || code == Status.Code.CANCELLED);
-        // Only the attempt's deadline has passed. RetryPlan checks whether the call has time left.
+        // DEADLINE_EXCEEDED means only that this attempt's deadline has passed. RetryPlan checks whether the call has
+        // time left.
         return broken || code == Status.Code.UNAVAILABLE || code == Status.Code.DEADLINE_EXCEEDED
                 ? Retry.NEXT_ENDPOINT
                 : Retry.NEVER;

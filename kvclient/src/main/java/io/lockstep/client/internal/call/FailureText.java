@@ -31,7 +31,8 @@ public final class FailureText {
         if (failure.text().equals(Failure.NOT_IN_TIME) && asked != null) {
             return failure.text() + " of " + time(asked.deadline()) + " (" + endpoint + ")";
         }
-        // A cause is always local. Without a cause, the text may come from a server or a proxy.
+        // A failure with a Java cause arose in this process. Without a cause, the text may come from a server or a
+        // proxy.
         boolean lost = failure.cause() != null || LOST.stream().anyMatch(failure.text()::startsWith);
         return lost ? "lost the connection to " + endpoint + ": " + failure.text() : failure.text();
     }

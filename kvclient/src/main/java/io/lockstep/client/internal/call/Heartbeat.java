@@ -64,7 +64,7 @@ public final class Heartbeat {
         streams.remove(onSilence);
     }
 
-    /** Records that a stream has received a message, which saves the next health check. */
+    /** Records that a stream has received a message, so that the next health check can be skipped. */
     public synchronized void heard() {
         heard = true;
     }

@@ -30,7 +30,7 @@ public final class LeaderProbe {
         headers.put(Attempt.HAS_LEADER, "true");
         return Probe.status(() -> slot.channel().newCall(KVGrpc.getRangeMethod(), options), headers, REQUEST)
                 .thenApply(status -> {
-                    channels.dropsToken(status.getDescription()); // otherwise etcd logs a warning for each probe
+                    channels.dropsToken(status.getDescription()); // or etcd logs the invalid token at each probe
                     return status.isOk() ? ConnectionState.CONNECTED : judge(Failure.of(status, false, mark.isSet()));
                 });
     }

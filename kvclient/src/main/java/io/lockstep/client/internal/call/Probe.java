@@ -38,7 +38,7 @@ final class Probe {
         long now = System.nanoTime();
         boolean reached = Failure.of(status, false, mark.isSet()).evidence() == Failure.Evidence.SERVER;
         if (status.isOk() || reached) {
-            // An error from the server measures the round trip just as well.
+            // An error response measures the round trip just as well as a successful one.
             slot.nearness().answered(mark.nanosUntil(now), now);
         } else {
             slot.nearness().failed(now);

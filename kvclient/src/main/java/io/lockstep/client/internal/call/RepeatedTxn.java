@@ -55,7 +55,7 @@ public final class RepeatedTxn {
         if (!(failure instanceof ClientException known) || caller.channels().isClosed()) {
             return false;
         }
-        // Refused by the client's own limits, or by the server's.
+        // Check for "too many requests", from either the client's own limits or the server's.
         boolean tooMany = (known.attempts() == 0 && known.code() == Status.Code.RESOURCE_EXHAUSTED)
                 || Failure.TOO_MANY_REQUESTS.equals(known.getMessage());
         return tooMany || TRANSIENT.contains(known.code());

@@ -21,12 +21,12 @@ import org.jspecify.annotations.Nullable;
  * client can't reach the leading site. During a switch the two sites name each other, so the call keeps trying.
  */
 final class RetryPlan {
-    /** The most log-ins in one call. If fresh tokens are refused too, expiry is not the reason. */
+    /** The most log-ins in one call. If even fresh tokens are refused, logging in again will not help. */
     private static final int MAX_NEW_TOKENS = 3;
 
     /**
-     * A write is not retried in the last quarter of its timeout, where a definite "no leader" could turn into an
-     * unknown outcome.
+     * A write is not retried in the last quarter of its timeout. Such a late attempt could time out, and turn a
+     * definite "no leader" into an unknown outcome.
      */
     private static final int WRITE_RESERVE_DIVISOR = 4;
 
@@ -136,9 +136,9 @@ final class RetryPlan {
     }
 
     /**
-     * Chooses the failure to report. All earlier attempts failed definitely, or they would not have been retried. So if
-     * this attempt did too, nothing has happened, and the most informative failure is reported: "no leader" from the
-     * surviving member rather than "connection refused" from a dead member.
+     * Chooses the failure to report. All earlier attempts failed definitely, or they would not have been retried. If
+     * this attempt failed definitely too, nothing has happened, and the most informative failure is reported: "no
+     * leader" from the surviving member rather than "connection refused" from a dead member.
      */
     private GiveUp giveUp(Failed attempt) {
         boolean unknown = attempt.failure().effect() == Failure.Effect.UNKNOWN;

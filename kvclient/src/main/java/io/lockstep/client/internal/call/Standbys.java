@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  * try the other endpoints first. A client of a single cluster never meets a standby, and then this class has no effect.
  *
  * <p>After a switch from site A to site B, A refuses a write and names B's endpoints, which are tried next. If the
- * client knows B's endpoints by other names, it tries the rest of A, and then the endpoints that it has known as
- * standbys the longest, which are B's. The calling threads and the event loop share this state.
+ * client knows B's endpoints by other names, it first tries A's other endpoints. Then it tries the endpoints that were
+ * marked as standbys longest ago, which are B's. The calling threads and the event loop share this state.
  */
 final class Standbys {
     private static final long LEADS = -1;

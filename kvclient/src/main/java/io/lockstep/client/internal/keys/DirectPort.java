@@ -16,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** The undecorated port: it passes requests to the cluster with their keys unchanged. */
+/** The {@link Port} without decorators: it passes requests to the cluster with their keys unchanged. */
 public record DirectPort(Caller caller) implements Port {
     @Override
     public CompletableFuture<RangeResponse> range(RangeRequest request) {

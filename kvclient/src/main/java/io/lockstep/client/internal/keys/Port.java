@@ -44,7 +44,10 @@ public interface Port {
     /** Returns the full prefix that this port adds to each key. */
     Prefix prefix();
 
-    /** Records a revision that the user has observed through a recipe or a watch, so that a session reads past it. */
+    /**
+     * Records a revision that the user has observed through a recipe or a watch, so that later reads of a session see
+     * at least that revision.
+     */
     void saw(long revision);
 
     /** Returns the same view of the keys, with another caller and so another timeout. */

@@ -35,7 +35,7 @@ public record Prefix(ByteString bytes) {
         return new Prefix(bytes.concat(more.bytes));
     }
 
-    /** Returns the stored name of a lock or another recipe. Unlike a key, the name may be empty. */
+    /** Returns the full, prefixed name of a lock or another recipe. Unlike a key, the name may be empty. */
     public ByteString name(String name) {
         return then(Objects.requireNonNull(name, "the name is null")).bytes;
     }
@@ -106,7 +106,8 @@ public record Prefix(ByteString bytes) {
     }
 
     /**
-     * Removes the prefix from the results of reads only, since a keyspace exposes no other results of a transaction.
+     * Removes the prefix from the keys that the transaction has read. Other results stay unchanged, since a keyspace
+     * does not expose them.
      */
     public TxnResponse removed(TxnResponse answer) {
         TxnResponse.Builder changed = answer.toBuilder();

@@ -18,7 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** A view of another port that contains only the keys with a prefix, and hides that prefix. */
+/** A view of another {@link Port} that contains only the keys with a prefix, and hides that prefix. */
 public final class PrefixedPort implements Port {
     private final Port inner;
     private final Prefix own;

@@ -79,8 +79,8 @@ public final class RangeScan {
     }
 
     /**
-     * Pins the request to the revision of the first answer, which is the same on every member. A Lockstep member can
-     * wait for that revision by itself; an etcd member needs a linearizable read to be sure to have it.
+     * Pins the request to the revision of the first answer, so that every member returns the same keys. A Lockstep
+     * member can wait for that revision by itself; an etcd member needs a linearizable read to be sure to have it.
      */
     private static RangeRequest.Builder atRevisionOf(RangeResponse first, RangeRequest request) {
         long newest = first.getHeader().getRevision();

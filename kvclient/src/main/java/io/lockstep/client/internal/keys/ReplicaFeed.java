@@ -154,7 +154,7 @@ public final class ReplicaFeed implements AutoCloseable {
         return asked == feed;
     }
 
-    /** Ends a watch. Returns true to exactly one caller, which must reload the copy. */
+    /** Ends the given watch. Of all threads that call this, exactly one gets true, and must reload the copy. */
     private boolean retire(Feed old) {
         synchronized (this) {
             if (old != feed) {
@@ -246,7 +246,7 @@ public final class ReplicaFeed implements AutoCloseable {
             return;
         }
         long askedNanos = System.nanoTime();
-        // Count the first key of the range, which needs no permission beyond reading the range.
+        // Count only the first key of the range. That needs no permission beyond the one to read the range.
         RangeRequest request =
                 RangeRequest.newBuilder().setKey(range.key()).setCountOnly(true).build();
         port.range(request).whenComplete((answer, why) -> {

@@ -1,6 +1,6 @@
 /**
- * The parts of a keyspace: the port with its prefix and session decorators, chunked scans, and replicas. The client's
- * API package and the recipes call it from any thread.
+ * The parts of a keyspace: the interface {@code Port} with its prefix and session decorators, chunked scans, and
+ * replicas. The client's API package and the recipes call it from any thread.
  */
 @NullMarked
 package io.lockstep.client.internal.keys;

@@ -14,8 +14,8 @@ final class Alternation {
     private final Consumer<Boolean> listener;
 
     /**
-     * Incremented by any thread, decremented by the listener's thread. It also publishes {@code state} from one
-     * listener thread to the next.
+     * The number of pending notifications. Any thread increments it, and the listener's thread decrements it. These
+     * updates also make {@code state} visible to the next listener thread.
      */
     private final AtomicLong backlog = new AtomicLong();
 

@@ -134,7 +134,10 @@ public final class Candidate {
         return true;
     }
 
-    /** Sets the place, and returns the listeners to notify: all of them if the leadership changed, otherwise none. */
+    /**
+     * Sets this candidate's place in the election's queue. Returns the listeners to notify: all of them if the
+     * leadership changed, otherwise none.
+     */
     private synchronized List<Alternation> change(@Nullable QueuePlace now) {
         boolean changes = (place == null) != (now == null);
         place = now;

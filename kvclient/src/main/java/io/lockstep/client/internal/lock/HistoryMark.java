@@ -7,10 +7,13 @@ import io.lockstep.api.ResponseHeader;
  *
  * <p>A restore or a promotion can bring back a key that this client has deleted, together with its lease. No thread
  * would hold that lock or item, but the client would keep it alive. So the managed lease ends when the cluster's
- * history breaks. It also ends in case of doubt, which costs no more than any other lost lease.
+ * history breaks. The lease also ends if a break is merely possible, which costs no more than any other lost lease.
  */
 record HistoryMark(long clusterId, long revision) {
-    /** A promotion skips at least this many revisions. Few clusters write that many between two renewals. */
+    /**
+     * A promotion skips at least this many revisions. Few clusters write that many between two lease renewals, so such
+     * a jump suggests a promotion.
+     */
     private static final long SKIPPED = 1_000_000;
 
     static HistoryMark of(ResponseHeader header) {

@@ -130,7 +130,7 @@ public final class KeepAliver {
             moveOn(stream, null, nowNanos);
         }
         if (!channels.isLoggedIn()) {
-            // Log in now, and send the renewals with the next tick.
+            // The client has no token yet. Log in now, and send the renewals at the next tick.
             Slot slot = channels.current();
             channels.whenLoggedIn(slot, status -> {
                 if (!status.isOk()) {
@@ -162,7 +162,7 @@ public final class KeepAliver {
         return open;
     }
 
-    /** Abandons the stream, and schedules its unanswered renewals for another endpoint. */
+    /** Abandons the keep-alive stream, and schedules its unanswered renewals for another endpoint. */
     private void moveOn(@Nullable Stream failed, @Nullable String why, long againNanos) {
         if (failed == null || failed != stream) {
             return;

@@ -36,8 +36,8 @@ public final class KeptLease {
     private volatile HistoryMark history = new HistoryMark(0, 0);
 
     /**
-     * Whether a break in the cluster's history ends the lease. Set by {@link ManagedLease} before the lease is used,
-     * and read on the event loop.
+     * Whether a restore or a promotion of the cluster ends the lease. Set by {@link ManagedLease} before the lease is
+     * used, and read on the event loop.
      */
     private volatile boolean endsWithHistory;
 
@@ -143,7 +143,10 @@ public final class KeptLease {
         endsWithHistory = true;
     }
 
-    /** Whether the lease may continue in the history that this answer belongs to; see {@link HistoryMark}. */
+    /**
+     * Whether the lease may continue after this answer. It may not if the answer shows a restore or a promotion; see
+     * {@link HistoryMark}.
+     */
     boolean continuesAt(ResponseHeader header) {
         return !endsWithHistory
                 || history.continuesIn(HistoryMark.of(header), caller.channels().knowsStandbys());

@@ -21,7 +21,7 @@ import java.util.concurrent.TimeUnit;
 final class KeyChecks {
     private static final long MAX_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** Well below the 128 steps that a server allows in a transaction by default. */
+    /** The most reads in one transaction, well below the 128 operations that a server allows by default. */
     private static final int KEYS_PER_READ = 32;
 
     private final Caller caller;

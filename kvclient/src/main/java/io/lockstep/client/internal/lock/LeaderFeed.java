@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  * Finds and follows the leader of an election, which is the oldest key with a lease. The server's election service is
  * unsuitable: it mistakes keys without a lease for leaders, and never reports that there is no leader.
  *
- * <p>The feed reads the leader, notifies the listener, waits for a change, and reads again. One step runs at a time, so
- * a slow listener skips states.
+ * <p>The feed reads the leader, notifies the listener, waits for a change, and reads again. These actions never
+ * overlap, so a slow listener skips states.
  */
 public final class LeaderFeed {
     private final Caller caller;
@@ -72,7 +72,7 @@ public final class LeaderFeed {
                         caller.refusal(Status.Code.FAILED_PRECONDITION, Turn.tooMuchData(range)));
     }
 
-    /** Notifies the listener until the returned task is run, the client is closed, or the cluster refuses a step. */
+    /** Notifies the listener until the returned task is run, the client is closed, or the cluster refuses a request. */
     public Runnable follow(Consumer<Optional<io.lockstep.client.KeyValue>> listener, Consumer<ClientException> ended) {
         Following following = new Following(listener, ended);
         following.look();

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * which makes a lock re-entrant. The key is deleted only when the last of these places is released, since any of them
  * may hold the lock. A place that is added during the deletion waits until the deletion has ended.
  *
- * <p>The first owner gets the key that etcd's libraries would use. While that key is in use, other owners get it with a
- * number appended, and so queue like callers with another lease.
+ * <p>The first owner gets the key that etcd's libraries would use. While that key is in use, other owners get the same
+ * key with a number appended, and so queue as if they had another lease.
  *
  * <p>Thread safe. No call is started under the lock.
  */

@@ -56,8 +56,8 @@ public final class ManagedLease {
     }
 
     /**
-     * Registers a user of the lease, which must be ended before the client revokes the lease. The supplier ends the
-     * user, and its future completes when the user has released its locks or items.
+     * Registers a user of the lease, such as a queue worker, that must be stopped before the client revokes the lease.
+     * The supplier stops that user, and its future completes when the user has released its locks or items.
      */
     public void addUser(Supplier<CompletableFuture<?>> end) {
         users.add(end);

@@ -24,14 +24,14 @@ import java.util.concurrent.TimeUnit;
  * its lease. The oldest key holds the lock, and every other participant watches the key ahead of its own, so that a
  * release wakes only one participant. The {@link Turn} decides what a participant waits for.
  *
- * <p>Each step is idempotent, so it is retried when a member or a leader is lost, as long as the lease is alive. Places
- * with the same key under the same lease share that key; see {@link LeasePlaces}.
+ * <p>Each request is idempotent, so it is retried when a member or a leader is lost, as long as the lease is alive.
+ * Places with the same key under the same lease share that key; see {@link LeasePlaces}.
  *
  * <p>The server's lock service follows the same recipe, but shares no code with this class: it reads its own state
  * within one request's deadline, while this class must survive the loss of any server.
  */
 public final class QueuePlace {
-    /** No server delays a request for longer than this, so an older request can no longer take effect. */
+    /** The longest time that a server can delay a request. An older request can no longer take effect. */
     private static final long LATE_NANOS = TimeUnit.SECONDS.toNanos(15);
 
     private final Caller caller;
@@ -53,9 +53,7 @@ public final class QueuePlace {
     /** Set by the thread that releases the place, read by any thread. */
     private volatile boolean left;
 
-    /**
-     * Whether the key was removed by anything other than this client. Written on the event loop, read by any thread.
-     */
+    /** Whether somebody other than this client has removed the key. Written on the event loop, read by any thread. */
     private volatile boolean deleted;
 
     /**
@@ -143,7 +141,7 @@ public final class QueuePlace {
         return !left && !loss.hasHappened() && lease.isAlive();
     }
 
-    /** Whether the key was gone before this place was released. */
+    /** Whether somebody else had deleted the key before this place was released. */
     public boolean wasDeleted() {
         return deleted;
     }
@@ -175,7 +173,7 @@ public final class QueuePlace {
     void keyIsGone() {
         if (!left) {
             deleted = true;
-            var unused = leave(); // otherwise this place would block the deletion of its owner's next key
+            var unused = leave(); // or it blocks the deletion of the owner's next key
             loss.happen();
         }
     }
@@ -213,7 +211,7 @@ public final class QueuePlace {
     private void refused(Throwable failure) {
         boolean leaseIsGone = failure instanceof ClientException known && known.code() == Status.Code.NOT_FOUND;
         if (leaseIsGone) {
-            lease.expire(); // before failing the wait, so that the caller already sees a dead lease
+            lease.expire(); // first, so that the caller sees the lease as dead
         }
         wait.fail(failure);
         if (leaseIsGone) {
@@ -230,7 +228,8 @@ public final class QueuePlace {
         }
         queued.complete(null);
         if (!lease.continuesAt(answer.getHeader())) {
-            // A restore may have brought this key back, ahead of the current holder.
+            // Give up the lease. A restore may have brought this old key back, and it would be ahead of the current
+            // holder.
             lease.expire();
             lease.lose();
         } else if (answer.getSucceeded()) {
@@ -244,7 +243,7 @@ public final class QueuePlace {
         }
     }
 
-    /** Updates the key's value, since the key already existed under the same lease with another value. */
+    /** Updates the value of the queue key, which already existed under the same lease with another value. */
     private void rename() {
         Txn rename = Txn.when(isMine()).then(Op.put(key(), own.value(), PutOptions.DEFAULT.lease(lease.id())));
         steps.run(rename, wait::isWanted).whenComplete((answer, failure) -> {
@@ -256,7 +255,10 @@ public final class QueuePlace {
         });
     }
 
-    /** Tells the participants behind this place that its turn has come. That is needed only if it had to wait. */
+    /**
+     * Tells the participants behind this place that its turn has come. That is needed only if this place had to wait
+     * for its turn.
+     */
     private void announce(Turn.Look look) {
         List<Op> announcement = turn.announcement(key());
         if (look.revision() > created && !announcement.isEmpty()) {
@@ -274,7 +276,7 @@ public final class QueuePlace {
         return Compare.createRevision(key()).equalTo(created);
     }
 
-    /** Deletes the key, whichever place of this lease created it. No place needs it any more. */
+    /** Deletes the queue key once no place of this lease needs it, regardless of which place created it. */
     private CompletableFuture<Void> delete() {
         mayComeBack |= steps.mayStillArrive();
         List<Op> farewell = new ArrayList<>(turn.farewell(key()));

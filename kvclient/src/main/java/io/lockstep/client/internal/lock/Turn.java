@@ -13,14 +13,14 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The rule that decides when it is a participant's turn at a lock, a semaphore or a barrier. It names the reads that it
- * needs, and decides from their results, which are called a {@link Look}. It has no threads and no I/O.
+ * The rule that decides when it is a participant's turn at a lock, a semaphore or a barrier. The rule lists the reads
+ * that it needs, and decides from their results (a {@link Look}). It has no threads and no I/O.
  */
 public interface Turn {
     /** The factor by which the read limit grows when a read has found too many keys without a lease. */
     int DEEPER = 32;
 
-    /** The largest factor on the read limit, which bounds the size of an answer. */
+    /** The largest factor by which the read limit may be multiplied. It bounds the size of an answer. */
     int MAX_DEPTH = DEEPER * DEEPER * DEEPER;
 
     /**
@@ -47,7 +47,8 @@ public interface Turn {
      * @param created as in {@link #question}
      */
     static GetOptions before(long created, KeyRange range, long count) {
-        // Read one more key if this transaction creates the participant's own key, which may be in the range.
+        // Read one more key if this transaction creates the participant's own key, because that key may be in the range
+        // too.
         int own = created == 0 ? 1 : 0;
         return GetOptions.DEFAULT
                 .range(range.end())
@@ -57,7 +58,7 @@ public interface Turn {
     }
 
     /**
-     * Returns the steps that wake other participants after this participant has waited and got its turn.
+     * Returns the operations that wake other participants after this participant has waited and got its turn.
      *
      * @param key this participant's key
      */
@@ -66,7 +67,7 @@ public interface Turn {
     }
 
     /**
-     * Returns further steps for the transaction that deletes the participant's key.
+     * Returns further operations for the transaction that deletes the participant's key.
      *
      * @param key this participant's key
      */
@@ -74,10 +75,10 @@ public interface Turn {
         return List.of();
     }
 
-    /** Returns what keeps the participant waiting, for the message of a timeout. */
+    /** Describes what keeps the participant waiting, for the message of a timeout. */
     String obstacle();
 
-    /** Returns the end of the timeout's message, which names the holder if the reads show it. */
+    /** Returns the last part of a timeout's message, which names the current holder if the reads show one. */
     default String holder(long created, Look look) {
         return "";
     }
@@ -95,7 +96,7 @@ public interface Turn {
                     .toList();
         }
 
-        /** Returns the participants in the first read that are older than this revision, in the order of that read. */
+        /** Returns the participants in the first read that queued before this revision, in that read's order. */
         List<KeyValue> before(long created) {
             return leased(reads.get(0)).stream()
                     .filter(each -> each.getCreateRevision() < created)
@@ -137,6 +138,6 @@ public interface Turn {
     /** Read again when this key is written or deleted. */
     record AwaitChange(ByteString key) implements Verdict {}
 
-    /** Run the step if the condition still holds, and then read again in any case. */
+    /** Run the operation if the condition still holds, and then read again in any case. */
     record Change(Compare condition, Op step) implements Verdict {}
 }

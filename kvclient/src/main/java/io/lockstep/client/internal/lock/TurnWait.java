@@ -25,19 +25,20 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Waits for a {@link Turn}: reads the queue, waits until a blocking key changes, and reads again. Each step is
+ * Waits for a {@link Turn}: reads the queue, waits until a blocking key changes, and reads again. Each request is
  * idempotent, so it is retried when a member or a leader is lost.
  *
- * <p>The timeout ends only the waiting for other participants. A read that is in flight then still counts; otherwise
- * one last read is made. So a free lock is acquired even with a timeout of zero, and {@link Busy} is always based on an
- * answer from the cluster. If that answer takes longer than the client's timeout, the wait ends with another failure.
+ * <p>The timeout ends only the waiting for other participants. If a read is in flight at the timeout, its answer still
+ * counts; otherwise one last read is made. So a free lock is acquired even with a timeout of zero, and {@link Busy} is
+ * always based on an answer from the cluster. If that answer takes longer than the client's timeout, the wait ends with
+ * another failure.
  *
  * @param <R> the caller's result when its turn comes
  */
 public final class TurnWait<R> {
     static final String GONE = "the place in the queue is gone: its lease has ended, or somebody deleted its key";
 
-    /** The factor on the limit of the last read, which tries to find the holder for the timeout's message. */
+    /** The factor by which the limit grows for the last read, which looks for the holder to name in the timeout. */
     private static final int HOLDER_DEPTH = Turn.DEEPER * Turn.DEEPER;
 
     private final Caller caller;
@@ -110,7 +111,7 @@ public final class TurnWait<R> {
         return wait.isDone();
     }
 
-    /** Whether a failed step should be retried. */
+    /** Whether a failed request should be retried. */
     boolean isWanted() {
         return !wait.isDone() && isPossible.getAsBoolean();
     }
@@ -166,7 +167,7 @@ public final class TurnWait<R> {
         } else if (verdict instanceof Turn.Change change) {
             Txn step = Txn.when(with(change.condition(), conditions)).then(change.step());
             steps.run(step, () -> false).whenComplete((done, failure) -> {
-                // Don't retry the step blindly: the queue may have changed. The next read shows the outcome.
+                // Don't retry this write: the queue may have changed. The next read shows whether the write happened.
                 if (done != null) {
                     again.run();
                 } else if (steps.isTransient(failure)) {

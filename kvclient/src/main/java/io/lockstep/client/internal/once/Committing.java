@@ -16,9 +16,9 @@ import io.lockstep.client.internal.keys.Port;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Runs a user's transaction exactly once. It is nested in a {@link OnceTxn}, and each of its branches writes a
- * different note into the {@link Mark}. So if the answer is lost, the mark still shows which branch has run and at
- * which revision, and the {@link TxnReads} are repeated as of that revision.
+ * Runs a user's transaction exactly once. The transaction is nested in a {@link OnceTxn}, and each of its branches
+ * writes a different value into the {@link Mark} key. So if the answer is lost, the mark still shows which branch has
+ * run and at which revision, and the {@link TxnReads} are repeated as of that revision.
  */
 public final class Committing {
     private static final ByteString THEN = ByteString.copyFromUtf8("then");

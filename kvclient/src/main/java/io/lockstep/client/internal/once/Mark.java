@@ -24,17 +24,23 @@ public final class Mark {
         return lease;
     }
 
-    /** Returns the mark as the last transaction left it. The mod revision is 0 if the mark is unused. */
+    /** Returns the marker key as the last transaction left it. The mod revision is 0 if the key is unused. */
     KeyValue seen() {
         return seen;
     }
 
-    /** Returns the condition that each transaction with this mark must have. */
+    /**
+     * Returns the condition that the marker key has not changed since its last use. Each transaction with this mark
+     * must include it.
+     */
     public Compare isUnchanged() {
         return Compare.modRevision(key).equalTo(seen.getModRevision());
     }
 
-    /** Returns the step that each transaction with this mark must run. The note records what the transaction did. */
+    /**
+     * Returns the put of the marker key, which each transaction with this mark must run. The note is the value, and
+     * records what the transaction did.
+     */
     public Op change(ByteString note) {
         return Op.put(key, note, PutOptions.DEFAULT.lease(lease.id()));
     }

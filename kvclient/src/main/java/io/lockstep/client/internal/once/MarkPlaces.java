@@ -23,10 +23,13 @@ public final class MarkPlaces {
     private static final int MAX_CANDIDATES = 10;
     private static final int MAX_REMEMBERED = 64;
 
-    /** The places that have worked, oldest first. Guarded by this: callers and the event loop share it. */
+    /**
+     * The key prefixes under which marks were written successfully, oldest first. Guarded by this: callers and the
+     * event loop share it.
+     */
     private final Set<ByteString> worked = new LinkedHashSet<>();
 
-    /** Whether the key is a mark in one of these places. The key may be given without its keyspace's prefix. */
+    /** Whether the key is a {@link Mark} under one of these prefixes. The key may lack its keyspace's prefix. */
     public static boolean isMark(ByteString key) {
         int start = key.size() - UUID_BYTES - NAME.size();
         return start >= 0
@@ -38,7 +41,7 @@ public final class MarkPlaces {
         return place.concat(NAME);
     }
 
-    /** Returns the places to try for a write of this key, the best first. */
+    /** Returns the prefixes under which to try the mark for a write of this key, the best first. */
     synchronized List<ByteString> candidates(ByteString key) {
         Set<ByteString> places = new LinkedHashSet<>();
         worked.stream().filter(key::startsWith).limit(1).forEach(places::add);

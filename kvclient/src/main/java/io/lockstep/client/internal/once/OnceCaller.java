@@ -26,8 +26,8 @@ public record OnceCaller(Caller caller, Marks marks) {
     }
 
     /**
-     * Like {@link #run}, with a mark in the first of this key's {@link MarkPlaces} that the user has permission to
-     * write.
+     * Like {@link #run}, but chooses the mark's prefix: the first of this key's {@link MarkPlaces} that the user may
+     * write to.
      */
     CompletableFuture<Outcome> runFor(ByteString key, Function<Mark, Txn> form) {
         return runAt(marks.places().candidates(key), form);

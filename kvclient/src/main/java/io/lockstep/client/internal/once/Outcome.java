@@ -8,8 +8,8 @@ import io.lockstep.api.TxnResponse;
  *
  * @param note what the transaction wrote into its mark
  * @param revision the revision of its changes, or 0 if a condition did not hold, so that nothing has happened or will
- * @param answer the transaction's response. If the transaction happened but this response has not succeeded, the
- *     original response was lost, and this is the response to a later copy
+ * @param answer the transaction's response. If the original response was lost, this is the response to a retry, and
+ *     reports failed conditions although the transaction happened
  */
 public record Outcome(ByteString note, long revision, TxnResponse answer) {
     static Outcome nothing(TxnResponse answer) {

@@ -37,7 +37,7 @@ record TxnReads(List<RangeRequest> before, List<RangeRequest> after) {
                 + " after a lost answer: move the read before or after all other steps");
     }
 
-    /** Returns the step, or all steps inside it if it is a transaction. */
+    /** Returns the operation, or all operations inside it if it is a transaction. */
     static Stream<RequestOp> leaves(RequestOp step) {
         return step.hasRequestTxn() ? leaves(step.getRequestTxn()) : Stream.of(step);
     }

@@ -22,9 +22,9 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * One read-modify-write of a key. It reads the key, calls the user's function, and writes the result if the key is
- * still unchanged. After a conflict it starts again; see {@link Conflicts}. Only one step runs at a time, so most
- * fields need no lock.
+ * One read-modify-write of a key. It reads the key, calls the user's function, and writes the result if the key has not
+ * changed since that read. After a conflict it starts again; see {@link Conflicts}. Only one step runs at a time, so
+ * most fields need no lock.
  */
 public final class Updating<V> {
     private final OnceCaller once;

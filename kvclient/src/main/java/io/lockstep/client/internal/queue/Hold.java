@@ -16,8 +16,9 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A consumer's claim on a queue item, and the ways to end the claim. Each is conditional on the claim being unchanged,
- * so it happens at most once and can be retried as long as the lease is alive. The futures complete on the event loop.
+ * A consumer's claim on a queue item, and the ways to end the claim. Each of these writes requires that the claim's key
+ * has not changed since it was written, so the write happens at most once and can be retried as long as the lease is
+ * alive. The futures complete on the event loop.
  *
  * @param claimed the revision that wrote the claim
  */
@@ -27,7 +28,7 @@ public record Hold(Caller caller, QueueKeys keys, KeptLease lease, ByteString id
         return Compare.modRevision(keys.claim(id)).equalTo(claimed);
     }
 
-    /** Returns the steps that remove the item from the queue. */
+    /** Returns the operations that remove the item from the queue. */
     public Op[] removal() {
         return new Op[] {Op.delete(keys.item(id)), Op.delete(keys.claim(id)), Op.delete(KeyRange.prefix(keys.about(id)))
         };
@@ -63,7 +64,7 @@ public record Hold(Caller caller, QueueKeys keys, KeptLease lease, ByteString id
                 .exceptionallyCompose(failure -> release());
     }
 
-    /** Returns the step that keeps consumers away from an item until this lease ends. */
+    /** Returns the operation that keeps consumers away from an item until this lease ends. */
     public static Op delay(QueueKeys keys, ByteString id, long timer) {
         return Op.put(keys.claim(id), ByteString.copyFromUtf8("delayed"), PutOptions.DEFAULT.lease(timer));
     }

@@ -85,7 +85,7 @@ public record QueueKeys(ByteString start) {
         return claims().concat(id);
     }
 
-    /** Returns the name of the semaphore at which idle consumers wait. */
+    /** Returns the name of the semaphore at which idle consumers wait for an item. */
     ByteString takers() {
         return below("takers");
     }
@@ -95,8 +95,8 @@ public record QueueKeys(ByteString start) {
     }
 
     /**
-     * Returns the range that an idle consumer watches: items, claims and waiting consumers. It excludes the marks,
-     * which change with each transaction.
+     * Returns the range that an idle consumer watches: items, claims and waiting consumers. It excludes the clients'
+     * marker keys, which change with each transaction.
      */
     KeyRange watched() {
         return KeyRange.between(items(), KeyRange.prefix(below("takers/")).end());

@@ -14,7 +14,10 @@ record Settlement(Taken item, WorkerRules rules, WorkerLog log) {
     private static final int MAX_ERROR_CHARS = 1000;
     private static final Duration DELAY_IF_NOT_MOVED = Duration.ofMinutes(5);
 
-    /** Whether the item had used up its attempts before this claim, and the last attempt ended without a report. */
+    /**
+     * Whether the item had used up its attempts before this claim. That happens if the worker of the last attempt never
+     * reported its outcome.
+     */
     boolean isExhausted() {
         return item.attempt() > rules.attempts();
     }

@@ -22,7 +22,10 @@ public final class Taken {
     private final int attempt;
     private final ByteString failure;
 
-    /** Written by any thread that the handler uses and read by the worker's thread, as are the next two fields. */
+    /**
+     * Whether the item is finished. The handler's threads write this field and the next two, and the worker's thread
+     * reads them.
+     */
     private volatile boolean finished;
 
     private volatile @Nullable String unfinished;

@@ -42,7 +42,7 @@ public final class Taking {
      */
     static final int CANDIDATES = 16;
 
-    /** How long a step that began before the timeout may run past it, unless the client's timeout is longer. */
+    /** How long a request that was sent before the timeout may run past it, unless the client's timeout is longer. */
     private static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final Source source;
@@ -148,7 +148,8 @@ public final class Taking {
     }
 
     /**
-     * Returns a transaction that claims the first candidate that exists and is free, and writes its id into the mark.
+     * Returns a transaction that claims the first candidate that exists and is free, and writes that item's id into the
+     * marker key.
      */
     private Txn claim(List<ByteString> free, Mark mark) {
         if (free.isEmpty()) {
@@ -172,7 +173,7 @@ public final class Taking {
             }
             Optional<Taken> taken = Taken.of(hold, answer);
             if (taken.isEmpty()) {
-                // The lease has ended, or somebody has deleted the claim or the item.
+                // The claim is gone: the lease has ended, or somebody has deleted the claim or the item.
                 hold.release().whenComplete((released, over) -> look());
             } else if (!result.complete(taken)) {
                 var unused = hold.refund();

@@ -35,7 +35,7 @@ final class WorkerThread {
     /** The lease whose loss interrupts the thread. */
     private @Nullable KeptLease watched;
 
-    /** The item that is being handled or settled. */
+    /** The item that is being handled, or whose outcome is being written. */
     private @Nullable Taken current;
 
     /** Whether the handler of the current item is running, and its result is still wanted. */
@@ -100,7 +100,8 @@ final class WorkerThread {
                 take(lease).ifPresent(this::work);
                 pauseMillis = FIRST_PAUSE_MILLIS;
             } catch (CancellationException interrupted) {
-                // The lease was lost, or the worker has stopped. A settlement continues without this thread.
+                // The lease was lost, or the worker has stopped. A pending write of the item's outcome continues
+                // without this thread.
             } catch (RuntimeException failure) {
                 pause(failure, pauseMillis);
                 pauseMillis = Math.min(2 * pauseMillis, LONGEST_PAUSE_MILLIS);
@@ -202,7 +203,7 @@ final class WorkerThread {
         return wanted;
     }
 
-    /** Waits for a copy of the future, so that an interrupt does not cancel the settlement itself. */
+    /** Waits for a copy of the future, so that an interrupt does not cancel the write of the item's outcome. */
     private static void await(CompletableFuture<?> settlement) {
         var unused = Blocking.await(settlement::copy);
     }

@@ -41,8 +41,8 @@ public final class SiteSwitch {
     public static final long MAX_BEHIND = 10_000;
 
     /**
-     * How long the other site may be silent before the switch is refused, since that site may be lost. This is longer
-     * than an election takes.
+     * If the other site does not answer for this long, it may be lost, and the switch is refused. This is longer than
+     * an election takes.
      */
     private static final long MAX_SILENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
@@ -92,7 +92,7 @@ public final class SiteSwitch {
                 if (other != null) {
                     decide(here, other, lookedNanos);
                 } else if (mayHaveYielded || isEtcd(unheard)) {
-                    finish(here); // an etcd can't yield; the operator has stopped its writers
+                    finish(here); // an etcd can't yield: its writers were stopped
                 } else if (isTransient(unheard)) {
                     onSilence(
                             lookedNanos,

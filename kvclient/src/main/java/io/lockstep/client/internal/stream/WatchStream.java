@@ -36,8 +36,9 @@ import org.jspecify.annotations.Nullable;
  * revision r, and every write that begins later gets a higher revision. So the watch sees that write, wherever it
  * continues.
  *
- * <p>An idle watch requests its progress. Otherwise it would resume from its last event, which may have been compacted
- * long ago. It does so only while idle, because in etcd before 3.5.13 the answer can overtake events.
+ * <p>An idle watch requests progress notifications. Without them it would resume from its last event, which may have
+ * been compacted long ago. It requests them only while idle, because in etcd before 3.5.13 the answer can overtake
+ * events.
  *
  * <p>If a member creates the watch at a lower revision than the watch has already seen, the member may just be lagging.
  * But if a linearizable read returns a lower revision too, the cluster was restored or wiped. The watch would then
@@ -257,13 +258,13 @@ public final class WatchStream implements AutoCloseable {
         /** A revision that the watch has seen, but that this member lacked when it created the watch; otherwise 0. */
         private long doubted;
 
-        /** Whether the listener made the latest progress request, and so gets the answer. */
+        /** Whether the listener requested the latest progress notification, and so gets the answer. */
         private boolean showsProgress = true;
 
         private @Nullable ScheduledFuture<?> idleTimer;
         /** Whether the listener is running, or about to run. */
         private boolean busy;
-        /** Runs when the listener returns. */
+        /** The action to run when the listener returns. */
         private @Nullable Runnable afterwards;
 
         Stream(Slot slot) {
@@ -321,8 +322,8 @@ public final class WatchStream implements AutoCloseable {
         }
 
         /**
-         * Checks with a linearizable read whether the cluster has the doubted revision. If the read fails, the next
-         * tick repeats it.
+         * Checks with a linearizable read whether the cluster has a revision that the watch has seen but this member
+         * lacked. If the read fails, the next tick repeats it.
          */
         private void settleDoubt() {
             long revision;
@@ -395,7 +396,7 @@ public final class WatchStream implements AutoCloseable {
             }
         }
 
-        /** Advances the watch. Returns whether the listener gets the answer. */
+        /** Advances the watch's position to this answer. Returns whether the listener gets the answer. */
         private boolean note(WatchResponse answer) {
             refusedTokens = 0;
             long header = answer.getHeader().getRevision();
@@ -489,8 +490,8 @@ public final class WatchStream implements AutoCloseable {
     }
 
     /**
-     * Whether to log in again after a refused token. This is limited, since expiry can't be the reason if fresh tokens
-     * are refused too.
+     * Whether to log in again after a refused token. The number of log-ins is limited: if even fresh tokens are
+     * refused, another log-in will not help.
      */
     private synchronized boolean mayLogInAgain(@Nullable String reason) {
         return !over && channels.dropsToken(reason) && ++refusedTokens <= MAX_REFUSED_TOKENS;
