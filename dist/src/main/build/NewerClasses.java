@@ -15,8 +15,9 @@ import org.objectweb.asm.ClassWriter;
 import org.objectweb.asm.Opcodes;
 
 /**
- * Gives the classes of a jar the form that Java 8 has. Picocli's have that of Java 5, without the frames that newer ones are verified by:
- * Java verifies them at each start, slowly, and does not store them for the next one.
+ * Rewrites the classes of a jar in the class file format of Java 8. Picocli's classes have the format of Java 5, which
+ * lacks stack map frames. The JVM verifies such classes slowly at each start, and can't store them in its class
+ * archive.
  */
 final class NewerClasses {
     private static final int MAJOR_VERSION_AT = 7;

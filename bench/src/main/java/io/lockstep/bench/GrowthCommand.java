@@ -142,8 +142,8 @@ final class GrowthCommand extends ClusterCommand {
             generator.preload(load);
             say("%,d keys written in %.0f s", load.keys().count(), (System.nanoTime() - begin) / 1e9);
             if (warmupSeconds > 0) {
-                // Each load gets the same time. A mixed load would make too few gets for the JVM to compile their code
-                // before the measurement.
+                // Warm up with each kind of load for the same time. A mixed load would make too few gets for the JVM to
+                // compile their code before the measurement.
                 for (Mix mix : LOADS) {
                     generator.run(new LoadSpec(
                             mix, clients, 0, 0, Math.max(1, warmupSeconds / LOADS.size()), load.keys(), load.seed()));
@@ -199,7 +199,10 @@ final class GrowthCommand extends ClusterCommand {
         say(table);
     }
 
-    /** The members' CPU time includes the warm-up, so the number of calls must include it too. */
+    /**
+     * Returns the members' CPU time for one call. That time includes the warm-up, so the number of calls must include
+     * the warm-up too.
+     */
     private double cpuMicrosOfCall(Measured measured) {
         double calls = measured.load().perSecond() * (seconds + WARMUP_SECONDS);
         return 1e6 * measured.serverCpuSeconds() / calls;
@@ -225,7 +228,10 @@ final class GrowthCommand extends ClusterCommand {
         return Spread.of(measured.stream().map(value::applyAsDouble).toList()).median();
     }
 
-    /** Uses stale reads: linearizable ones would add the same time to every range, and hide the differences. */
+    /**
+     * Measures range reads. They are stale reads, because linearizable reads would add the same time to every range and
+     * hide the differences.
+     */
     private void ranges(LoopbackCluster cluster) {
         int small = keys / SMALL_RANGE_SHARE;
         int large = keys / LARGE_RANGE_SHARE;

@@ -80,7 +80,10 @@ final class HungDiskCommand extends ClusterCommand {
         }
     }
 
-    /** Writes count as resumed when the longest pause ends, since the followers may still commit the first puts. */
+    /**
+     * Measures how long writes and the lease's expiry are delayed. Writes count as resumed when their longest pause
+     * ends, because the followers may still commit the first puts after the freeze.
+     */
     private void awaitService(SteadyWriter writer, AbandonedLease lease) throws InterruptedException {
         long frozenNanos = System.nanoTime();
         writer.forgetPauses();

@@ -58,7 +58,7 @@ final class Observer implements AutoCloseable {
                     .withDeadlineAfter(STATUS_DEADLINE_SECONDS, TimeUnit.SECONDS)
                     .status(StatusRequest.getDefaultInstance());
         } catch (StatusRuntimeException unanswered) {
-            // The request is counted below as unanswered.
+            // The member did not answer. The code below counts the request as unanswered.
         }
         long residentMiB = ProcessUsage.of(process).residentMiB();
         synchronized (this) {

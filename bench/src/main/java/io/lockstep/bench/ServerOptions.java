@@ -12,7 +12,10 @@ final class ServerOptions {
     /** The launcher's file of JVM options for a node. Without the launcher, the JVM reads an empty file. */
     static final String JAVA_OPTIONS = "@${sys:kv.node.jvm:-/dev/null}";
 
-    /** Differs from the folder of {@code kv up}, which refuses a folder with other content. */
+    /**
+     * The default folder. It differs from the folder of {@code kv up}, because that command refuses a folder with other
+     * content.
+     */
     static final String FOLDER = ".lockstep-bench";
 
     @Option(

@@ -11,8 +11,8 @@ import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Runs loads on a source while it measures the lag of the standby. A cluster without a standby is passed as both, so
- * that polling costs both sides of the comparison the same.
+ * Runs loads on a source, and measures the lag of its standby meanwhile. A cluster without a standby is passed as both
+ * source and standby, so that polling costs both sides of the comparison the same.
  */
 final class StandbyTurns implements AutoCloseable {
     private static final long FOLLOW_SECONDS = 30;

@@ -152,8 +152,8 @@ final class WatchCommand extends ClusterCommand {
         return measure(system, 0, cluster -> {
             try (LoopbackCluster theirs = LoopbackCluster.start(other, servers.folder())) {
                 int half = (firstWarmupSeconds + 1) / 2;
-                // The load generator is cold at first too, so the first cluster gets fewer puts. This order evens that
-                // out.
+                // The load generator is cold at first too, so the cluster that is warmed up first gets fewer puts. The
+                // order A, B, B, A evens that out.
                 for (LoopbackCluster each : List.of(cluster, theirs, theirs, cluster)) {
                     warmUp(each, half);
                     watchedWarmUp(each, spec, half);

@@ -47,7 +47,10 @@ public final class NodeRehearsal {
         System.exit(done ? 0 : 1);
     }
 
-    /** Parses settings as {@code kv node} does. The data directory is a file, so that the start fails afterwards. */
+    /**
+     * Parses settings as {@code kv node} does. It passes a file as the data directory, so that the node fails right
+     * after the parsing instead of starting.
+     */
     private static void readSettings() throws IOException {
         Path file = Files.createTempFile("kv-rehearsal", "");
         PrintStream errors = System.err;

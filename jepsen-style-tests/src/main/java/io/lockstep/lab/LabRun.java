@@ -76,7 +76,8 @@ record LabRun(
      * @param healthy the latency of calls that no fault affected
      * @param faulty the latency of the other calls
      * @param local answers from the member's own state, without asking the leader
-     * @param stalestProven true and proven staleness, in milliseconds, of the stalest answer that had a bound
+     * @param stalestProven the measured staleness and the reported bound, in milliseconds, of the stalest answer that
+     *     had a bound
      * @param broken answers that were staler than the setting allows, or than they claimed
      */
     record ReadFigures(
@@ -114,14 +115,17 @@ record LabRun(
 
     record Latency(List<Point> median, List<Point> p99) {}
 
-    /** The highest true and proven staleness of one member's stale reads in each bin, in milliseconds. */
+    /**
+     * The highest measured staleness and the highest reported bound of one member's stale reads in each time bin, in
+     * milliseconds.
+     */
     record Staleness(List<Point> trueMillis, List<Point> provenMillis) {}
 
     /** The acknowledged writes that were kept and lost, in bins by the time at which they were sent. */
     record Losses(List<Point> kept, List<Point> lost) {}
 
     /**
-     * Compares the proven staleness of the answers with their true staleness.
+     * Compares the staleness bounds that the answers reported (proven) with their measured (true) staleness.
      *
      * @param compared the number of answers that had a bound
      * @param violations answers that were staler than their bound

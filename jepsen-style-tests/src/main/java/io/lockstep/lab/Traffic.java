@@ -28,8 +28,8 @@ import java.util.function.Function;
  * it waited, it would send least when the cluster is at its worst, and the figures would look too good. A call fails
  * after one second, which bounds the calls in flight.
  *
- * <p>A client calls only its own member. A session read asks for the revision of the newest quorum write that was
- * acknowledged by the member with the next number.
+ * <p>A client calls only its own member. A session read asks for the revision of the newest quorum write that the next
+ * member in order has acknowledged.
  */
 final class Traffic implements AutoCloseable {
     static final Duration DEADLINE = Duration.ofSeconds(1);

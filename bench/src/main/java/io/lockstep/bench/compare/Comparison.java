@@ -150,7 +150,8 @@ public final class Comparison {
             throws IOException, InterruptedException {
         LoadSpec.Target target = LoadSpec.Target.of(endpoints, load.mostOutstanding());
         try (Caller caller = connector.connect(target)) {
-            // The CPU time includes the warm-up. That is the same for both systems, so the ratio holds.
+            // The CPU time includes the warm-up. The warm-up is the same for both systems, so the ratio of their CPU
+            // times stays valid.
             double cpuBefore = cluster.usage().cpuSeconds();
             LoadResult result = new LoadGenerator(caller).run(load);
             ProcessUsage after = cluster.usage();

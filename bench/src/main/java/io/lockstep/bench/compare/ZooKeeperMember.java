@@ -8,7 +8,7 @@ import org.apache.zookeeper.server.quorum.QuorumPeerMain;
 
 /** The main class of one member of a ZooKeeper ensemble. It keeps ZooKeeper's default of fsync. */
 final class ZooKeeperMember {
-    /** ZooKeeper needs a second peer port for elections. It is the first peer port minus this number. */
+    /** ZooKeeper needs a second peer port for elections. That port is the first peer port minus this number. */
     private static final int ELECTION_PORT_BELOW = 20_000;
 
     private ZooKeeperMember() {}

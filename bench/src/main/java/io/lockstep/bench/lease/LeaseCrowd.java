@@ -50,7 +50,10 @@ public final class LeaseCrowd implements AutoCloseable {
         thread.setDaemon(true);
         return thread;
     });
-    /** The leases whose number modulo {@link #slots} equals this are renewed next. Used by the timer thread only. */
+    /**
+     * The slot that is renewed next: the leases whose number modulo {@link #slots} equals this value. Used by the timer
+     * thread only.
+     */
     private int slot;
 
     private volatile boolean keeping = true;

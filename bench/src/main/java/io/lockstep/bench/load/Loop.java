@@ -1,14 +1,14 @@
 package io.lockstep.bench.load;
 
 /**
- * A load that runs until it is stopped. A call counts in the window in which it started, however late it completes, so
- * that a call that hangs beyond the end of the measurement is not missed.
+ * A load that runs until it is stopped. A call is counted in the measurement period ({@link Window}) in which it
+ * started, however late it completes, so that a call that hangs beyond the end of the measurement is not missed.
  */
 interface Loop {
     void start();
 
     void recordInto(Window window);
 
-    /** Stops sending and waits for the calls in flight. No window changes afterwards. */
+    /** Stops sending and waits for the calls in flight. The recorded measurements do not change afterwards. */
     void stop() throws InterruptedException;
 }

@@ -28,7 +28,8 @@ final class OpenLoop implements Loop {
     private volatile long endNanos;
 
     /**
-     * A switch of windows. A call counts by its scheduled time, so a late pacer still records into the earlier window.
+     * The moment at which one measurement window ends and the next begins. A call is assigned by its scheduled time, so
+     * a call that is sent late still counts in the earlier window.
      */
     private record Era(Window before, Window from, long sinceNanos) {
         Window of(long intended) {

@@ -126,7 +126,7 @@ public final class WatchLoad implements AutoCloseable {
 
                     @Override
                     public void onCompleted() {
-                        // onNext has counted the put.
+                        // Nothing to do: onNext has already counted the put.
                     }
                 });
     }

@@ -20,8 +20,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs inside a node, and sends its process a SIGSTOP between two steps of a read, or of the round that refreshes the
- * staleness bound. The test must resume the process, and checks that every reported bound holds wherever the pause was.
+ * Runs inside a node, and sends its process a SIGSTOP at chosen points (steps) inside a read, or inside the ReadIndex
+ * round that refreshes the staleness bound. The test must resume the process, and checks that every reported bound
+ * holds wherever the pause was.
  *
  * <p>All threads resume at once, and the one that was between the two steps would usually proceed first. So that thread
  * sometimes sleeps a little longer while the others run.
@@ -35,10 +36,13 @@ public final class SelfStops implements Decorator {
 
     private static final Logger LOG = LoggerFactory.getLogger(SelfStops.class);
     private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
-    /** A step loses its turn if no thread reaches it within this time. */
+    /** If no thread reaches the next stopping point within this time, that point is skipped. */
     private static final long TURN_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** The stopping thread's minimum extra sleep: enough for clients to get their late answers and ask again. */
+    /**
+     * The minimum extra sleep of the thread that stopped the process: enough for clients to get their late answers and
+     * ask again.
+     */
     private static final long MIN_BEHIND_MILLIS = 100;
 
     private static final long MAX_BEHIND_MILLIS = 300;
@@ -47,17 +51,17 @@ public final class SelfStops implements Decorator {
 
     /** Where the process can be stopped. */
     enum Step {
-        /** The round's start time has been noted, but the leader has not been asked yet. */
+        /** The ReadIndex round's start time has been noted, but the leader has not been asked yet. */
         MARKED,
-        /** The leader was asked for the index, and has not answered yet. */
+        /** The leader was asked for the read index, and has not answered yet. */
         ASKED,
         /** The leader's answer has arrived, but has not been passed to the round yet. */
         ANSWERED,
-        /** The index is applied here, and the bound is not published yet. */
+        /** The read index has been applied here, but the staleness bound is not published yet. */
         APPLIED,
-        /** The bound is published, and the reads of the round are not answered yet. */
+        /** The staleness bound is published, but the reads of the round are not answered yet. */
         PUBLISHED,
-        /** A reader has the newest proof, and no view yet. */
+        /** A reader has taken the newest staleness proof, but not its view yet. */
         PROOF,
         /** A reader has its view, and has not looked at the clock yet. */
         VIEW
@@ -98,7 +102,8 @@ public final class SelfStops implements Decorator {
                 boolean stopped = pass(Step.APPLIED);
                 super.prove(begun);
                 if (stopped) {
-                    // This is usually the apply thread. Delay it so that readers use the new bound before it continues.
+                    // This is usually the apply thread. Delay it, so that readers use the new staleness bound before
+                    // this thread continues.
                     stayBehind();
                 } else {
                     pass(Step.PUBLISHED);
@@ -147,8 +152,8 @@ public final class SelfStops implements Decorator {
         // Bypass the logger: the test counts these lines, whatever the log level is.
         System.err.println("test stop at " + step.name().toLowerCase(Locale.ROOT));
         stop();
-        // An extra sleep just before a bound is published would hide bugs: the state could catch up in the meantime,
-        // and then even a wrong bound would hold.
+        // Sleep extra at random, but never just before a staleness bound is published. The state could catch up during
+        // that sleep, and then even a wrong bound would hold.
         if (step != Step.APPLIED
                 && step != Step.ANSWERED
                 && ThreadLocalRandom.current().nextBoolean()) {
@@ -176,7 +181,7 @@ public final class SelfStops implements Decorator {
             return false;
         }
         nextTurn(nowNanos);
-        // Keep other threads from stopping the process until this one has resumed and scheduled the next stop.
+        // Keep other threads from stopping the process until this thread has resumed and scheduled the next stop.
         nextStopNanos = nowNanos + TimeUnit.DAYS.toNanos(1);
         return true;
     }

@@ -182,7 +182,7 @@ final class Member {
         }
     }
 
-    /** Records that the running process has become a member only now, which counts as a new {@link Life}. */
+    /** Records that the running process became a member just now, which begins a new {@link Life}. */
     synchronized void hasJoined() {
         lives.add(Life.since(System.nanoTime()));
     }

@@ -16,15 +16,15 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Makes members stop themselves (SIGSTOP) between two steps of a read, and continues them (SIGCONT) after a random
- * time. A file for each member lists the steps; without that file the member never stops. Only the thread that injects
- * faults calls this class.
+ * Makes members stop themselves (SIGSTOP) at chosen points (steps) inside a read, and continues them (SIGCONT) after a
+ * random time. A file for each member lists the steps; without that file the member never stops. Only the thread that
+ * injects faults calls this class.
  */
 final class StepStops {
 
     /**
-     * The steps at which a member stops, in turn. Those after which a wrong staleness bound could be published come
-     * more often.
+     * The points inside a read at which a member stops, in turn. A point is listed more often if a pause there could
+     * lead to a wrong staleness bound.
      */
     static final List<String> STEPS = List.of(
             "view",
@@ -45,7 +45,7 @@ final class StepStops {
     private static final long LOOK_MILLIS = 10;
     private static final long MORE_NANOS = 500_000_000;
     private static final long MAX_LONGER_NANOS = 20_000_000_000L;
-    /** This is longer than a member needs to notice that its file is gone. */
+    /** A wait that is longer than a member needs to notice that its file of stopping points is gone. */
     private static final long CALM_NANOS = 400_000_000;
 
     private final Path folder;
@@ -61,8 +61,8 @@ final class StepStops {
     }
 
     /**
-     * Lets all members stop themselves for some time. Continues for longer while there is a step at which no member has
-     * stopped yet. Returns an empty string, or the problem.
+     * Lets all members stop themselves for some time. The time is extended until members have stopped at every stopping
+     * point. Returns an empty string, or the problem.
      *
      * @param seed decides how long each stop lasts
      */
@@ -121,7 +121,7 @@ final class StepStops {
         }
     }
 
-    /** How often members have stopped at each step so far. */
+    /** How often members have stopped at each stopping point so far. */
     Map<String, Integer> counts() {
         Map<String, Integer> counts = new TreeMap<>();
         STEPS.forEach(step -> counts.put(step, 0));

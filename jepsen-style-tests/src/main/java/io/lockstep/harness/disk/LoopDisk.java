@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Two canary files verify each power cut: the one that was synced must survive, and the other one must not.
  */
 public final class LoopDisk implements Disk {
-    /** The image is a sparse file, so only written blocks take space. */
+    /** The size of the disk. Its image is a sparse file, so only written blocks take space. */
     private static final long SIZE_BYTES = 512L << 20;
 
     private static final long ROOM_BYTES = 64 << 10;

@@ -25,7 +25,7 @@ import java.util.stream.Stream;
  */
 public final class Links {
     private static final int PINGS = 80;
-    /** Corruption is rare, so it takes more pings to see some. */
+    /** The number of pings that verify packet corruption. It is high, because corruption is rare. */
     private static final int PINGS_FOR_DAMAGE = 300;
 
     private static final long READY_MILLIS = 5_000;

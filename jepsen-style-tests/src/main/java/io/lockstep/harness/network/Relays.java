@@ -33,7 +33,8 @@ public final class Relays implements Hosts {
     private final int nodes;
     private final IntFunction<List<Long>> processes;
     private final List<Relay> relays = new ArrayList<>();
-    // Guarded by this: the thread that injects faults writes them, and the relays' threads read them.
+    // The lock of this object guards the fields below: the thread that injects faults writes them, and the relays'
+    // threads read them.
     private Set<Link> cut = Set.of();
     private final Map<Link, Long> passed = new HashMap<>();
 

@@ -30,7 +30,7 @@ public final class SlowLinks implements AutoCloseable {
 
     /** Limits the bandwidth of one direction, for all connections together. */
     private static final class Limit implements Relay.Gate {
-        /** Shorter sleeps are inexact, so a shorter wait is added to the wait of the next bytes. */
+        /** The shortest sleep. Shorter sleeps are inexact, so a shorter wait is added to the wait of the next bytes. */
         private static final long SHORTEST_SLEEP_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
         private final long bytesPerSecond;

@@ -78,7 +78,7 @@ public final class RunFolder {
      */
     private static synchronized void sweep() throws IOException {
         try (FileChannel lock = FileChannel.open(ROOT.resolve("sweep.lock"), CREATE, WRITE)) {
-            var unused = lock.lock(); // closing the channel releases it
+            var unused = lock.lock(); // closing the channel releases the lock
             List<Path> folders;
             try (Stream<Path> list = Files.list(ROOT)) {
                 folders = list.filter(path -> path.getFileName().toString().matches("\\d+"))
@@ -99,7 +99,8 @@ public final class RunFolder {
             if (owner.length == 2) {
                 return !startOf(Long.parseLong(owner[0])).equals(owner[1]);
             }
-            // The owner may be about to write the file, or may have just deleted it.
+            // The folder names no owner. Its owner may be about to write the owner file, or may have just deleted it,
+            // so go by the folder's age.
             Instant changed = Files.getLastModifiedTime(folder).toInstant();
             return changed.plus(UNOWNED_AFTER).isBefore(Instant.now());
         } catch (NoSuchFileException removed) {

@@ -33,7 +33,7 @@ public record EtcdServer(Path binary, List<String> extraFlags) implements Server
         return new EtcdServer(binary, ServerKind.merged(extraFlags, flags));
     }
 
-    /** etcd starts a watch before it records that the client wants previous values. */
+    /** Returns false, because etcd starts a watch before it records that the client wants previous values. */
     @Override
     public boolean sendsPrevKvFromStart() {
         return false;

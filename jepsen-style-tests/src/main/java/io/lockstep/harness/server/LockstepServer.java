@@ -12,9 +12,9 @@ public record LockstepServer(List<String> program, List<String> extraFlags, Stri
     public static final String CLASS_PATH_PROPERTY = "lockstep.server.classpath";
 
     /**
-     * JRaft keeps the log back to the second newest snapshot. These values are small enough that a partitioned member
-     * soon needs a snapshot, and large enough that it does not need another one after installing the first. Several
-     * writes may share a log entry.
+     * JRaft keeps the log back to the second newest snapshot. These settings keep the log short enough that a
+     * partitioned member soon needs a snapshot, but long enough that the member needs no second snapshot after
+     * installing the first. Several writes may share a log entry.
      */
     private static final Snapshots SNAPSHOTS = new Snapshots(
             List.of("--snapshot-count=200", "--log-margin=100"),

@@ -138,7 +138,8 @@ public final class AckChecker {
     }
 
     /**
-     * Checks a stale read against the newest write that the member's current process had acknowledged before the read.
+     * Checks that a stale read includes the newest write that the member had acknowledged before the read. Only writes
+     * since the member's last start count.
      */
     private void checkRead(Operation read, List<Operation> writesByReturn) {
         long started = evidence.memberSince(read.node(), read.returnedNanos());

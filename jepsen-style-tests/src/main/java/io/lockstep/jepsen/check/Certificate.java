@@ -19,7 +19,8 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Checks that the revisions in the answers form a linearization. The server thus supplies its own proof.
+ * Checks linearizability without a search, by verifying that the revisions in the answers give a legal order of all
+ * operations.
  *
  * <p>Every answer has a revision. Let L be the log of all changes by revision. Suppose that L obeys the store's rules,
  * that each write acknowledged at revision r is exactly what L has at r, that each linearizable read at r shows the
@@ -187,7 +188,7 @@ public final class Certificate {
         return action.consistency() != Consistency.LINEARIZABLE;
     }
 
-    /** Checks that an answer shows the state at this revision. A delete that found nothing must return no versions. */
+    /** Checks that an answer shows the state at this revision. A delete that found no key must return no keys. */
     private void checkState(Operation operation, long revision) {
         Answer answer = operation.known();
         List<Version> expected = expectedAnswer(operation.action(), revision);
@@ -220,7 +221,8 @@ public final class Certificate {
         for (Operation operation : history) {
             boolean told = operation.outcome() == Outcome.OK && !operation.effectIsOpen();
             if (!told) {
-                // One put is enough to find the revision; the check of that revision covers the other puts.
+                // Look up one of the action's puts in the log to find its revision. The check of that revision covers
+                // the other puts.
                 operation.action().puts().entrySet().stream()
                         .flatMap(put -> puts.getOrDefault(put.getKey() + '\0' + put.getValue(), List.of()).stream())
                         .findFirst()
@@ -239,8 +241,8 @@ public final class Certificate {
     }
 
     /**
-     * Checks that each remaining change in the log is a delete with an unknown outcome. Deletes have no unique value,
-     * so they are matched by count.
+     * Checks the changes in the log that no operation has been matched with yet. Each must come from a delete with an
+     * unknown outcome. Deletes have no unique value, so they are matched by count.
      */
     private void explainTheRest() {
         Map<String, List<Operation>> openDeletes = new HashMap<>();
@@ -256,7 +258,8 @@ public final class Certificate {
             if (causes.containsKey(change.revision()) || byOthers.test(change.key())) {
                 continue;
             }
-            // Matching ascending revisions with ascending floors finds an assignment if any exists.
+            // Match the revisions in ascending order with the deletes, sorted by the lowest revision that each can
+            // have. This greedy matching finds an assignment if any exists.
             List<Operation> candidates = openDeletes.getOrDefault(change.key(), List.of());
             if (change.after() == null && !candidates.isEmpty() && floorOf(candidates.get(0)) < change.revision()) {
                 causes.put(change.revision(), candidates.remove(0));

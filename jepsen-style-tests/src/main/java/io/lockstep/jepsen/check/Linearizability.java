@@ -94,7 +94,7 @@ public final class Linearizability<S, C> {
                 entries.add(call);
                 entries.add(answer);
             }
-            // At equal times, calls come before returns, so that doubtful cases count as concurrent.
+            // At equal times, sort calls before returns, so that such operations count as concurrent.
             entries.sort((a, b) -> a.atNanos != b.atNanos
                     ? Long.compare(a.atNanos, b.atNanos)
                     : Boolean.compare(a.isReturn, b.isReturn));

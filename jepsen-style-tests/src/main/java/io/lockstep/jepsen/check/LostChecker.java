@@ -75,7 +75,10 @@ public final class LostChecker {
         checkBefore(promotion);
     }
 
-    /** Checks an answer whose revision only the old primary may have used. */
+    /**
+     * Checks an answer whose revision lies in the range that a promotion skipped. Only the old primary may have given
+     * such an answer.
+     */
     private void judge(Operation operation, Promotion promotion, Map<Long, List<Lost>> byRevision) {
         if (!promotion.isOfOldPrimary(operation)) {
             findings.violation(
@@ -108,7 +111,7 @@ public final class LostChecker {
         return changes.size() == puts.size() && puts.equals(action.puts());
     }
 
-    /** Checks that a lost change which no client saw acknowledged comes from a write with an unknown outcome. */
+    /** Checks that each lost change that was never acknowledged comes from a write with an unknown outcome. */
     private void explain(List<Lost> changes) {
         boolean known = history.stream()
                 .filter(Operation::effectIsOpen)

@@ -61,7 +61,8 @@ public final class Promotions {
     }
 
     /**
-     * Returns the renumbered history, without the answers that an old primary gave after it had lost the other site.
+     * Returns the renumbered history. It omits the answers that an old primary gave while the other site was already
+     * leading, and those with a revision that a promotion skipped.
      */
     public List<Operation> surviving(List<Operation> history) {
         return all.isEmpty()

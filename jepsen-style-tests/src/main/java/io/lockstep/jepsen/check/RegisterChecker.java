@@ -78,7 +78,10 @@ public final class RegisterChecker {
         return uses;
     }
 
-    /** Splits a transaction into one step for each key. {@link Certificate} checks that these steps are atomic. */
+    /**
+     * Splits a transaction into one register operation for each key. {@link Certificate} checks that the transaction is
+     * atomic.
+     */
     private static Map<String, Register.Use> steps(Action.Transact transact, boolean known) {
         Map<String, Register.Use> uses = new HashMap<>();
         transact.puts().forEach((key, value) -> uses.put(key, new Register.Put(value)));
@@ -108,7 +111,8 @@ public final class RegisterChecker {
         }
         if (action instanceof Action.CompareAndSet swap) {
             if (known && !operation.known().succeeded()) {
-                // The failure branch has read the key, and its value says more than the failed comparison does.
+                // A failed compare-and-set returns the key's value. Treat it as a read, which tells the checker more
+                // than the failed comparison does.
                 String found = valueOf(operation.known());
                 return Objects.equals(found, swap.expected())
                         ? new Register.Swap(swap.expected(), swap.value(), false)

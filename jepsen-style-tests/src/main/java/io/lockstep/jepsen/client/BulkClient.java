@@ -102,7 +102,8 @@ public final class BulkClient implements AutoCloseable {
      * a wrong value to {@code wrong}.
      */
     public void readBack(int keys, IntConsumer whole, Consumer<String> wrong) {
-        // One range with a limit would be slower, because the server would count all its keys for every page.
+        // Read many small ranges. One range with a limit would be slower, because the server would count all its keys
+        // for every page.
         for (int from = 0; from < keys; from += PAGE_KEYS) {
             RangeResponse page = KVGrpc.newBlockingStub(channel)
                     .withDeadlineAfter(PAGE_DEADLINE_SECONDS, TimeUnit.SECONDS)

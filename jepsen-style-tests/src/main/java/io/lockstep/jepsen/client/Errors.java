@@ -33,7 +33,7 @@ final class Errors {
                     RESOURCE_EXHAUSTED,
                     PERMISSION_DENIED,
                     UNAUTHENTICATED,
-                    UNIMPLEMENTED -> Outcome.FAIL; // the API defines these as rejections
+                    UNIMPLEMENTED -> Outcome.FAIL; // these codes mean that the call was rejected
             case UNAVAILABLE -> neverConnected(status) || isByAnotherSite(status) ? Outcome.FAIL : Outcome.UNKNOWN;
             case OK, CANCELLED, UNKNOWN, DEADLINE_EXCEEDED, ABORTED, INTERNAL, DATA_LOSS -> Outcome.UNKNOWN;
         };

@@ -59,7 +59,7 @@ public final class JetcdCaller implements Caller {
     public JetcdCaller(String host, int port, SessionToken token, boolean keepsToken) {
         this.client = Client.builder()
                 .endpoints("http://" + host + ":" + port)
-                .retryMaxAttempts(0) // jetcd would retry writes too
+                .retryMaxAttempts(0) // otherwise jetcd would retry writes
                 .waitForReady(false)
                 .interceptor(new AddHeader())
                 .build();

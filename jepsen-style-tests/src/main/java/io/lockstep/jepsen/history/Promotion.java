@@ -53,7 +53,7 @@ public record Promotion(
                 && operation.invokedNanos() < followsNanos;
     }
 
-    /** Whether only the old primary may have used this revision. */
+    /** Whether this revision is one that the new primary skipped, so that only the old primary may have used it. */
     public boolean leftOut(long revision) {
         return revision > sharedRevision && revision < sharedRevision + skipped;
     }

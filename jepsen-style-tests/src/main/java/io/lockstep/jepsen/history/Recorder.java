@@ -11,7 +11,7 @@ import java.util.List;
 public final class Recorder {
     public static final int MAX_OPERATIONS = 5_000_000;
 
-    private final Object lock = new Object(); // between the client threads and the test's main thread
+    private final Object lock = new Object(); // shared by the client threads and the main thread
     private final List<Operation> operations = new ArrayList<>();
     private int nextIndex;
 

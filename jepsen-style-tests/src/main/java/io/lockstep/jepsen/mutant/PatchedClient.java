@@ -30,7 +30,10 @@ record PatchedClient(Mutant mutant, Path folder, String classPath) {
         return new PatchedClient(mutant, folder, jar.toAbsolutePath() + File.pathSeparator + plain);
     }
 
-    /** Runs the test for each seed. The report does not say when the bug was revealed, so each run counts in full. */
+    /**
+     * Runs the test for each seed. The report does not say when the bug was revealed, so each run's whole duration
+     * counts as the time to find it.
+     */
     MutantRun.Findings run(long firstSeed, int seeds) throws IOException {
         List<Double> seconds = new ArrayList<>();
         String by = "";

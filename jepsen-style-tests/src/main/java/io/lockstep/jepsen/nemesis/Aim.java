@@ -12,7 +12,7 @@ import java.util.SplittableRandom;
 enum Aim {
     LEADER,
     FOLLOWER,
-    /** The leader half of the time, because faults of the leader matter most; otherwise a random node. */
+    /** The leader half of the time, since its faults matter most; otherwise a random node. */
     LEADER_OR_ONE,
     ONE,
     MINORITY,

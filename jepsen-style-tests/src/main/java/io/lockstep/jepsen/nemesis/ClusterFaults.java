@@ -31,7 +31,7 @@ import java.util.stream.Stream;
 final class ClusterFaults {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final int RETRY_MILLIS = 100;
-    /** How long the watches that record the history get to receive it, before it is compacted. */
+    /** How long to wait before a compaction, so that the watches that record the history can receive it first. */
     private static final int HEARD_MILLIS = 1_000;
 
     private static final int BETWEEN_MOVES_MILLIS = 1_200;

@@ -28,17 +28,17 @@ import java.util.stream.Stream;
  * other nodes are restored.
  */
 final class Damage implements Fault {
-    /** The log is damaged near its end, because the newest entries are still needed. */
+    /** Where the log is damaged: near its end, because the newest entries are still needed. */
     private static final double NEAR_THE_END = 0.9;
 
     private static final double MIDDLE = 0.5;
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final int MAX_DIFFERENCES = 30;
-    /** Time for a server to notice the damage by itself, and to end. */
+    /** How long a server gets to notice the damage by itself and exit. */
     private static final Duration NOTICED = Duration.ofSeconds(3);
 
-    /** The files to damage. */
+    /** Which of a node's files are damaged. */
     enum Part {
         LOG("raft/log", ".log"),
         STATE("state", ".sst"),
@@ -125,14 +125,15 @@ final class Damage implements Fault {
                     refused.add(node);
                 }
                 return refused.contains(node)
-                        // A node that is about to refuse answers for a moment, but never knows a leader.
+                        // Wait until the node knows a leader. Answering is not enough: a node that is about to refuse
+                        // its damaged data answers for a moment too.
                         || cluster.health()
                                 .status(node)
                                 .filter(NodeStatus::knowsLeader)
                                 .isPresent();
             });
             if (part == Part.ALL && !stuck.isEmpty()) {
-                refused.add(node); // no running member knows the emptied node, so it waits forever
+                refused.add(node); // it waits forever: no running member knows it
             } else {
                 problems.append(stuck);
             }
@@ -154,8 +155,8 @@ final class Damage implements Fault {
         try (Stream<Path> files = Files.walk(folder)) {
             return files.filter(file -> file.toString().endsWith(part.ending)
                             && file.toFile().length() > 0)
-                    // For the state, take the largest file: the newest one has only a few rows, which may never be
-                    // read.
+                    // To damage the state, pick its largest file: the newest file has only a few rows, which may never
+                    // be read.
                     .max(Comparator.comparingLong(file -> part == Part.STATE
                             ? file.toFile().length()
                             : file.toFile().lastModified()));
@@ -194,7 +195,7 @@ final class Damage implements Fault {
                 problems.append(cluster.start(List.of(node)));
             }
         }
-        // Join only after all removals, because no member can join while another one is down.
+        // Add the nodes again only after all removals, because no member can join while another one is down.
         for (int node : refused) {
             problems.append(ClusterFaults.comeBack(cluster, ClusterFaults.neighbour(cluster, node), node));
         }

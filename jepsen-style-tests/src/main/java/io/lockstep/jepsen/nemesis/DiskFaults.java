@@ -76,7 +76,7 @@ final class DiskFaults {
                 alarms.forEach(
                         alarm -> operator.ask(client -> client.maintenance().disarm(alarm)));
             } catch (ClientException e) {
-                // Ask again: the members have just come back.
+                // The members have only just restarted, so try again.
             }
         }
         return "alarms do not end";

@@ -11,7 +11,7 @@ import java.util.List;
  * the former minority are now a majority by number, but they must not continue without the writes.
  */
 final class LastCopy implements Fault {
-    /** How long the incomplete majority runs: enough for several elections. */
+    /** How long the damaged node and the former minority run without the others: enough for several elections. */
     private static final long TEMPTING_MILLIS = 4_000;
 
     private final Cluster cluster;
@@ -47,7 +47,8 @@ final class LastCopy implements Fault {
     @Override
     public String last(long millis) throws IOException {
         Pause.millis(millis);
-        // The order matters: the partitioned nodes must not get the newest writes from anybody.
+        // Kill the nodes before healing the partition: the partitioned nodes must not get the newest writes from
+        // anybody.
         String problems = cluster.kill(down) + damage.harm() + behind.end() + damage.startHarmed();
         Pause.millis(TEMPTING_MILLIS);
         return problems;

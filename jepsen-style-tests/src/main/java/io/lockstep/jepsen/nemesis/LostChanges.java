@@ -42,7 +42,7 @@ final class LostChanges implements WatchListener {
                 .build();
         LostChanges changes = new LostChanges(to);
         try (KvClient client = operator.connect()) {
-            var unused = client.raw().watch(request, changes); // ends with the client
+            var unused = client.raw().watch(request, changes); // closing the client ends the watch
             return changes.all
                     .orTimeout(operator.timeout().toMillis(), TimeUnit.MILLISECONDS)
                     .join();

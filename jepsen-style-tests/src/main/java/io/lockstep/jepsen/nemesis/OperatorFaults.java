@@ -11,7 +11,7 @@ import java.util.TreeMap;
 
 /** An operator's emergency actions on one cluster. Each action uses the newest data, so none may lose a write. */
 final class OperatorFaults {
-    /** The settings of a node that has never run. */
+    /** The flags of a node that starts for the first time. */
     static final Map<String, String> AS_NEW = Map.of("--initial-cluster-state", "new");
 
     private OperatorFaults() {}
@@ -41,7 +41,7 @@ final class OperatorFaults {
             StringBuilder problems = new StringBuilder();
             cluster.start(survivor, Map.of("--force-new-cluster", "true"));
             problems.append(ClusterFaults.awaitLeader(cluster, survivor));
-            // The node must be started once without the flag before the flag can take effect again.
+            // Restart the node without --force-new-cluster. Otherwise that flag would have no effect the next time.
             problems.append(cluster.stop(alone))
                     .append(cluster.start(alone))
                     .append(ClusterFaults.awaitLeader(cluster, survivor));

@@ -21,7 +21,7 @@ final class ProcessFaults {
         return Fault.of(() -> cluster.pause(nodes), () -> cluster.resume(nodes));
     }
 
-    /** Processes stop themselves between two steps of a read, and continue some time later. */
+    /** Processes stop themselves at chosen points inside a read, and continue some time later. */
     static Fault stops(Cluster cluster, List<Integer> nodes, int pick) {
         return new Fault() {
             @Override

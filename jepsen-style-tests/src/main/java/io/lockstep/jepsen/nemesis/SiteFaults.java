@@ -15,7 +15,7 @@ import java.util.List;
  * one follows.
  */
 final class SiteFaults {
-    /** How long the watches that record the history get to receive it, before a site discards some of it. */
+    /** The wait before a site discards history, so that the recording watches can receive that history first. */
     static final int HEARD_MILLIS = 1_000;
 
     /** The least number of revisions that a standby must miss before its source compacts them. */

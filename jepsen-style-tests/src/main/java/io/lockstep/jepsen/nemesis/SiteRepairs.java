@@ -101,8 +101,8 @@ final class SiteRepairs {
         return Fault.of(
                 () -> ClusterFaults.within(Nemesis.RECOVERY, "a site does not yield", () -> {
                     if (SiteFaults.role(cluster) == Role.LEADS) {
-                        // The site refuses to yield to a standby that has lost contact, so each attempt closes the gate
-                        // afresh.
+                        // A site refuses to yield to a standby that has lost contact. So each attempt first lets the
+                        // standby reconnect, and blocks it just before the request.
                         gate.open();
                         var unused = standby.health().awaitReads(Nemesis.RECOVERY);
                         Site successor = SiteFaults.site(standby);

@@ -22,7 +22,10 @@ import org.jspecify.annotations.Nullable;
  * restored from a backup of its old disks.
  */
 final class WipedSource implements Fault {
-    /** The limit for writing to the empty store, which can't catch up if a promotion has skipped many revisions. */
+    /**
+     * The time limit for writing to the empty store. It may never reach the standby's revision if a promotion has
+     * skipped many revisions.
+     */
     private static final Duration MAX_WRITING = Duration.ofSeconds(10);
 
     private static final int WRITERS = 8;
@@ -46,7 +49,8 @@ final class WipedSource implements Fault {
 
     @Override
     public String begin() throws IOException {
-        // An empty standby has no change that a source could lack, so it would follow any store.
+        // Wait until the standby has received something. An empty standby would follow any store, since it has no
+        // change that a source could lack.
         String problems = ClusterFaults.within(
                 Nemesis.RECOVERY, "the standby has received nothing", () -> SiteFaults.revision(standby) > 1);
         problems += cluster.kill(nodes);

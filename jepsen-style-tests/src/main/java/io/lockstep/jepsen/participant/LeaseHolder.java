@@ -35,7 +35,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class LeaseHolder implements Runnable {
     private static final long TTL_SECONDS = 3;
-    /** A faithful holder's TTL is long enough to survive the restart of a member, even on a busy machine. */
+    /**
+     * The TTL for a holder that keeps its lease as long as it can. It is long enough to survive the restart of a
+     * member, even on a busy machine.
+     */
     private static final long FAITHFUL_TTL_SECONDS = 8;
 
     private static final long DEADLINE_MILLIS = 1_500;

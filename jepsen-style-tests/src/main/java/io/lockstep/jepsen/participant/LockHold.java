@@ -57,7 +57,7 @@ record LockHold(
         return leaseSentNanos + leeway.shortest(TimeUnit.SECONDS.toNanos(TTL_SECONDS));
     }
 
-    /** Returns the time before which no other client may get the lock. */
+    /** Returns the time until which this holder certainly had the lock, so that no other client may get it earlier. */
     long exclusiveUntilNanos(Leeway leeway) {
         return Math.min(releaseSentNanos, leaseEndNanos(leeway));
     }

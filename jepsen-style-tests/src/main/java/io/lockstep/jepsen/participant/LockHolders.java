@@ -56,7 +56,7 @@ public final class LockHolders implements Participant {
 
     @Override
     public void awaitEnd(long lastRevision, Duration timeout) {
-        // The holders have already ended in settle().
+        // Nothing to wait for: settle() has already ended the holders' threads.
     }
 
     @Override

@@ -41,7 +41,7 @@ public final class Recipes implements Participant {
 
     @Override
     public void awaitEnd(long lastRevision, Duration timeout) {
-        // The users have already ended in settle().
+        // Nothing to wait for: settle() has already ended the users' threads.
     }
 
     @Override

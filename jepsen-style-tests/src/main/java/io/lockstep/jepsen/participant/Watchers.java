@@ -135,7 +135,7 @@ public final class Watchers implements Participant {
         long kept = compactedTo.getAsLong();
         long from = switch (random.nextInt(kept > 0 ? 5 : 4)) {
             case 0 -> 0;
-            case 4 -> kept; // the compact revision, where servers have lost events
+            case 4 -> kept; // the compact revision: servers have had bugs there
             case 1 -> newest + 1 + random.nextInt(REVISIONS_AHEAD);
             default -> Math.max(1, newest - random.nextInt(REVISIONS_BACK));
         };

@@ -41,7 +41,7 @@ final class BarrierChecker {
         return findings.result(NAME, String.format("%d visits, %d entered, %d left", visits.size(), entered, left));
     }
 
-    /** Whether there was a moment during the call at which the barrier could count all parties. */
+    /** Whether all parties may have been waiting at some moment during this party's call of {@code enter}. */
     private static boolean hadAll(Visit visit, List<Visit> near, int parties) {
         return near.stream()
                 .mapToLong(other -> Math.max(other.enterNanos(), visit.enterNanos()))
@@ -52,7 +52,8 @@ final class BarrierChecker {
     }
 
     /**
-     * Returns whether {@code other} was inside the barrier during the whole of {@code visit}'s call to {@code leave}.
+     * Returns whether the party of {@code other} was inside the barrier for the whole time that the party of
+     * {@code visit} spent in {@code leave}.
      */
     private static boolean isLeftBehind(Visit other, Visit visit, long driftNanos) {
         return other.party() != visit.party()

@@ -10,7 +10,7 @@ import java.util.List;
 /** One party of a barrier, with its own thread. It enters and leaves repeatedly, and sometimes dies inside. */
 final class BarrierUser implements Runnable {
     private static final String NAME = "barrier";
-    /** The barrier at which all parties meet once more after the faults. */
+    /** The name of the barrier at which all parties meet once more after the faults. */
     private static final String LAST_NAME = "last-barrier";
 
     private static final Duration LAST_TIMEOUT = Duration.ofSeconds(20);

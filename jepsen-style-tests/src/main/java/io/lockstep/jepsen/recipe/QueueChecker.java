@@ -149,7 +149,7 @@ public final class QueueChecker {
                 .orElse(Long.MAX_VALUE);
     }
 
-    /** Returns whether a failed call may have held some item at the moment when {@code take} got its item. */
+    /** Returns whether the failed call may have held an item while the call {@code take} was running. */
     private static boolean mayHaveHeldIt(Taken failed, Taken take) {
         return failed.sentNanos() <= take.answeredNanos() && failed.goneNanos() >= take.sentNanos();
     }

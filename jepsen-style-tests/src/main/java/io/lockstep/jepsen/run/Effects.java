@@ -17,8 +17,9 @@ import java.util.Map;
 import java.util.OptionalDouble;
 
 /**
- * Checks that a run has provoked the situations that it is meant to test: stops at every step, members reported as
- * missing, and lost accepted writes. Otherwise the run is UNKNOWN. It also checks the servers' counters of lost writes.
+ * Checks that a run has provoked the situations that it is meant to test: a pause at every stopping point inside a
+ * read, members that an {@code ack=all} write reported as missing, and lost {@code ack=accepted} writes. Otherwise the
+ * run is UNKNOWN. It also checks the servers' counters of lost writes.
  */
 final class Effects {
     private static final String NAME = "effects";
@@ -35,9 +36,10 @@ final class Effects {
     /**
      * The counters that are read from the cluster before it is shut down.
      *
-     * @param stepStops how often members stopped themselves, by step
+     * @param stepStops how often members paused at each stopping point inside a read
      * @param acceptedLost the servers' count of lost accepted writes; negative if a restart has reset it
-     * @param acceptedUnknown the servers' count of accepted writes with an unknown outcome; negative likewise
+     * @param acceptedUnknown the servers' count of accepted writes with an unknown outcome; also negative after a
+     *     restart
      */
     record Counters(Map<String, Integer> stepStops, double acceptedLost, double acceptedUnknown) {
         static Counters of(Cluster cluster) throws IOException {

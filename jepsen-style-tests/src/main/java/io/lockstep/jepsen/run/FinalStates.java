@@ -25,7 +25,10 @@ final class FinalStates {
     private static final int RETRY_MILLIS = 100;
     private static final int READ_ATTEMPTS = 5;
     private static final long NO_ANSWER = -1;
-    /** How long the sites may take to reach the same compact revision. A standby checks its source's once a minute. */
+    /**
+     * How long the sites may take to reach the same compact revision. A standby fetches its source's compact revision
+     * once a minute.
+     */
     private static final Duration COMPACTED_ALIKE = Duration.ofSeconds(90);
 
     private final Cluster cluster;
@@ -128,7 +131,8 @@ final class FinalStates {
     }
 
     /**
-     * Picks one of the recorded logs for a node. Different nodes get different logs, so those logs are compared too.
+     * Picks one of the logs that the watches have recorded, to stand for this node's log. Different nodes get different
+     * logs, so that the recorded logs are compared with each other too.
      */
     private static EventLog heard(Chronicle chronicle, int node, long revision) {
         List<EventLog> logs = chronicle.logs(revision, Nemesis.RECOVERY);

@@ -16,7 +16,7 @@ final class WorkingTime {
     private final Recorder recorder;
     private final long plannedEndNanos;
 
-    private final Object lock = new Object(); // between the nemesis thread and the client threads
+    private final Object lock = new Object(); // shared by the nemesis and the client threads
     private boolean faultsLeft = true;
     private long overtimeEndNanos;
 

@@ -21,8 +21,8 @@ public final class AckWorkload implements Workload {
     private static final int KEYS_PER_SET = 400;
     private static final int ACCEPTING_THREADS = 3;
 
-    private int keys; // guarded by this: client threads
-    private String everywhere = key(Ack.ALL, 0); // guarded by this: client threads
+    private int keys; // shared by the client threads, guarded by this
+    private String everywhere = key(Ack.ALL, 0); // shared by the client threads, guarded by this
 
     @Override
     public String name() {
@@ -41,9 +41,9 @@ public final class AckWorkload implements Workload {
     }
 
     /**
-     * Returns whether a thread sends only {@code accepted} writes; each node has one such thread. Accepted writes are
-     * only lost in the second after the leader is partitioned, and by then the other threads are blocked. A run that
-     * loses none proves nothing.
+     * Returns whether a thread sends only {@code accepted} writes; each node has one such thread. Such threads are
+     * needed because accepted writes are lost only in the second after the leader is partitioned, when all other
+     * threads are blocked. A run that loses no accepted write proves nothing.
      */
     private static boolean onlyAccepts(int thread) {
         return thread < ACCEPTING_THREADS;

@@ -30,8 +30,8 @@ public final class AppendWorkload extends ScanFirst {
     private static final int ELEMENTS_PER_LIST = 60;
     private static final int SHARE_OF_APPENDS = 75;
 
-    private int generation; // guarded by this: client threads
-    private int elements; // guarded by this: client threads
+    private int generation; // shared by the client threads, guarded by this
+    private int elements; // shared by the client threads, guarded by this
 
     AppendWorkload(int threads) {
         super(threads);

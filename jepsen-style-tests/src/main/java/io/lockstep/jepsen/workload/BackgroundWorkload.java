@@ -24,7 +24,7 @@ public final class BackgroundWorkload implements Workload {
     private static final int SHARE_OF_WRITES = 30;
 
     private final String name;
-    private int values; // guarded by this: client threads
+    private int values; // shared by the client threads, guarded by this
 
     BackgroundWorkload(String name) {
         this.name = name;

@@ -27,7 +27,7 @@ public final class BankWorkload extends ScanFirst {
     private static final int SHARE_OF_TRANSFERS = 75;
     private static final int SHARE_OF_STALE_AUDITS = 30;
 
-    private int values; // guarded by this: client threads
+    private int values; // shared by the client threads, guarded by this
 
     BankWorkload(int threads) {
         super(threads);
@@ -87,7 +87,7 @@ public final class BankWorkload extends ScanFirst {
     public List<CheckResult> check(Evidence evidence) {
         List<BankChecker.Audit> audits = new ArrayList<>();
         for (Operation operation : evidence.history()) {
-            // Before the accounts are opened there is nothing to count.
+            // Skip scans that found no accounts: they ran before the accounts were created.
             if (operation.outcome() == Outcome.OK
                     && operation.action() instanceof Action.Scan
                     && !operation.known().versions().isEmpty()) {

@@ -18,8 +18,8 @@ public final class CompactionWorkload implements Workload {
     private static final int KEPT = 200;
     private static final int READ_BACK = 300;
 
-    private long newestRevision = 1; // guarded by this: client threads
-    private int values; // guarded by this: client threads
+    private long newestRevision = 1; // shared by the client threads, guarded by this
+    private int values; // shared by the client threads, guarded by this
 
     @Override
     public String name() {

@@ -21,7 +21,7 @@ public final class CounterWorkload extends ScanFirst {
     private static final int SHARE_OF_ADDS = 80;
     private static final int MAX_ADDED = 5;
 
-    private int values; // guarded by this: client threads
+    private int values; // shared by the client threads, guarded by this
 
     CounterWorkload(int threads) {
         super(threads);

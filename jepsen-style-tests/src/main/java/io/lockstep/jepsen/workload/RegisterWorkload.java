@@ -63,7 +63,8 @@ public final class RegisterWorkload implements Workload {
                 lastSeen = null;
             }
             operations++;
-            // Threads with adjacent numbers use different nodes.
+            // Choose the readers by thread number: adjacent numbers use different nodes, so the readers are spread over
+            // the nodes.
             boolean reads = (thread + generation) % THREADS_PER_KEY < READERS_PER_KEY;
             return reads ? read(random.nextInt(100)) : change(random.nextInt(100));
         }
@@ -99,7 +100,7 @@ public final class RegisterWorkload implements Workload {
             switch (operation.outcome()) {
                 case UNKNOWN -> unknown++;
                 case OK -> learn(operation);
-                case FAIL -> operations--; // a failed operation costs the checkers nothing
+                case FAIL -> operations--; // failed operations don't count towards the limit
             }
         }
 

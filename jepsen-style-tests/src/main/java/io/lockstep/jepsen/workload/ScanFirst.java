@@ -40,7 +40,10 @@ abstract class ScanFirst implements Workload {
                 read ? Optional.of(new Found(operation.action().key(), valuesOf(operation))) : Optional.empty());
     }
 
-    /** A thread does not pause after its scan, or its transaction would almost always fail. */
+    /**
+     * Returns true between a scan and its transaction. If the thread paused there, its transaction would almost always
+     * fail.
+     */
     @Override
     public final boolean isUnderWay(int thread) {
         return found(thread).isPresent();

@@ -19,7 +19,7 @@ public final class SetWorkload implements Workload {
     static final String NAME = "set";
     static final int ELEMENTS_PER_SET = 400;
 
-    private int elements; // guarded by this: client threads
+    private int elements; // shared by the client threads, guarded by this
 
     @Override
     public String name() {

@@ -22,7 +22,8 @@ public final class SitesWorkload implements Workload {
     private static final int REVISIONS_BACK = 20;
     private static final int WRITES_PERCENT = 45;
     /**
-     * The share of writes for threads whose site rejects them. They keep trying, so they notice when that site leads.
+     * The share of writes among the operations of a thread whose site rejects writes. The thread keeps trying to write,
+     * so that it notices when its site leads.
      */
     private static final int TRIES_PERCENT = 8;
 
@@ -33,7 +34,7 @@ public final class SitesWorkload implements Workload {
             Consistency.BOUNDED,
             Consistency.BOUNDED_HERE);
 
-    // All guarded by this: client threads.
+    // The client threads share the fields below, which this object's lock guards.
     private final boolean[] refused;
     private int values;
     private long newestRevision = 1;

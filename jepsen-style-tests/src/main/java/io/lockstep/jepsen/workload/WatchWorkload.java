@@ -16,7 +16,7 @@ public final class WatchWorkload implements Workload {
     private static final int LONG_EVERY = 8;
     private static final String FILLING = CheckResult.FILLER.repeat(4_000);
 
-    private int values; // guarded by this: client threads
+    private int values; // shared by the client threads, guarded by this
 
     @Override
     public String name() {

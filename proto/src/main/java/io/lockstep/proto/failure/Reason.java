@@ -23,7 +23,8 @@ public final class Reason {
         Throwable next = failure;
         for (int depth = 0; next != null && depth < MAX_CAUSES; depth++, next = next.getCause()) {
             String own = own(next);
-            // A wrapper often quotes its cause, but without a code in front such as "UNAVAILABLE: ".
+            // Skip a cause that the wrapper's message already quotes. The quote may lack a leading code such as
+            // "UNAVAILABLE: ".
             if (text.indexOf(own.replaceFirst("^[A-Z_]+: ", "")) < 0) {
                 text.append(text.isEmpty() ? "" : ": ").append(own);
             }

@@ -10,7 +10,7 @@ public final class HostChannels {
     /**
      * @param forAddress the transport's factory method, such as {@code NettyChannelBuilder::forAddress}
      */
-    @SuppressWarnings("deprecation") // The other way to set a resolver changes all channels of the JVM.
+    @SuppressWarnings("deprecation") // The alternative would affect all channels of the JVM.
     public static <B extends ManagedChannelBuilder<B>> B to(
             String host, int port, BiFunction<String, Integer, B> forAddress) {
         GrpcProviders.addMissing();

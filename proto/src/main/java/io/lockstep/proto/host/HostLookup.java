@@ -93,7 +93,7 @@ final class HostLookup extends NameResolver {
     private void report(ResolutionResult result) {
         inFlight = false;
         if (!ended) {
-            // The channel itself asks again after a failure.
+            // After a failure, the channel requests a new lookup by itself.
             Status unused = listener.onResult2(result);
         }
     }

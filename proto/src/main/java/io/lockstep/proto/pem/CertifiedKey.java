@@ -19,7 +19,8 @@ public record CertifiedKey(PrivateKey key, List<X509Certificate> chain) {
         List<X509Certificate> chain = ordered(Certificates.read(certificateFile));
         PrivateKey key = PrivateKeys.read(keyFile);
         if (!PublicKeys.isPair(key, chain.get(0).getPublicKey())) {
-            // This also happens during a renewal, when only one of the two files has been replaced.
+            // A mismatch also occurs during a certificate renewal, when only one of the two files has been replaced so
+            // far.
             throw new IOException("\"" + keyFile + "\" is not the key of \"" + certificateFile + "\"");
         }
         return new CertifiedKey(key, chain);

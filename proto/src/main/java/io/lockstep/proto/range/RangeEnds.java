@@ -10,8 +10,8 @@ import io.lockstep.api.RangeResponse;
  * meanwhile. With a million keys, each page causes a noticeable pause for writers.
  *
  * <p><b>Rule.</b> Each range covers one key prefix, so {@code /a/18} follows {@code /a/17}. After a range with too many
- * keys, the prefix becomes one byte longer than what the keys of its page share. After a range with few keys, it
- * becomes one byte shorter.
+ * keys, the prefix becomes one byte longer than the common prefix of the keys just read. After a range with few keys,
+ * the prefix becomes one byte shorter.
  *
  * <p>The class makes no calls itself. One thread uses an instance.
  */

@@ -12,13 +12,14 @@ import java.util.List;
  * again. After a promotion, two sites continue from the same revision.
  *
  * <p><b>Rule.</b> Each store lists the timelines that its revisions came from. Only one site ever writes a timeline, so
- * two stores that list the same one agree up to the revision at which either has left it.
+ * two stores that list the same timeline agree up to the revision at which one of them left that timeline.
  *
  * <p>An example: {@code a} has timeline 7 up to revision 120. {@code b} has timeline 7 and then timeline 9, which
  * branches off at revision 100. They have parted after revision 100, and only {@code a} has its changes 101 to 120.
  *
  * @param sharedRevision the newest revision up to which both stores have the same changes; 0 if none is known
- * @param isProven false if {@code sharedRevision} holds only provided that the stores had the same history at all
+ * @param isProven false if {@code sharedRevision} rests on the unproven assumption that the stores have a common
+ *     history
  */
 public record Relation(Relation.Kind kind, long sharedRevision, boolean isProven) {
     /**
@@ -43,7 +44,10 @@ public record Relation(Relation.Kind kind, long sharedRevision, boolean isProven
         PARTED,
         /** The second store began empty, and has none of the first one's timelines. */
         UNRELATED,
-        /** The timelines don't decide it: one store is an etcd, or has revisions from before its first timeline. */
+        /**
+         * The relation can't be told from the timelines: one store is an etcd, or has revisions from before its first
+         * timeline.
+         */
         UNKNOWN
     }
 
@@ -70,8 +74,8 @@ public record Relation(Relation.Kind kind, long sharedRevision, boolean isProven
     }
 
     /**
-     * Compares two sites. If their timelines don't decide it, the second site's newest promotion may, because that site
-     * has none of the revisions that the promotion skipped.
+     * Compares two sites. If their timelines don't show how they relate, the second site's newest promotion may show
+     * it: that site has none of the revisions that the promotion skipped.
      */
     public static Relation of(SiteRecord mine, long myRevision, SiteRecord theirs, long theirRevision) {
         Relation byTimelines = of(history(mine, myRevision), history(theirs, theirRevision));
@@ -79,7 +83,7 @@ public record Relation(Relation.Kind kind, long sharedRevision, boolean isProven
                 || (mine.getRole() == SiteRecord.Role.SUPERSEDED
                         && theirs.getFormerSource().getClusterId() == DISTRUSTED);
         if (mayBeRolledBack && myRevision > Timelines.EMPTY && byTimelines.kind != Kind.UNRELATED) {
-            return new Relation(Kind.UNKNOWN, 0); // a timeline that was written twice proves nothing
+            return new Relation(Kind.UNKNOWN, 0); // the source lost changes within one timeline
         }
         boolean wasSkipped = myRevision > theirs.getSharedRevision() && myRevision < theirs.getFirstRevision() - 1;
         return byTimelines.kind == Kind.UNKNOWN && wasSkipped

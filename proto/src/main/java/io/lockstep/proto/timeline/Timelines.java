@@ -34,7 +34,7 @@ public final class Timelines {
         return position;
     }
 
-    /** Whether either list has a detach that the other one lacks. Then both sites may lead. */
+    /** Whether one list records a detach from the source that the other list lacks. Both sites may then lead. */
     public static boolean areIndependent(List<Timeline> one, List<Timeline> other) {
         return isDetachedFrom(one, other) || isDetachedFrom(other, one);
     }
@@ -46,8 +46,8 @@ public final class Timelines {
     }
 
     /**
-     * Returns the newest revision that a store has from its timelines up to the given position in the list. For
-     * position -1, it returns the newest revision from before the list began.
+     * Returns the last revision that a store has from the timeline at the given position in its list. For position -1,
+     * it returns the last revision from before the first timeline.
      */
     static long end(List<Timeline> list, int position, long revision) {
         return list.stream()

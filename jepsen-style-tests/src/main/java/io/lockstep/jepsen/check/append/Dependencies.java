@@ -62,8 +62,8 @@ final class Dependencies {
     private record Moment(long nanos, int node, boolean isReturn) {}
 
     /**
-     * Adds the real-time edges, without those that follow by transitivity. A transaction that begins gets an edge from
-     * each ended transaction that no other ended transaction came after.
+     * Adds the real-time edges, without those that follow by transitivity. A transaction gets an edge from each
+     * transaction that ended before it began, unless a third transaction ran entirely between the two.
      */
     void addRealTime() {
         List<Moment> moments = new ArrayList<>();
@@ -74,7 +74,7 @@ final class Dependencies {
                 moments.add(new Moment(transaction.returnedNanos(), node, true));
             }
         }
-        // At equal times, beginnings come before ends, so that doubtful cases count as concurrent.
+        // At equal times, sort beginnings before ends, so that such transactions count as concurrent.
         moments.sort(Comparator.comparingLong(Moment::nanos).thenComparing(Moment::isReturn));
         List<Integer> latest = new ArrayList<>();
         for (Moment moment : moments) {

@@ -19,7 +19,10 @@ final class ListOrder {
     private final String name;
     private final Findings findings;
     private final Map<String, Transaction> writers = new HashMap<>();
-    /** The last element that each transaction appended. Other transactions must never see the states before it. */
+    /**
+     * The last element that each transaction appended. Other transactions must never see only a part of a transaction's
+     * appends.
+     */
     private final Map<Transaction, String> finals = new IdentityHashMap<>();
 
     private final List<Seen> reads = new ArrayList<>();

@@ -65,7 +65,7 @@ public final class ManagedUsers implements AutoCloseable {
         Keyspace keys = client.keys().withPrefix(prefix);
         Function<String, Workplace> place =
                 job -> new Workplace(client, keys, prefix, instance + job, crew::isWorking, random.split());
-        // Two threads share one Mutex object, and the third has its own object for the same mutex.
+        // Two threads share one Mutex object, and a third thread has its own object for the same mutex.
         Mutex shared = keys.mutex(MutexUser.NAME);
         start(mutexUsers, new MutexUser(place.apply("thread0"), shared));
         start(mutexUsers, new MutexUser(place.apply("thread1"), shared));
@@ -75,7 +75,7 @@ public final class ManagedUsers implements AutoCloseable {
         start(producers, new Producer(place.apply("producer")));
         Handler handler = new Handler(place.apply("worker"));
         handlers.add(handler);
-        // Every second worker retries at once.
+        // The retry delay alternates between workers: every second worker retries at once.
         workers.add(handler.worker(Duration.ofSeconds(workers.size() % 2)).start());
     }
 

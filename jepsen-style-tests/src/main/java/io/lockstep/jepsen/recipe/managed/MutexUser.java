@@ -79,7 +79,7 @@ final class MutexUser implements Runnable {
 
     private void use(Compare held) {
         long acquiredNanos = System.nanoTime();
-        long heldNanos = acquiredNanos - 1; // The lease may have ended while the answer was in flight.
+        long heldNanos = acquiredNanos - 1; // the lease may have ended before the answer arrived
         long revision = mutex.revision();
         String holder = place.name() + "-" + holds.size();
         List<Hold.Mark> marks = new ArrayList<>();
@@ -90,7 +90,7 @@ final class MutexUser implements Runnable {
             marks.add(new Hold.Mark(value, outcome, nowNanos));
             heldNanos = mutex.isHeld() ? nowNanos : heldNanos;
             if (outcome != Fenced.DONE) {
-                break; // A write that is still in flight could overwrite the next increment.
+                break; // Stop after this write: it may still be in flight, and could overwrite the next increment.
             }
         }
         holds.add(new Hold(place.prefix() + NAME, holder, 1, 1, revision, acquiredNanos, heldNanos, marks));

@@ -87,7 +87,7 @@ final class WorkerChecker {
         }
     }
 
-    /** Checks the dead letters, and returns how many of them reached a handler in every attempt. */
+    /** Checks the dead letters. Returns how many of them were passed to a handler in each of their attempts. */
     private long checkDeadLetters() {
         Map<String, Long> runs =
                 queue.attempts().stream().collect(Collectors.groupingBy(Attempt::value, Collectors.counting()));
