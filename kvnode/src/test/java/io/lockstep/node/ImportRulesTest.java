@@ -170,7 +170,7 @@ class ImportRulesTest {
     void errorsAndReplicatedCode_knowNoTransport() {
         noClasses()
                 .that()
-                .resideInAnyPackage(packages("error", "storage", "mvcc", "lease", "auth", "apply"))
+                .resideInAnyPackage(packages("error", "storage", "mvcc", "lease", "auth", "share", "apply"))
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("io.grpc..", "io.netty..")
@@ -181,7 +181,7 @@ class ImportRulesTest {
     void replicatedCode_readsNoClockNoRandomNumbersAndNoHashOrder() {
         noClasses()
                 .that()
-                .resideInAnyPackage(packages("mvcc", "lease", "auth", "apply"))
+                .resideInAnyPackage(packages("mvcc", "lease", "auth", "share", "apply"))
                 .should()
                 .callMethod(System.class, "currentTimeMillis")
                 .orShould()
@@ -204,6 +204,9 @@ class ImportRulesTest {
     }
 
     private static String[] packages(String... names) {
-        return Stream.of(names).map(name -> BASE + "." + name + "..").toArray(String[]::new);
+        // The package below share holds its links, which are not replicated.
+        return Stream.of(names)
+                .map(name -> BASE + "." + name + (name.equals("share") ? "" : ".."))
+                .toArray(String[]::new);
     }
 }

@@ -99,7 +99,9 @@ final class Applier {
     }
 
     private static boolean needsBatchToItself(Command command) {
-        return command.hasDeletionBounds() || SiteCommands.skipsRevisions(command);
+        return command.hasDeletionBounds()
+                || SiteCommands.skipsRevisions(command)
+                || ShareCommands.mayDropRows(command);
     }
 
     private void execute(Command command, long term) {

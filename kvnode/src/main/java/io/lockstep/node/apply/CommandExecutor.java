@@ -9,6 +9,7 @@ import io.lockstep.node.lease.LeaseLimits;
 import io.lockstep.node.lease.LeaseTable;
 import io.lockstep.node.mvcc.MvccWriter;
 import io.lockstep.node.mvcc.TxnReads;
+import io.lockstep.node.share.ShareTable;
 import io.lockstep.node.storage.ApplyBatch;
 import io.lockstep.proto.log.Command;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +31,7 @@ final class CommandExecutor {
     private final Alarms alarms;
     private final AuthTable auth;
     private final SiteCommands sites;
+    private final ShareCommands shares;
     private final LeaseKeys leaseKeys;
     /** An empty set of reads, shared by all commands except transactions. */
     private final TxnReads noReads;
@@ -56,6 +58,7 @@ final class CommandExecutor {
                 new SourceChanges(
                         writer, new SourceLeases(batch, setup.listener().leases())),
                 setup.config().clusterId());
+        this.shares = new ShareCommands(batch, writer);
         this.leaseKeys = leaseTable.reader()::nextKey;
         this.noReads = new TxnReads(writer, setup.nanoTime());
         this.reads = noReads;
@@ -75,28 +78,51 @@ final class CommandExecutor {
             CommandAccess.check(command, auth.permissions(), leaseKeys);
             Message response = CommandKind.of(command).execute(this, command);
             writer.keepCommand();
+            shares.table().keepCommand();
             return new Outcome(response, response == null ? KvError.ANSWER_LOST : null, "", reads);
         } catch (KvException.Rejected e) {
             writer.dropCommand();
+            shares.table().dropCommand();
             String detail = e.error().detailIn(String.valueOf(e.getMessage()));
             return new Outcome(null, e.error(), detail, reads);
         }
     }
 
     Message put(Command command) {
-        return keys.put(command.getPut(), answered).build();
+        Message response = keys.put(command.getPut(), answered).build();
+        shares.recordWrites(command);
+        return response;
     }
 
     Message deleteRange(Command command) {
-        return (command.hasDeletionBounds()
-                        ? keys.deleteLarge(command.getDeleteRange(), command.getDeletionBounds())
-                        : keys.deleteRange(command.getDeleteRange(), answered))
-                .build();
+        if (command.hasDeletionBounds()) {
+            shares.requireNoSharedKeys(command.getDeleteRange());
+            return keys.deleteLarge(command.getDeleteRange(), command.getDeletionBounds())
+                    .build();
+        }
+        Message response = keys.deleteRange(command.getDeleteRange(), answered).build();
+        shares.recordWrites(command);
+        return response;
     }
 
     @Nullable
     Message txn(Command command) {
-        return new TxnExecution(writer, keys, reads, answered).execute(command.getTxn());
+        Message response = new TxnExecution(writer, keys, reads, answered).execute(command.getTxn());
+        shares.recordWrites(command);
+        return response;
+    }
+
+    Message setSite(Command command) {
+        shares.beforeRoleChange(command.getSetSite(), sites.record());
+        return sites.set(command.getSetSite());
+    }
+
+    Message changeShare(Command command) {
+        return shares.change(command, sites.record());
+    }
+
+    ShareTable shares() {
+        return shares.table();
     }
 
     KeyCommands keys() {

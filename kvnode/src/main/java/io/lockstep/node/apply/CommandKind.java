@@ -5,6 +5,7 @@ import static io.lockstep.node.apply.CommandKind.Effect.KEYS;
 import static io.lockstep.node.apply.CommandKind.Effect.OTHER;
 import static io.lockstep.node.apply.CommandKind.Effect.USERS;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.lockstep.node.mvcc.WriteCost;
 import io.lockstep.proto.log.Command;
@@ -128,8 +129,7 @@ public record CommandKind(
                 row(USERS, ROOT, (on, c) -> on.auth().roles().revokePermission(c.getRoleRevokePermission()));
 
             case SET_SITE ->
-                row(CLUSTER, ROOT, (on, c) -> on.sites().set(c.getSetSite()))
-                        .withLevel(c -> SiteRules.levelOf(c.getSetSite()));
+                row(CLUSTER, ROOT, CommandExecutor::setSite).withLevel(c -> SiteRules.levelOf(c.getSetSite()));
             case FOLLOW ->
                 row(KEYS, MEMBERS_ONLY, (on, c) -> on.sites().follow(c.getFollow()))
                         .withCost(c -> WriteCost.ofChanges(c.getFollow().getEventsList()))
@@ -140,6 +140,23 @@ public record CommandKind(
                         .withLevel(SourceChanges::featureLevel);
             case COPY_USERS ->
                 row(OTHER, MEMBERS_ONLY, (on, c) -> on.sites().copyUsers(c.getCopyUsers(), on.auth()))
+                        .withLevel(c -> 3);
+
+            case CHANGE_SHARE ->
+                row(CLUSTER, ROOT, CommandExecutor::changeShare).withLevel(c -> 3);
+            case MERGE_PAGE ->
+                row(KEYS, MEMBERS_ONLY, (on, c) -> on.shares().merge(c))
+                        .withCost(c -> WriteCost.of(c.getMergePage()))
+                        .withLevel(c -> 3);
+            case TEND_SHARE ->
+                row(KEYS, MEMBERS_ONLY, (on, c) -> on.shares().tend(c)).withLevel(c -> 3);
+            case RESOLVE ->
+                row(
+                                KEYS,
+                                (user, c) ->
+                                        user.keys().requireWrite(c.getResolve().getKey(), ByteString.EMPTY),
+                                (on, c) -> on.shares().resolve(c))
+                        .withCost(c -> WriteCost.of(c.getResolve()))
                         .withLevel(c -> 3);
 
             case COMMAND_NOT_SET ->

@@ -59,10 +59,12 @@ final class LiveState {
 
     private ClusterFacts readCluster() {
         return new ClusterFacts(
+                setup.config().clusterId(),
                 StateMeta.members(database),
                 StateMeta.gone(database),
                 executor.alarms().raised(),
-                executor.sites().record());
+                executor.sites().record(),
+                executor.shares().shares());
     }
 
     private ClusterLevel readLevel() {
@@ -111,6 +113,7 @@ final class LiveState {
     /** Writes the batch and the position that it reaches, in one write (invariant I3). Returns which keys changed. */
     List<KeyChange> write(AppliedPosition reached) {
         List<KeyChange> changes = writer.endBatch();
+        executor.shares().endBatch();
         StateMeta.putPosition(batch, reached, writer.revisions());
         batch.write();
         position = reached;
@@ -119,6 +122,8 @@ final class LiveState {
             clusterChanged = false;
             cluster = readCluster();
             level = readLevel();
+        } else if (!cluster.shares().isEmpty()) {
+            cluster = cluster.withShares(executor.shares().shares());
         }
         return changes;
     }

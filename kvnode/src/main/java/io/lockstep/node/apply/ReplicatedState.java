@@ -9,6 +9,7 @@ import io.lockstep.node.storage.Database;
 import io.lockstep.node.storage.Family;
 import io.lockstep.node.storage.StorageException;
 import io.lockstep.proto.failure.Reason;
+import io.lockstep.proto.share.Share;
 import io.lockstep.proto.site.SiteRecord;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -206,6 +207,11 @@ public final class ReplicatedState implements AutoCloseable {
     /** This site's role, epoch, source and standbys, as readers see them. Any thread. */
     public SiteRecord site() {
         return views.newest().site();
+    }
+
+    /** The shared prefixes, as readers see them. Any thread. */
+    public List<Share> shares() {
+        return views.newest().shares();
     }
 
     /** Which commands may go into the log, as readers see it. Any thread. */

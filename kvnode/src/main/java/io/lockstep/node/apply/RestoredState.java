@@ -3,6 +3,7 @@ package io.lockstep.node.apply;
 import io.lockstep.node.lease.LeaseEvents;
 import io.lockstep.node.mvcc.MvccWriter;
 import io.lockstep.node.mvcc.Revisions;
+import io.lockstep.node.share.ShareTable;
 import io.lockstep.node.storage.ApplyBatch;
 import io.lockstep.node.storage.Database;
 import io.lockstep.node.storage.StorageMemory;
@@ -121,6 +122,9 @@ public final class RestoredState {
         int format = changes.source().isEmpty() ? found.format() : Math.max(found.format(), SITES_FORMAT);
         StateMeta.putIdentity(batch, new StateMeta.Identity(format, changes.clusterId()));
         replaceMembers(database, batch, changes);
+        if (changes.cause() != Cause.MOVED) {
+            ShareTable.restore(batch, !changes.source().isEmpty());
+        }
         long current = before.current() + changes.bumpRevisions();
         StateMeta.putPosition(
                 batch,

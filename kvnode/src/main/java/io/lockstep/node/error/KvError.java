@@ -120,6 +120,12 @@ public enum KvError {
     SITE_CHANGED(Code.FAILED_PRECONDITION, "lockstep: not possible as the sites stand: see kv site status"),
     NOT_NEXT_REVISION(
             Code.FAILED_PRECONDITION, "lockstep: the changes of the source do not follow the newest revision here"),
+    /** The message adds the reason for the refusal, and what to do. */
+    SHARE_REFUSED(Code.FAILED_PRECONDITION, "lockstep: sharing refused"),
+    SHARE_PAGE_LATE(Code.FAILED_PRECONDITION, "lockstep: the page does not continue what this site has merged"),
+    /** The message adds what the write would have done, and what to do instead. */
+    SHARED_WRITE_REFUSED(Code.INVALID_ARGUMENT, "lockstep: not possible below a shared prefix"),
+
     NO_LEADER(Code.UNAVAILABLE, "etcdserver: no leader"),
     LEADER_CHANGED(Code.UNAVAILABLE, "etcdserver: leader changed"),
     STOPPED(Code.UNAVAILABLE, "etcdserver: server stopped"),

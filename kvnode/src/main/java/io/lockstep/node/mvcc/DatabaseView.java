@@ -10,10 +10,12 @@ import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.lease.LeaseReader;
 import io.lockstep.node.mvcc.ChangeHistory.Wanted;
+import io.lockstep.node.share.ShareReader;
 import io.lockstep.node.storage.Reader;
 import io.lockstep.node.storage.Snapshot;
 import io.lockstep.node.storage.WalkTooLongException;
 import io.lockstep.proto.log.MemberRecord;
+import io.lockstep.proto.share.Share;
 import io.lockstep.proto.site.SiteRecord;
 import java.util.List;
 import java.util.Set;
@@ -231,6 +233,16 @@ public final class DatabaseView implements ReadView {
     @Override
     public <T extends @Nullable Object> T leases(Function<LeaseReader, T> reading) {
         return use(() -> reading.apply(new LeaseReader(snapshot)));
+    }
+
+    @Override
+    public List<Share> shares() {
+        return cluster.shares();
+    }
+
+    @Override
+    public <T extends @Nullable Object> T shared(Function<ShareReader, T> reading) {
+        return use(() -> reading.apply(new ShareReader(snapshot, cluster.shares(), cluster.clusterId())));
     }
 
     @Override

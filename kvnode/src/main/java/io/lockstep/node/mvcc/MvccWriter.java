@@ -12,6 +12,7 @@ import io.lockstep.node.storage.Family;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -117,6 +118,13 @@ public final class MvccWriter {
      *     the command
      */
     public int put(ByteString key, ByteString value, long lease, @Nullable StoredKeyValue old) {
+        int storedBytes = putUnbounded(key, value, lease, old);
+        requireWithinBound(batch.commandBytes());
+        return storedBytes;
+    }
+
+    /** Puts a key as {@link #put} does, but without a size limit. */
+    public int putUnbounded(ByteString key, ByteString value, long lease, @Nullable StoredKeyValue old) {
         KeyValue kv = KeyValue.newBuilder()
                 .setKey(key)
                 .setValue(value)
@@ -125,9 +133,7 @@ public final class MvccWriter {
                 .setCreateRevision(old == null ? nextRevision() : old.createRevision())
                 .setVersion(old == null ? 1 : old.version() + 1)
                 .build();
-        int storedBytes = store(kv, old);
-        requireWithinBound(batch.commandBytes());
-        return storedBytes;
+        return store(kv, old);
     }
 
     /**
@@ -242,7 +248,13 @@ public final class MvccWriter {
         }
     }
 
-    private void requireWithinBound(long bytes) {
+    /** Returns the changes of the current command so far, except those of a large deletion. */
+    public List<KeyChange> commandChanges() {
+        return Collections.unmodifiableList(commandChanges);
+    }
+
+    /** @throws KvException.Rejected COMMAND_CHANGES_TOO_MUCH if one command may not change so many bytes */
+    public void requireWithinBound(long bytes) {
         if (bytes > maxCommandChangeBytes) {
             throw new KvException.Rejected(KvError.COMMAND_CHANGES_TOO_MUCH);
         }

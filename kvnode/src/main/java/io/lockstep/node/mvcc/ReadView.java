@@ -7,7 +7,9 @@ import io.lockstep.api.TxnRequest;
 import io.lockstep.api.TxnResponse;
 import io.lockstep.node.auth.Permissions;
 import io.lockstep.node.lease.LeaseReader;
+import io.lockstep.node.share.ShareReader;
 import io.lockstep.proto.log.MemberRecord;
+import io.lockstep.proto.share.Share;
 import io.lockstep.proto.site.SiteRecord;
 import java.util.List;
 import java.util.Set;
@@ -120,6 +122,16 @@ public interface ReadView extends ChangeHistory, AutoCloseable {
 
     /** Returns whether this cluster leads or follows another site; the default instance if it knows no other site. */
     SiteRecord site();
+
+    /** Returns the records of the shared prefixes, sorted by prefix. They are in memory. */
+    default List<Share> shares() {
+        return List.of();
+    }
+
+    /** Reads the rows of the shared prefixes. The reader is valid only during the call. */
+    default <T extends @Nullable Object> T shared(Function<ShareReader, T> reading) {
+        throw new UnsupportedOperationException("this view has no rows of shared prefixes");
+    }
 
     /** Returns the users and roles of this view. Reads of the view are checked against them (invariant I10). */
     Permissions permissions();

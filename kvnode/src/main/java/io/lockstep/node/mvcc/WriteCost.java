@@ -5,6 +5,8 @@ import io.lockstep.api.RequestOp;
 import io.lockstep.api.TxnRequest;
 import io.lockstep.api.mvcc.Event;
 import io.lockstep.api.mvcc.KeyValue;
+import io.lockstep.proto.share.Page;
+import io.lockstep.proto.share.ResolveRequest;
 import java.util.List;
 
 /**
@@ -43,6 +45,25 @@ public final class WriteCost {
                 .filter(event -> event.getType() == Event.EventType.PUT)
                 .map(Event::getKv)
                 .toList());
+    }
+
+    /** Returns the cost of a page of a shared prefix. Deletions cost nothing. */
+    public static long of(Page page) {
+        return page.getRowsList().stream()
+                .flatMapToLong(row -> row.getVersionsList().stream()
+                        .filter(version -> !version.getDeleted())
+                        .mapToLong(version -> VERSION_OVERHEAD_BYTES
+                                + row.getKey().size()
+                                + version.getValue().size()))
+                .sum();
+    }
+
+    public static long of(ResolveRequest resolve) {
+        return resolve.getDelete()
+                ? 0
+                : VERSION_OVERHEAD_BYTES
+                        + resolve.getKey().size()
+                        + resolve.getValue().size();
     }
 
     private static long of(List<RequestOp> branch) {

@@ -62,6 +62,10 @@ class CommandKindTest {
         FOLLOW                  anybody  KEYS       0 2
         PLACE                   anybody  KEYS       0 2
         COPY_USERS              anybody  OTHER      0 3
+        CHANGE_SHARE            root     CLUSTER    0 3
+        MERGE_PAGE              anybody  KEYS       0 3
+        TEND_SHARE              anybody  KEYS       0 3
+        RESOLVE                 keys     KEYS     258 3
         """;
 
     @TempDir
@@ -78,6 +82,9 @@ class CommandKindTest {
 
     private static Command.Builder sample(FieldDescriptor field) {
         Command.Builder command = Command.newBuilder();
+        if (field.getType() == FieldDescriptor.Type.BYTES) {
+            return command.setField(field, bytes("k"));
+        }
         Message.Builder request = command.newBuilderForField(field);
         request.getDescriptorForType().getFields().stream()
                 .filter(part -> part.getType() == FieldDescriptor.Type.BYTES)

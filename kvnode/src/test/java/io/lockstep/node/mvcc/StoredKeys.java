@@ -37,7 +37,7 @@ public final class StoredKeys implements AutoCloseable {
                 opened.database().snapshot(),
                 writer.revisions(),
                 new StatePosition(1, 1, 1),
-                new ClusterFacts(List.of(), Set.of(), List.of(), SiteRecord.getDefaultInstance()),
+                new ClusterFacts(1, List.of(), Set.of(), List.of(), SiteRecord.getDefaultInstance(), List.of()),
                 Permissions.NONE,
                 writer.counts());
     }

@@ -1,0 +1,133 @@
+package io.lockstep.node.apply;
+
+import com.google.protobuf.ByteString;
+import io.lockstep.api.DeleteRangeRequest;
+import io.lockstep.api.mvcc.KeyValue;
+import io.lockstep.node.error.KvError;
+import io.lockstep.node.error.KvException;
+import io.lockstep.node.error.SiteRefusal;
+import io.lockstep.node.mvcc.KeyChange;
+import io.lockstep.node.mvcc.KeyRange;
+import io.lockstep.node.mvcc.MvccWriter;
+import io.lockstep.node.mvcc.StoredKeyValue;
+import io.lockstep.node.share.ShareTable;
+import io.lockstep.node.share.VisibleKeys;
+import io.lockstep.node.storage.ApplyBatch;
+import io.lockstep.node.storage.Cursor;
+import io.lockstep.node.storage.Family;
+import io.lockstep.node.storage.Reader;
+import io.lockstep.proto.log.Command;
+import io.lockstep.proto.log.FollowSource;
+import io.lockstep.proto.log.SetSite;
+import io.lockstep.proto.share.Share;
+import io.lockstep.proto.site.SiteRecord;
+import java.util.Arrays;
+
+/** Connects the shared prefixes to the keys: clients' writes get their rows, and merges change the visible keys. */
+@ApplyThread
+final class ShareCommands implements VisibleKeys {
+    private final ApplyBatch batch;
+    private final MvccWriter writer;
+    private final ShareTable table;
+
+    ShareCommands(ApplyBatch batch, MvccWriter writer) {
+        this.batch = batch;
+        this.writer = writer;
+        this.table = new ShareTable(batch, this);
+    }
+
+    ShareTable table() {
+        return table;
+    }
+
+    /** Whether the command may drop the rows of a prefix. Rows that the same batch has written would survive that. */
+    static boolean mayDropRows(Command command) {
+        return command.hasChangeShare() || command.getSetSite().hasFollow();
+    }
+
+    /**
+     * Gives each shared key that a put, a deletion or a transaction has changed its new version.
+     *
+     * @throws KvException.Rejected SHARED_WRITE_REFUSED, COMMAND_CHANGES_TOO_MUCH
+     */
+    void recordWrites(Command command) {
+        if (table.shares().isEmpty()) {
+            return;
+        }
+        for (KeyChange change : writer.commandChanges()) {
+            if (table.isShared(change.key())) {
+                table.wrote(writeOf(change), command);
+                writer.requireWithinBound(batch.commandBytes());
+            }
+        }
+    }
+
+    private static ShareTable.Write writeOf(KeyChange change) {
+        StoredKeyValue previous = change.previous();
+        ByteString before = previous == null ? null : previous.value();
+        KeyValue put = change.put();
+        return put == null
+                ? new ShareTable.Write(change.key(), before, null, 0)
+                : new ShareTable.Write(change.key(), before, put.getValue(), put.getLease());
+    }
+
+    /**
+     * Rejects a large deletion that has shared keys in its range. Each of those needs a row, and the rows of one command
+     * must fit into memory.
+     */
+    void requireNoSharedKeys(DeleteRangeRequest delete) {
+        KeyRange range = KeyRange.of(delete.getKey(), delete.getRangeEnd());
+        for (Share share : table.shares()) {
+            byte[] prefix = share.getPrefix().toByteArray();
+            byte[] from = Arrays.compareUnsigned(prefix, range.start()) > 0 ? prefix : range.start();
+            byte[] to = range.single() ? Reader.successor(range.start()) : range.end();
+            if (to != null && Arrays.compareUnsigned(from, to) >= 0) {
+                continue;
+            }
+            try (Cursor keys = batch.cursor(Family.CURRENT, from, to)) {
+                if (keys.valid() && ByteString.copyFrom(keys.key()).startsWith(share.getPrefix())) {
+                    throw new KvException.Rejected(
+                            KvError.SHARED_WRITE_REFUSED,
+                            "a deletion that includes shared keys may change 64 MiB, which is about 70000 small keys:"
+                                    + " delete smaller ranges");
+                }
+            }
+        }
+    }
+
+    /** @throws KvException.Rejected SHARE_REFUSED */
+    Share change(Command command, SiteRecord site) {
+        if (command.getChangeShare().hasJoin() && site.getRole() != SiteRecord.Role.LEADS) {
+            throw new KvException.Rejected(
+                    KvError.SHARE_REFUSED,
+                    "this site accepts no writes, so it can't share a prefix: use the site that leads, "
+                            + SiteRefusal.addresses(site));
+        }
+        return table.change(command);
+    }
+
+    /**
+     * Drops the shared prefixes of a site that begins to follow, since a standby has only the visible keys.
+     *
+     * @throws KvException.Rejected SHARE_REFUSED
+     */
+    void beforeRoleChange(SetSite change, SiteRecord site) {
+        if (change.hasFollow()) {
+            FollowSource follow = change.getFollow();
+            boolean yields = !follow.getCopyFirst()
+                    && site.getRole() == SiteRecord.Role.LEADS
+                    && follow.getEpoch() > site.getEpoch();
+            table.dropToFollow(yields);
+        }
+    }
+
+    @Override
+    public void put(ByteString key, ByteString value) {
+        writer.putUnbounded(key, value, 0, writer.newest(key));
+    }
+
+    @Override
+    public void delete(ByteString key) {
+        writer.remove(key, writer.newest(key));
+    }
+}

@@ -1,0 +1,120 @@
+package io.lockstep.node.share;
+
+import io.lockstep.proto.share.Peer;
+import io.lockstep.proto.share.PullRequest;
+import io.lockstep.proto.share.Share;
+import io.lockstep.proto.share.VersionId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+
+/**
+ * Decides whether a site exchanges rows with a peer. The same rules judge the peer's pulls and its pages, so a refused
+ * peer neither gets rows nor brings any in.
+ *
+ * <p><b>Problem.</b> A site forgets deletions. A peer that has missed one still has the deleted version, and nothing
+ * would tell it from a new write. That happens to a peer that was expelled, or restored from a backup.
+ *
+ * <p><b>Rule 5.</b> The peer presents its record of this site, and is refused if it has not come as far as the newest
+ * forgotten deletion. After a restore of this site, a position in the history of the backup counts up to the backup.
+ *
+ * @param share this site's record
+ * @param peer this site's record of the peer
+ * @param origin the origin that the peer has now
+ * @param known the peer's record of this site
+ */
+record Admission(Share share, Peer peer, long origin, Peer known) {
+    /** @throws KvException.Rejected SHARE_REFUSED if the site is no peer */
+    static Admission of(Share share, String site, long origin, Peer known) {
+        Peer peer = Peers.find(share, site)
+                .orElseThrow(() -> Refusals.refused("site " + share.getSite() + " does not share "
+                        + Refusals.word(share.getPrefix()) + " with a site named " + Refusals.word(site) + ": at site "
+                        + Refusals.word(site) + ", run " + Refusals.share(share, known.getEndpointsList())));
+        return new Admission(share, peer, origin, known);
+    }
+
+    /** @throws KvException.Rejected SHARE_REFUSED */
+    void require() {
+        String here = share.getSite();
+        String there = peer.getSite();
+        if (peer.getCut()) {
+            throw Refusals.refused("site " + here + " has cut its link to site " + there + ": at site " + here
+                    + ", run kv site heal " + there);
+        }
+        if (peer.getFormerList().stream().anyMatch(former -> former.getOrigin() == origin)) {
+            throw Refusals.refused("two clusters claim to be site " + there + ", and site " + here
+                    + " has continued with the newer one: stop one of them; to keep the older one "
+                    + Refusals.rejoin(share, there, known.getEndpointsList()));
+        }
+        if (known.getOrigin() == share.getOrigin() && known.getPosition() > share.getSequence()) {
+            throw Refusals.refused("site " + here + " has lost changes that site " + there
+                    + " got from it, as if its disks were set back: "
+                    + Refusals.rejoin(share, here, peer.getEndpointsList()));
+        }
+        if (hasMissedDeletions()) {
+            throw Refusals.refused("site " + there + " has missed deletions that site " + here + " has forgotten: "
+                    + Refusals.rejoin(share, there, known.getEndpointsList()));
+        }
+    }
+
+    private boolean hasMissedDeletions() {
+        // Until this site learns a peer's new origin, it forgets deletions on the strength of the old one.
+        if (known.getJoining() && peer.getOrigin() != 0) {
+            return false;
+        }
+        OptionalLong reached = reached();
+        if (reached.isPresent()) {
+            return reached.getAsLong() < share.getForgotten();
+        }
+        // The peer knows nothing of this history. That is harmless, unless it was away while deletions were forgotten.
+        boolean isAccepted = origin != 0 && origin == peer.getOrigin();
+        return wasAway() && !isAccepted && (share.getForgotten() > 0 || share.getLacksDeletions());
+    }
+
+    private boolean wasAway() {
+        return known.getRestored()
+                || share.getExpelledList().stream().anyMatch(expelled -> expelled.getOrigin() == origin);
+    }
+
+    /** Returns up to which of this site's sequence numbers the peer has all deletions, if it knows this history. */
+    private OptionalLong reached() {
+        List<VersionId> history = new ArrayList<>(share.getFormerList());
+        history.add(RowRules.id(share.getOrigin(), share.getSequence()));
+        return Peers.positions(known).stream()
+                .flatMapToLong(position -> history.stream()
+                        .filter(part -> part.getOrigin() == position.getOrigin())
+                        .mapToLong(part -> Math.min(part.getNumber(), position.getNumber())))
+                .max();
+    }
+
+    /** Checks what only a pull must satisfy. */
+    void requireForPull(PullRequest request) {
+        if (!known.getSite().equals(share.getSite())) {
+            throw Refusals.refused("the endpoints of site " + Refusals.word(known.getSite()) + " lead to site "
+                    + share.getSite() + ": at site " + peer.getSite() + ", run kv site share with the right ones");
+        }
+        if (request.getRuleValue() != share.getRuleValue()
+                || request.getRetentionMillis() != share.getRetentionMillis()) {
+            String terms = Refusals.terms(share.getRule(), share.getRetentionMillis());
+            throw Refusals.refused("site " + share.getSite() + " shares with " + terms + ", and site " + peer.getSite()
+                    + " with " + Refusals.terms(request.getRule(), request.getRetentionMillis()) + ": at site "
+                    + peer.getSite() + ", run " + Refusals.unshare(share) + " --force, and then "
+                    + Refusals.share(share, known.getEndpointsList()) + " " + terms + " --merge");
+        }
+        require();
+        if (known.getJoining()) {
+            requireAcceptedByOthers();
+        }
+    }
+
+    /** A joining peer can't tell whether a restored site has missed deletions, and would pass its rows on. */
+    private void requireAcceptedByOthers() {
+        for (Peer other : share.getPeersList()) {
+            if (other.getRestored() && !other.getSite().equals(peer.getSite())) {
+                throw Refusals.refused(
+                        "site " + share.getSite() + " was restored, and serves a joining site only after" + " site "
+                                + other.getSite() + " has accepted it: see kv site status at site " + share.getSite());
+            }
+        }
+    }
+}

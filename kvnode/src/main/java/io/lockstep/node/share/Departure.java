@@ -1,0 +1,69 @@
+package io.lockstep.node.share;
+
+import io.lockstep.node.share.ShareRows.Entry;
+import io.lockstep.node.share.ShareRows.Index;
+import io.lockstep.proto.share.Peer;
+import io.lockstep.proto.share.Share;
+import java.util.List;
+import java.util.function.Predicate;
+
+/** Checks that a site loses nothing in silence when it drops the rows of a prefix. Each method throws SHARE_REFUSED. */
+record Departure(ShareRows rows, Share share) {
+    /** A site that leaves keeps its visible keys. The peers must have its own writes; they get the rest elsewhere. */
+    void requireMayLeave() {
+        String otherwise = "add --force to stop sharing all the same";
+        requireNoConflicts(otherwise);
+        requireConfirmed(this::hasOwnVersion, otherwise);
+    }
+
+    /**
+     * A site that begins to follow loses its keys too, so the peers must have all its rows.
+     *
+     * @param yields whether this is a planned switch, after which the new leading site gets the conflicts from the peers
+     */
+    void requireMayFollow(boolean yields) {
+        String otherwise = "run " + Refusals.unshare(share) + " --force first";
+        if (!yields || share.getPeersCount() == 0) {
+            requireNoConflicts(otherwise);
+        }
+        requireConfirmed(change -> true, otherwise);
+    }
+
+    private void requireNoConflicts(String otherwise) {
+        if (share.getConflicts() > 0) {
+            String prefix = Refusals.word(share.getPrefix());
+            throw Refusals.refused("site " + share.getSite() + " would drop the open conflicts below " + prefix + " ("
+                    + share.getConflicts() + "): resolve those that kv conflicts list " + prefix + " shows, or "
+                    + otherwise);
+        }
+    }
+
+    private void requireConfirmed(Predicate<Entry> matters, String otherwise) {
+        String prefix = Refusals.word(share.getPrefix());
+        if (share.getStage() != Share.Stage.READY) {
+            throw Refusals.refused("the first connection of site " + share.getSite() + " for " + prefix
+                    + " is not complete: wait until kv site status shows that it is, or " + otherwise);
+        }
+        for (Peer peer : share.getPeersList()) {
+            if (lacks(peer, matters)) {
+                throw Refusals.refused("site " + peer.getSite() + " has not confirmed all changes of site "
+                        + share.getSite() + " below " + prefix + ": stop writing there and try again once kv site"
+                        + " status shows the link as connected, or " + otherwise);
+            }
+        }
+    }
+
+    /** A peer that is further behind than one read looks is taken to lack something. */
+    private boolean lacks(Peer peer, Predicate<Entry> matters) {
+        List<Entry> unconfirmed =
+                rows.takeAfter(Index.CHANGES, peer.getConfirmed(), ShareLimits.SCANNED_ROWS, change -> true);
+        return unconfirmed.size() == ShareLimits.SCANNED_ROWS
+                || unconfirmed.stream()
+                        .anyMatch(change -> !Pages.isEcho(share, change, peer.getOrigin()) && matters.test(change));
+    }
+
+    private boolean hasOwnVersion(Entry change) {
+        return rows.row(change.key(), null).row().getVersionsList().stream()
+                .anyMatch(version -> version.getSite().equals(share.getSite()));
+    }
+}

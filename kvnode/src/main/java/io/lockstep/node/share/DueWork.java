@@ -1,0 +1,53 @@
+package io.lockstep.node.share;
+
+import io.lockstep.node.share.ShareRows.Entry;
+import io.lockstep.node.share.ShareRows.Index;
+import io.lockstep.proto.share.ConflictRule;
+import io.lockstep.proto.share.Share;
+import java.util.List;
+
+/** Finds the work that {@code tend_share} has for one prefix at a given time. {@link Tending} carries it out. */
+record DueWork(ShareRows rows, Share share, long wallMillis) {
+    boolean exists() {
+        return share.getOrigin() == 0
+                || hasKeysWithoutRows()
+                || !oldConflicts(1).isEmpty()
+                || !oldDeletions(1).isEmpty();
+    }
+
+    /** Whether the keys from before the sharing can be adopted or discarded now. */
+    boolean hasKeysWithoutRows() {
+        return share.getStage() == Share.Stage.ADOPTING || share.getCopied();
+    }
+
+    /** Rule 7: under NEWEST, a hidden version is dropped once it was listed for the retention. */
+    List<Entry> oldConflicts(int most) {
+        return share.getRule() == ConflictRule.KEEP || share.getConflicts() == 0
+                ? List.of()
+                : rows.takeAfter(Index.AGING_CONFLICTS, 0, most, conflict -> isOld(conflict.number()));
+    }
+
+    /**
+     * Rule 5: a deletion is forgotten once every peer has confirmed it and the retention has passed. Deletions are
+     * forgotten in the order of their sequence numbers, so that one number tells which are gone.
+     */
+    List<Entry> oldDeletions(int most) {
+        if (share.getDeletions() == 0) {
+            return List.of();
+        }
+        long excess = share.getDeletions() - ShareLimits.MANY_DELETIONS;
+        return rows.takeAfter(
+                Index.DELETIONS,
+                share.getForgotten(),
+                excess > 0 ? (int) Math.min(most, excess) : most,
+                deletion -> isConfirmed(deletion.number()) && (excess > 0 || isOld(deletion.note())));
+    }
+
+    private boolean isConfirmed(long sequence) {
+        return share.getPeersList().stream().allMatch(peer -> peer.getSettled() >= sequence);
+    }
+
+    boolean isOld(long sinceMillis) {
+        return wallMillis - sinceMillis >= share.getRetentionMillis();
+    }
+}

@@ -1,0 +1,51 @@
+package io.lockstep.node.share;
+
+import com.google.protobuf.ByteString;
+import io.lockstep.proto.share.Share;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Relates keys to shared prefixes. */
+final class Prefixes {
+    private Prefixes() {}
+
+    /** Returns the record of the prefix that the key begins with, or null if the key is not shared. */
+    static @Nullable Share covering(List<Share> shares, ByteString key) {
+        for (Share share : shares) {
+            if (key.startsWith(share.getPrefix())) {
+                return share;
+            }
+        }
+        return null;
+    }
+
+    static Optional<Share> find(List<Share> shares, ByteString prefix) {
+        return shares.stream().filter(share -> share.getPrefix().equals(prefix)).findAny();
+    }
+
+    /** Returns the first key after all keys with this prefix, or null if there is none. */
+    static byte @Nullable [] end(ByteString prefix) {
+        for (int last = prefix.size() - 1; last >= 0; last--) {
+            if (prefix.byteAt(last) != (byte) 0xff) {
+                byte[] end = prefix.substring(0, last + 1).toByteArray();
+                end[last]++;
+                return end;
+            }
+        }
+        return null;
+    }
+
+    /** Whether the key is in a range that is given as in a RangeRequest. */
+    static boolean isInRange(ByteString key, ByteString from, ByteString rangeEnd) {
+        if (rangeEnd.isEmpty()) {
+            return key.equals(from);
+        }
+        boolean isUnbounded = rangeEnd.size() == 1 && rangeEnd.byteAt(0) == 0;
+        return compare(from, key) <= 0 && (isUnbounded || compare(key, rangeEnd) < 0);
+    }
+
+    static int compare(ByteString one, ByteString other) {
+        return ByteString.unsignedLexicographicalComparator().compare(one, other);
+    }
+}

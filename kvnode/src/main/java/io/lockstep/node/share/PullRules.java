@@ -1,0 +1,102 @@
+package io.lockstep.node.share;
+
+import io.lockstep.node.error.KvError;
+import io.lockstep.node.error.KvException;
+import io.lockstep.proto.share.Page;
+import io.lockstep.proto.share.Peer;
+import io.lockstep.proto.share.PullRequest;
+import io.lockstep.proto.share.Share;
+
+/** Decides what a site asks a peer for, and what the peer's page does to the prefix's record. Pure functions. */
+public final class PullRules {
+    private PullRules() {}
+
+    /** Returns the request for the next page. The caller may add how long to wait. */
+    public static PullRequest request(Share share, Peer peer) {
+        return PullRequest.newBuilder()
+                .setPrefix(share.getPrefix())
+                .setSite(share.getSite())
+                .setOrigin(share.getOrigin())
+                .setRuleValue(share.getRuleValue())
+                .setRetentionMillis(share.getRetentionMillis())
+                .setKnown(peer)
+                .build();
+    }
+
+    /** Whether the page is worth proposing. One that would be refused is, so that the link learns the reason. */
+    public static boolean changesAnything(Share share, Page page) {
+        try {
+            requireMergeable(share, page);
+            return page.getRowsCount() > 0 || !after(share, page).equals(share);
+        } catch (KvException.Rejected e) {
+            return e.error() != KvError.SHARE_PAGE_LATE;
+        }
+    }
+
+    /** @throws KvException.Rejected SHARE_PAGE_LATE, SHARE_REFUSED */
+    static void requireMergeable(Share share, Page page) {
+        Admission admission = Admission.of(share, page.getSite(), page.getOrigin(), page.getReceiver());
+        if (isLate(share, admission.peer(), page)) {
+            throw new KvException.Rejected(KvError.SHARE_PAGE_LATE);
+        }
+        admission.require();
+        if (page.getCopying() && share.getStage() == Share.Stage.COPYING && share.getPeersCount() == 1) {
+            throw Refusals.refused("sites " + share.getSite() + " and " + page.getSite() + " each wait to become a copy"
+                    + " of the other: at the site whose keys should stay, run kv site share with --merge");
+        }
+    }
+
+    /** Rule 4: a page must continue the stored position. An older one may hold a version whose deletion is forgotten. */
+    private static boolean isLate(Share share, Peer peer, Page page) {
+        boolean continues = page.getOrigin() == peer.getOrigin();
+        return page.getOrigin() == 0
+                || (page.hasAskedBy() && page.getAskedBy() != share.getOrigin())
+                || (page.hasKnownOrigin() && page.getKnownOrigin() != peer.getOrigin())
+                || page.getAfter() != (continues ? peer.getPosition() : 0)
+                || (continues && confirmedBy(share, page) < peer.getConfirmed());
+    }
+
+    private static long confirmedBy(Share share, Page page) {
+        return knowsThisSite(share, page) ? page.getReceiver().getPosition() : 0;
+    }
+
+    /** Whether the page's sender exchanges rows with this very history, and not with an earlier one of this name. */
+    private static boolean knowsThisSite(Share share, Page page) {
+        return share.getOrigin() != 0 && page.getReceiver().getOrigin() == share.getOrigin();
+    }
+
+    /** Returns the record with the page's positions and confirmations. The page must be mergeable. */
+    static Share after(Share share, Page page) {
+        Peer before = Peers.find(share, page.getSite()).orElseThrow();
+        Peer.Builder peer = page.getOrigin() == before.getOrigin() ? before.toBuilder() : withNewOrigin(before);
+        peer.setClusterId(page.getClusterId())
+                .setOrigin(page.getOrigin())
+                .setPosition(page.getUpTo())
+                .setConfirmed(confirmedBy(share, page))
+                .setJoining(before.getJoining() && !knowsThisSite(share, page))
+                .setRestored(false);
+        if (page.getForgotten() > Math.max(peer.getPosition(), peer.getFloor())) {
+            // The peer has admitted this site, so the deletions that it has forgotten are of no concern here.
+            peer.setFloor(page.getForgotten());
+        }
+        Share.Builder next = share.toBuilder();
+        if (before.getJoining() && (page.getForgotten() > 0 || page.getLacksDeletions())) {
+            next.setLacksDeletions(true);
+        }
+        if (page.getComplete()) {
+            // Only now has this site all that the peer wrote before it merged the rows that it confirms.
+            peer.setSettled(peer.getConfirmed()).setClockAccepted(false);
+            next.setCopied(share.getCopied() || (share.getStage() == Share.Stage.COPYING && !page.getCopying()));
+        }
+        return Peers.put(next, peer.build()).build();
+    }
+
+    /** Rule 6: a peer with a new origin may lack anything, and is read from its start. */
+    private static Peer.Builder withNewOrigin(Peer peer) {
+        return peer.toBuilder()
+                .clearFormer()
+                .addAllFormer(Peers.positions(peer))
+                .clearFloor()
+                .clearSettled();
+    }
+}

@@ -1,0 +1,274 @@
+package io.lockstep.node.share;
+
+import com.google.common.hash.Hashing;
+import com.google.protobuf.ByteString;
+import io.lockstep.node.lease.LeaseReader;
+import io.lockstep.node.storage.ApplyBatch;
+import io.lockstep.node.storage.Family;
+import io.lockstep.proto.log.Command;
+import io.lockstep.proto.share.ChangeShareRequest;
+import io.lockstep.proto.share.Join;
+import io.lockstep.proto.share.Leave;
+import io.lockstep.proto.share.Page;
+import io.lockstep.proto.share.ResolveRequest;
+import io.lockstep.proto.share.ResolveResponse;
+import io.lockstep.proto.share.Share;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Executes what commands do to shared prefixes, within the batch of the current command. Apply thread only.
+ *
+ * <p>The records change with every write, so they stay in memory and are stored once for each batch. A command works
+ * on a new list, which {@link #keepCommand} accepts and {@link #dropCommand} discards.
+ */
+public final class ShareTable {
+    private final ApplyBatch batch;
+    private final VisibleKeys keys;
+
+    /** The records in the database, after the last accepted command, and within the current one. Sorted by prefix. */
+    private List<Share> stored;
+
+    private List<Share> kept;
+    private List<Share> shares;
+
+    /** A client's change of one key. A null value stands for an absent key. */
+    public record Write(
+            ByteString key,
+            @Nullable ByteString before,
+            @Nullable ByteString value,
+            long lease) {}
+
+    public ShareTable(ApplyBatch batch, VisibleKeys keys) {
+        this.batch = batch;
+        this.keys = keys;
+        this.stored = ShareRows.records(batch);
+        this.kept = stored;
+        this.shares = stored;
+    }
+
+    /** Returns the records, sorted by prefix. */
+    public List<Share> shares() {
+        return shares;
+    }
+
+    public boolean isShared(ByteString key) {
+        return Prefixes.covering(shares, key) != null;
+    }
+
+    public void keepCommand() {
+        kept = shares;
+    }
+
+    public void dropCommand() {
+        shares = kept;
+    }
+
+    /** Adds the changed records to the batch. Must be called just before the batch is written. */
+    public void endBatch() {
+        for (Share old : stored) {
+            if (Prefixes.find(kept, old.getPrefix()).isEmpty()) {
+                batch.delete(Family.META, ShareRows.recordKey(old));
+            }
+        }
+        for (Share share : kept) {
+            if (!stored.contains(share)) {
+                batch.put(Family.META, ShareRows.recordKey(share), share.toByteArray());
+            }
+        }
+        stored = kept;
+    }
+
+    /**
+     * Records a client's write of a shared key.
+     *
+     * @throws KvException.Rejected SHARED_WRITE_REFUSED
+     */
+    public void wrote(Write write, Command command) {
+        Share share = Objects.requireNonNull(Prefixes.covering(shares, write.key()));
+        WriteRules.requireAllowed(share, write);
+        SharedPrefix prefix = open(share, command);
+        prefix.wrote(write.key(), write.before(), write.value());
+        put(prefix.share().build());
+    }
+
+    /** @throws KvException.Rejected SHARE_REFUSED, SHARED_WRITE_REFUSED */
+    public ResolveResponse resolve(Command command) {
+        ResolveRequest request = command.getResolve();
+        Share share = Prefixes.covering(shares, request.getKey());
+        if (share == null) {
+            throw Refusals.refused("the key " + Refusals.word(request.getKey())
+                    + " is not below a shared prefix, so it has no conflict: kv conflicts list shows the open ones");
+        }
+        WriteRules.requireAllowed(share, new Write(request.getKey(), null, request.getValue(), 0));
+        SharedPrefix prefix = open(share, command);
+        boolean succeeded = prefix.resolve(request);
+        put(prefix.share().build());
+        return ResolveResponse.newBuilder().setSucceeded(succeeded).build();
+    }
+
+    /**
+     * Merges a peer's page, or its first rows if they change very much. Returns the record afterwards.
+     *
+     * @throws KvException.Rejected SHARE_PAGE_LATE, SHARE_REFUSED
+     */
+    public Share merge(Command command) {
+        Page page = command.getMergePage();
+        Share share = find(page.getPrefix());
+        PullRules.requireMergeable(share, page);
+        new PageChecks(share, page).requireWellFormed();
+        SharedPrefix prefix = open(ClockRule.checked(share, page, command.getProposerWallMillis()), command);
+        Page merged = mergeRows(prefix, page);
+        return put(PullRules.after(prefix.share().build(), merged));
+    }
+
+    /** Returns the page with the end that the merge has reached. Small rows may replace values of any size. */
+    private static Page mergeRows(SharedPrefix prefix, Page page) {
+        for (int row = 0; row < page.getRowsCount(); row++) {
+            prefix.merge(page.getRows(row), page.getOrigin());
+            if (prefix.isStepFull() && row + 1 < page.getSequencesCount()) {
+                return page.toBuilder()
+                        .setUpTo(page.getSequences(row))
+                        .setComplete(false)
+                        .build();
+            }
+        }
+        return page;
+    }
+
+    /** @throws KvException.Rejected SHARE_REFUSED */
+    public Share tend(Command command) {
+        return tend(find(command.getTendShare()), command);
+    }
+
+    private Share tend(Share share, Command command) {
+        SharedPrefix prefix = open(share, command);
+        new Tending(batch, prefix).step();
+        return put(prefix.share().build());
+    }
+
+    /**
+     * Executes an operator's change, which needs its batch to itself. Returns the record afterwards, or an empty one.
+     *
+     * @throws KvException.Rejected SHARE_REFUSED
+     */
+    public Share change(Command command) {
+        ChangeShareRequest request = command.getChangeShare();
+        ByteString prefix = request.getPrefix();
+        return switch (request.getChangeCase()) {
+            case JOIN -> join(prefix, request.getJoin(), command);
+            case LEAVE -> leave(find(prefix), request.getLeave());
+            case EXPEL -> put(PeerChanges.expel(find(prefix), request.getExpel()));
+            case LINKS -> put(PeerChanges.setLinks(find(prefix), request.getLinks()));
+            case ACCEPT_CLOCK -> put(PeerChanges.acceptClock(find(prefix), request.getAcceptClock()));
+            case CHANGE_NOT_SET -> throw Refusals.refused("the request names no change");
+        };
+    }
+
+    private Share join(ByteString prefix, Join join, Command command) {
+        JoinRules.requireValid(join);
+        Optional<Share> known = Prefixes.find(shares, prefix);
+        Share before = known.orElseGet(() -> JoinRules.first(shares, prefix, join));
+        Share.Builder joined = JoinRules.after(before, join).toBuilder();
+        if (known.isEmpty()) {
+            WriteRules.requireNoLeases(new LeaseReader(batch), prefix);
+            long nowMicros = TimeUnit.MILLISECONDS.toMicros(command.getProposerWallMillis());
+            joined.setJoinedMicros(nowMicros).setClockMicros(nowMicros);
+        } else if (JoinRules.dropsRows(before, join)) {
+            rowsOf(before).clear(batch);
+        }
+        Share share = withOrigin(joined.build(), command);
+        // Taking the first step at once makes a small prefix ready before the caller gets its answer.
+        return share.getStage() == Share.Stage.ADOPTING ? tend(share, command) : put(share);
+    }
+
+    private Share leave(Share share, Leave leave) {
+        if (!leave.getForce()) {
+            new Departure(rowsOf(share), share).requireMayLeave();
+        }
+        remove(share);
+        return Share.getDefaultInstance();
+    }
+
+    /**
+     * Drops all shared prefixes, because this site begins to follow another one. The command needs its batch to itself.
+     *
+     * @param yields whether this is a planned switch
+     * @throws KvException.Rejected SHARE_REFUSED if something would be lost
+     */
+    public void dropToFollow(boolean yields) {
+        shares.forEach(share -> new Departure(rowsOf(share), share).requireMayFollow(yields));
+        shares.forEach(this::remove);
+    }
+
+    /** Adds to the batch what a restore changes: a standby shares nothing, and any other site gets new origins. */
+    public static void restore(ApplyBatch batch, boolean follows) {
+        for (Share share : ShareRows.records(batch)) {
+            if (follows) {
+                new ShareRows(batch, share.getSlot()).clear(batch);
+                batch.delete(Family.META, ShareRows.recordKey(share));
+            } else {
+                batch.put(
+                        Family.META,
+                        ShareRows.recordKey(share),
+                        JoinRules.restored(share).toByteArray());
+            }
+        }
+    }
+
+    private Share find(ByteString prefix) {
+        return Prefixes.find(shares, prefix).orElseThrow(() -> Refusals.notShared(prefix));
+    }
+
+    private ShareRows rowsOf(Share share) {
+        return new ShareRows(batch, share.getSlot());
+    }
+
+    private SharedPrefix open(Share share, Command command) {
+        return new SharedPrefix(batch, keys, withOrigin(share, command), command.getProposerWallMillis());
+    }
+
+    /** Derives a missing origin from the command's, which holds a random number that its proposer drew at startup. */
+    private static Share withOrigin(Share share, Command command) {
+        if (share.getOrigin() != 0) {
+            return share;
+        }
+        long origin = Hashing.sha256()
+                .newHasher()
+                .putLong(command.getOrigin().getMemberId())
+                .putLong(command.getOrigin().getBootId())
+                .putLong(command.getOrigin().getCounter())
+                .putString(share.getSite(), StandardCharsets.UTF_8)
+                .hash()
+                .asLong();
+        return share.toBuilder()
+                .setOrigin(origin == 0 ? 1 : origin)
+                .setBeganAt(share.getSequence())
+                .build();
+    }
+
+    private Share put(Share share) {
+        List<Share> next = without(share);
+        next.add(share);
+        next.sort(Comparator.comparing(Share::getPrefix, Prefixes::compare));
+        shares = List.copyOf(next);
+        return share;
+    }
+
+    private void remove(Share share) {
+        rowsOf(share).clear(batch);
+        shares = List.copyOf(without(share));
+    }
+
+    private List<Share> without(Share share) {
+        List<Share> others = new ArrayList<>(shares);
+        others.removeIf(other -> other.getSlot() == share.getSlot());
+        return others;
+    }
+}

@@ -1,0 +1,50 @@
+package io.lockstep.node.share;
+
+import com.google.protobuf.ByteString;
+import io.lockstep.node.error.KvError;
+import io.lockstep.node.error.KvException;
+import io.lockstep.node.lease.Lease;
+import io.lockstep.node.lease.LeaseReader;
+import io.lockstep.proto.share.Share;
+
+/** Decides which writes of clients are possible below a shared prefix. */
+final class WriteRules {
+    private WriteRules() {}
+
+    /** @throws KvException.Rejected SHARED_WRITE_REFUSED */
+    static void requireAllowed(Share share, ShareTable.Write write) {
+        ByteString value = write.value();
+        if (write.lease() != 0) {
+            throw refused("the key " + Refusals.word(write.key()) + " can't have a lease, because a lease exists at one"
+                    + " site only, and a lock that is copied later is no lock: use a key outside "
+                    + Refusals.word(share.getPrefix()));
+        }
+        if (value != null && write.key().size() + value.size() > ShareLimits.MAX_WRITE_BYTES) {
+            throw refused("key and value have " + (write.key().size() + value.size()) + " bytes, and may have "
+                    + ShareLimits.MAX_WRITE_BYTES + ": split the value");
+        }
+        if (value == null && share.getDeletions() >= ShareLimits.MAX_DELETIONS) {
+            throw refused(share.getDeletions() + " deletions wait for a peer to confirm them, which is the most: repair"
+                    + " the link that kv site status names, or run " + Refusals.unshare(share) + " --peer NAME");
+        }
+    }
+
+    /**
+     * Checks that no key of a prefix that is about to be shared has a lease.
+     *
+     * @throws KvException.Rejected SHARE_REFUSED
+     */
+    static void requireNoLeases(LeaseReader leases, ByteString prefix) {
+        for (Lease lease : leases.all()) {
+            ByteString key = leases.nextKey(lease.id(), prefix);
+            if (key != null && key.startsWith(prefix)) {
+                throw Refusals.refused("the key " + Refusals.word(key) + " has a lease, which shared keys can't have:"
+                        + " put it again without the lease, or delete it");
+            }
+        }
+    }
+
+    private static KvException.Rejected refused(String why) {
+        return new KvException.Rejected(KvError.SHARED_WRITE_REFUSED, why);
+    }
+}
