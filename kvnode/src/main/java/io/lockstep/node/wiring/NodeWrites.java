@@ -44,9 +44,14 @@ record NodeWrites(long memberId, Proposer proposer, AppliedElsewhere elsewhere, 
      */
     private <T> CompletableFuture<T> guarded(
             Command.Builder command, long deadlineNanos, Supplier<CompletableFuture<T>> work) {
-        return CommandKind.of(command).changesKeys()
-                ? lead.write(deadlineNanos, work)
-                : lead.afterFirstCheck(deadlineNanos, work);
+        boolean changesKeys = CommandKind.of(command).changesKeys();
+        if (command.hasChangeShare()
+                || command.hasResolve()
+                || (changesKeys && !state.shares().isEmpty())) {
+            // Versions of shared keys get their clock from the command.
+            command.setProposerWallMillis(System.currentTimeMillis());
+        }
+        return changesKeys ? lead.write(deadlineNanos, work) : lead.afterFirstCheck(deadlineNanos, work);
     }
 
     @Override
