@@ -121,6 +121,29 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} does not reach the site that it follows"
           description: "Stale reads still work there. Check the network and the --site settings; if the other site is lost, \"kv site promote\"."
+      - alert: LockstepShareStopped
+        expr: max by (job, prefix, peer) (lockstep_share_stopped{job=~"lockstep(-.+)?"}) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.job }}: the link to site {{ $labels.peer }} for the shared prefix {{ $labels.prefix }} has stopped"
+          description: "\"kv site status\" says why, and what to do. Both sites still accept writes, which may conflict later."
+      - alert: LockstepShareLags
+        expr: >-
+          max by (job, prefix, peer) (lockstep_share_lag_seconds{job=~"lockstep(-.+)?"}) > 60
+          unless max by (job, prefix, peer) (lockstep_share_stopped{job=~"lockstep(-.+)?"}) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.job }}: the shared prefix {{ $labels.prefix }} may lack more than a minute of the writes of site {{ $labels.peer }}"
+          description: "That site is down, out of reach, or writes faster than this one merges. \"kv site status\" shows the link."
+      - alert: LockstepOpenConflicts
+        expr: max by (job, prefix) (lockstep_share_conflicts{job=~"lockstep(-.+)?",rule="keep"}) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.job }}: the shared prefix {{ $labels.prefix }} has open conflicts: {{ $value }}"
+          description: "\"kv conflicts list\" names their keys. Look at each with \"kv conflicts show\", and end it with \"kv conflicts resolve\"."
       - alert: LockstepOverloaded
         expr: rate(lockstep_proposals_refused_total{job=~"lockstep(-.+)?"}[5m]) > 1
         for: 10m

@@ -126,3 +126,37 @@ tests:
             exp_annotations:
               summary: "n1: the certificate of the peer port ends in 1d 2h 16m 40s"
               description: "Replace the files; the node takes them without a restart."
+  - name: shared prefixes
+    interval: 1m
+    input_series:
+      - {series: 'up{job="lockstep",instance="n1"}', values: "1x60"}
+      # The link to b is sound but for a short break. That to c is stopped, and its leader changes. Site d never answers.
+      - {series: 'lockstep_share_lag_seconds{job="lockstep",instance="n1",prefix="carts/",peer="b"}', values: "0.6x26 61 121 181 0.6x30"}
+      - {series: 'lockstep_share_stopped{job="lockstep",instance="n1",prefix="carts/",peer="b"}', values: "0x27 1 0x31"}
+      - {series: 'lockstep_share_lag_seconds{job="lockstep",instance="n1",prefix="carts/",peer="c"}', values: "0+60x27 stale"}
+      - {series: 'lockstep_share_stopped{job="lockstep",instance="n1",prefix="carts/",peer="c"}', values: "1x27 stale"}
+      - {series: 'lockstep_share_stopped{job="lockstep",instance="n2",prefix="carts/",peer="c"}', values: "_x28 1x32"}
+      - {series: 'lockstep_share_lag_seconds{job="lockstep",instance="n1",prefix="carts/",peer="d"}', values: "+Inf+0x60"}
+      - {series: 'lockstep_share_stopped{job="lockstep",instance="n1",prefix="carts/",peer="d"}', values: "0x60"}
+      - {series: 'lockstep_share_conflicts{job="lockstep",instance="n1",prefix="carts/",rule="keep"}', values: "3x60"}
+      - {series: 'lockstep_share_conflicts{job="lockstep",instance="n2",prefix="carts/",rule="keep"}', values: "3x60"}
+      - {series: 'lockstep_share_conflicts{job="lockstep",instance="n1",prefix="notes/",rule="keep"}', values: "0x20 2x12 0x26"}
+      - {series: 'lockstep_share_conflicts{job="lockstep",instance="n1",prefix="seen/",rule="newest"}', values: "9x60"}
+    promql_expr_test:
+      - expr: 'count by (alertname, prefix, peer) (ALERTS{alertstate="firing"})'
+        eval_time: 25m
+        exp_samples: &ofShares
+          - {labels: '{alertname="LockstepShareStopped",prefix="carts/",peer="c"}', value: 1}
+          - {labels: '{alertname="LockstepShareLags",prefix="carts/",peer="d"}', value: 1}
+          - {labels: '{alertname="LockstepOpenConflicts",prefix="carts/"}', value: 1}
+      - expr: 'count by (alertname, prefix, peer) (ALERTS{alertstate="firing"})'
+        eval_time: 29m
+        exp_samples: *ofShares
+    alert_rule_test:
+      - eval_time: 29m
+        alertname: LockstepOpenConflicts
+        exp_alerts:
+          - exp_labels: {severity: warning, job: lockstep, prefix: carts/}
+            exp_annotations:
+              summary: "lockstep: the shared prefix carts/ has open conflicts: 3"
+              description: "\"kv conflicts list\" names their keys. Look at each with \"kv conflicts show\", and end it with \"kv conflicts resolve\"."

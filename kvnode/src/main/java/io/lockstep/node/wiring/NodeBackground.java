@@ -4,8 +4,10 @@ import io.lockstep.node.config.NodeConfig;
 import io.lockstep.node.members.LeaderMoves;
 import io.lockstep.node.members.MemberKeeper;
 import io.lockstep.node.metrics.MemberLag;
+import io.lockstep.node.metrics.ShareMetrics;
 import io.lockstep.node.rpc.LiveMetrics;
 import io.lockstep.node.site.follow.SourceFollower;
+import io.lockstep.node.site.share.Links;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,6 +20,7 @@ final class NodeBackground {
     final NodeMaintenance maintenance;
     final NodeMembers members;
     final NodeSites sites;
+    final NodeShares shares;
     final NodeClock clock;
 
     NodeBackground(NodeSetup setup, NodeStorage storage, NodeReplication replication) throws IOException {
@@ -35,6 +38,8 @@ final class NodeBackground {
         SourceFollower follower =
                 parts.opened(new SourceFollower(replication.site, new NodeSource(storage.state, replication)));
         sites = new NodeSites(replication, follower);
+        shares = new NodeShares(config, storage.state, replication, upkeep);
+        Links links = parts.opened(shares.links);
         MemberLag lag = new MemberLag(
                 replication::leads,
                 replication.gate::appliedIndex,
@@ -44,12 +49,19 @@ final class NodeBackground {
         clock = parts.opened(new NodeClock()); // opened last, so that it closes before the parts that it drives
         List<NodeClock.Ticked> ticked = new ArrayList<>(replication.ticked());
         ticked.addAll(List.of(
-                lag::onTick, upkeep::onTick, comparison::onTick, moves::onTick, members::onTick, sites::onTick));
+                lag::onTick,
+                upkeep::onTick,
+                comparison::onTick,
+                moves::onTick,
+                members::onTick,
+                sites::onTick,
+                nowNanos -> links.onTick()));
         clock.start(ticked);
         lag.register(setup.metrics());
         LiveMetrics metrics = new LiveMetrics(setup.metrics());
         members.register(metrics);
         upkeep.register(metrics);
         sites.register(metrics, storage.state);
+        new ShareMetrics(setup.metrics(), shares::shares, links).register();
     }
 }

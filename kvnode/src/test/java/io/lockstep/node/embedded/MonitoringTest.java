@@ -37,6 +37,9 @@ class MonitoringTest {
     /** Only where there is one: {@code TlsNodeTest} sees it. */
     private static final String OF_CERTIFICATES = "lockstep_certificate_end_time_seconds";
 
+    /** Only a site that shares a prefix has these metrics: {@code SharingSitesTest} checks them. */
+    private static final String OF_SHARES = "lockstep_share_";
+
     private static Set<String> asked() throws Exception {
         Set<String> names = new TreeSet<>();
         collect(JsonParser.parseString(Files.readString(DASHBOARD)), names);
@@ -79,6 +82,7 @@ class MonitoringTest {
                 .hasSizeGreaterThan(30)
                 .contains("etcd_server_has_leader", "lockstep_member_lag_seconds", "lockstep_alarms", OF_CERTIFICATES);
         asked.remove(OF_CERTIFICATES);
+        asked.removeIf(name -> name.startsWith(OF_SHARES));
         HttpClient http = HttpClient.newHttpClient();
         try (EmbeddedCluster cluster = EmbeddedCluster.start(3)) {
             int leader = cluster.awaitLeader();

@@ -1,0 +1,110 @@
+package io.lockstep.node.site.share;
+
+import io.lockstep.proto.share.PeerLink;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tracks whether a link works, how long it pauses after a failure, and what the log should say about it. It has no
+ * thread and no clock.
+ */
+final class LinkHealth {
+    /** A peer counts as connected for this long after a page. Shorter trouble, such as an election, is not logged. */
+    static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+    /** The times and positions in a refusal change with each attempt, although its cause is the same. */
+    private static final Pattern NUMBERS = Pattern.compile("\\d+");
+
+    private @Nullable Trouble trouble;
+    private long pauseNanos;
+    private boolean answers;
+    private long answeredNanos;
+
+    /** When {@link #nextLogLine} last found the link without trouble. */
+    private long soundNanos;
+
+    /** Identifies the trouble that the log has named last; empty if the log has named none, or its end. */
+    private String logged = "";
+
+    private boolean progressed;
+
+    /** @param warns whether the line reports trouble, and not its end */
+    record LogLine(boolean warns, String text) {}
+
+    LinkHealth(long nowNanos) {
+        soundNanos = nowNanos;
+    }
+
+    void onAnswer(long nowNanos) {
+        answers = true;
+        answeredNanos = nowNanos;
+    }
+
+    /** A refusal ends the connection at once, whereas a single lost call does not. */
+    void onNoAnswer(Trouble cause) {
+        answers &= !cause.stops();
+    }
+
+    void onTrouble(Trouble cause) {
+        trouble = cause;
+        progressed = false;
+    }
+
+    void onHealed() {
+        trouble = null;
+        pauseNanos = 0;
+    }
+
+    void onProgress() {
+        onHealed();
+        progressed = true;
+    }
+
+    boolean hasTrouble() {
+        return trouble != null;
+    }
+
+    /** Returns the pause after a failure. It doubles with each failure in a row, up to the limit of the trouble. */
+    long nextPauseNanos(Trouble cause) {
+        pauseNanos = Math.min(
+                Math.max(FIRST_PAUSE_NANOS, 2 * pauseNanos),
+                cause.kind().longestPause.toNanos());
+        return pauseNanos;
+    }
+
+    PeerLink link(String site, long nowNanos) {
+        boolean connected = answers && nowNanos - answeredNanos < QUIET_NANOS;
+        PeerLink.Builder link = PeerLink.newBuilder().setSite(site).setConnected(connected);
+        if (trouble != null && (trouble.stops() || !connected || hasLasted(nowNanos))) {
+            link.setProblem(trouble.text()).setStopped(trouble.stops());
+        }
+        return link.build();
+    }
+
+    private boolean hasLasted(long nowNanos) {
+        return nowNanos - soundNanos >= QUIET_NANOS;
+    }
+
+    /** Returns each lasting trouble once, and then its end. Call this after every event and on every tick. */
+    Optional<LogLine> nextLogLine(long nowNanos) {
+        if (trouble == null) {
+            soundNanos = nowNanos;
+            if (logged.isEmpty() || !progressed) {
+                return Optional.empty();
+            }
+            logged = "";
+            return Optional.of(new LogLine(false, "the link works again"));
+        }
+        String cause = trouble.stops() ? NUMBERS.matcher(trouble.text()).replaceAll("") : "passing";
+        // A stopped link whose peer is away for a moment is still stopped for the reason that the log has named.
+        if (!hasLasted(nowNanos) || cause.equals(logged) || (!trouble.stops() && !logged.isEmpty())) {
+            return Optional.empty();
+        }
+        logged = cause;
+        return Optional.of(new LogLine(true, trouble.text()));
+    }
+}

@@ -1,0 +1,88 @@
+package io.lockstep.node.site.share;
+
+import io.grpc.Status;
+import io.lockstep.node.error.KvError;
+import io.lockstep.node.error.KvException;
+import io.lockstep.node.logging.OneLine;
+import io.lockstep.node.site.share.Trouble.Kind;
+import io.lockstep.node.site.source.CallFailure;
+import io.lockstep.node.site.source.SourceClient;
+import io.lockstep.proto.failure.Reason;
+import io.lockstep.proto.share.Peer;
+
+/** Judges why a link has failed, and words that for the operator of this site. */
+final class Troubles {
+    private static final String CORRECT_ENDPOINTS = "run kv site share again with the right endpoints";
+    private static final String SHARE_REFUSED = KvError.SHARE_REFUSED.text() + ": ";
+
+    private Troubles() {}
+
+    static Trouble cut(Peer peer) {
+        return of(Kind.REFUSED, "the link to " + name(peer) + " is cut: run kv site heal " + peer.getSite());
+    }
+
+    static Trouble ofForeignPage(Peer peer) {
+        return of(Kind.REJECTED, name(peer) + " has sent a page of another prefix or site: " + CORRECT_ENDPOINTS);
+    }
+
+    static Trouble ofPull(Peer peer, Throwable failure) {
+        String site = name(peer);
+        if (KvException.causeOf(failure) instanceof IllegalArgumentException invalid) {
+            return of(
+                    Kind.REFUSED, site + " can't be asked, as its " + invalid.getMessage() + ": " + CORRECT_ENDPOINTS);
+        }
+        Status status = Status.fromThrowable(KvException.causeOf(failure));
+        String text = String.valueOf(status.getDescription());
+        if (text.startsWith(SHARE_REFUSED)) {
+            return of(Kind.REFUSED, site + " refuses the link: " + text.substring(SHARE_REFUSED.length()));
+        }
+        if (SourceClient.isSiteRefusal(failure)) {
+            return of(Kind.REFUSED, site + " no longer leads: run kv site share with the site that has taken over");
+        }
+        String reason = CallFailure.reason(failure);
+        return switch (status.getCode()) {
+            case UNIMPLEMENTED ->
+                of(
+                        Kind.REFUSED,
+                        site + " is an etcd or a Lockstep before 0.3.0, and can't share a prefix: upgrade it, or "
+                                + CORRECT_ENDPOINTS);
+            case PERMISSION_DENIED ->
+                of(
+                        Kind.REFUSED,
+                        "the user of --site-user or --site-cert may not read the whole prefix at " + site
+                                + ": grant that there, with kv role grant-permission");
+            case DATA_LOSS -> of(Kind.REFUSED, site + " has the alarm CORRUPT: see kv alarm list there");
+            case INVALID_ARGUMENT, UNAUTHENTICATED -> of(Kind.REJECTED, site + " refuses the link: " + reason);
+            case FAILED_PRECONDITION -> of(Kind.REFUSED, site + " can't be asked: " + reason);
+            default ->
+                of(
+                        Kind.PASSING,
+                        site + " does not answer at " + String.join(",", peer.getEndpointsList()) + ": " + reason);
+        };
+    }
+
+    static Trouble ofMerge(Peer peer, Throwable failure) {
+        String blocked = "this site can't merge the changes of " + name(peer) + ": ";
+        Throwable cause = KvException.causeOf(failure);
+        if (!(cause instanceof KvException known)) {
+            return of(Kind.PASSING, blocked + Reason.of(cause));
+        }
+        String text = String.valueOf(known.getMessage());
+        return switch (known.error()) {
+            case SHARE_REFUSED -> of(Kind.REJECTED, blocked + known.error().detailIn(text));
+            case NO_SPACE ->
+                of(Kind.REJECTED, blocked + "it has the alarm NOSPACE: free space, then run kv alarm disarm");
+            case CORRUPT -> of(Kind.REJECTED, blocked + "it has the alarm CORRUPT: see kv alarm list");
+            default -> of(Kind.PASSING, blocked + text);
+        };
+    }
+
+    private static String name(Peer peer) {
+        return "site " + peer.getSite();
+    }
+
+    /** The text may quote another cluster, so it is made safe to print. */
+    private static Trouble of(Kind kind, String text) {
+        return new Trouble(kind, OneLine.of(text));
+    }
+}

@@ -1,0 +1,126 @@
+package io.lockstep.node.wiring;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.lockstep.api.AlarmType;
+import io.lockstep.node.apply.CommandKind;
+import io.lockstep.node.apply.CommandResult;
+import io.lockstep.node.apply.ReplicatedState;
+import io.lockstep.node.config.NodeConfig;
+import io.lockstep.node.error.KvError;
+import io.lockstep.node.error.KvException;
+import io.lockstep.node.mvcc.ReadView;
+import io.lockstep.node.raft.RaftLeadership;
+import io.lockstep.node.rpc.ShareLinks;
+import io.lockstep.node.rpc.Space;
+import io.lockstep.node.site.share.Links;
+import io.lockstep.node.site.share.SharingSite;
+import io.lockstep.proto.log.Command;
+import io.lockstep.proto.share.PeerLink;
+import io.lockstep.proto.share.Share;
+import io.lockstep.proto.share.ShareStatus;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/** Connects the links of shared prefixes with the state, the write path and the client port. */
+final class NodeShares implements SharingSite, ShareLinks {
+    private static final String SHARE_LINKS = "share-links";
+    private static final Duration ANSWER = Duration.ofSeconds(1);
+    private static final long PROPOSAL_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    final Links links;
+
+    private final ReplicatedState state;
+    private final NodeReplication replication;
+    private final Space space;
+
+    NodeShares(NodeConfig config, ReplicatedState state, NodeReplication replication, Space space) {
+        this.state = state;
+        this.replication = replication;
+        this.space = space;
+        links = new Links(this, config.site(), replication.clientLoops, config.maxClockDrift());
+        replication
+                .group
+                .messenger()
+                .handle(
+                        SHARE_LINKS,
+                        (from, prefix) -> CompletableFuture.completedFuture(ShareStatus.newBuilder()
+                                .addAllLinks(links.status(prefix))
+                                .build()
+                                .toByteString()));
+    }
+
+    @Override
+    public boolean leads() {
+        return replication.leadsAllSites();
+    }
+
+    @Override
+    public List<Share> shares() {
+        return state.shares();
+    }
+
+    @Override
+    public boolean isDue(ByteString prefix) {
+        try (ReadView view = state.acquireView()) {
+            return view.shares().stream()
+                    .filter(share -> share.getPrefix().equals(prefix))
+                    .anyMatch(share -> view.shared(reader -> reader.isDue(share, System.currentTimeMillis())));
+        }
+    }
+
+    /** Checks the alarms first, since a command that the apply thread rejects has still taken space in the log. */
+    @Override
+    public CompletableFuture<?> propose(Command.Builder command) {
+        long deadlineNanos = System.nanoTime() + PROPOSAL_NANOS;
+        long costBytes = CommandKind.of(command).costBytes(command);
+        if (isRaised(AlarmType.CORRUPT)) {
+            return rejected(KvError.CORRUPT);
+        }
+        if (costBytes > 0 && isRaised(AlarmType.NOSPACE)) {
+            return rejected(KvError.NO_SPACE);
+        }
+        if (costBytes > 0 && !space.hasRoomFor(costBytes)) {
+            return space.raiseAlarm(deadlineNanos).thenCompose(raised -> rejected(KvError.NO_SPACE));
+        }
+        return replication
+                .writes
+                .propose(command.setByCluster(true), deadlineNanos)
+                .thenAccept(CommandResult::requireAccepted);
+    }
+
+    private boolean isRaised(AlarmType kind) {
+        return state.alarms().stream().anyMatch(alarm -> alarm.getAlarm() == kind);
+    }
+
+    private static CompletableFuture<Void> rejected(KvError error) {
+        return CompletableFuture.failedFuture(new KvException.Rejected(error));
+    }
+
+    @Override
+    public CompletableFuture<List<PeerLink>> ofLeader(ByteString prefix) {
+        RaftLeadership leadership = replication.group.leadership();
+        if (leadership.self()) {
+            return CompletableFuture.completedFuture(links.status(prefix));
+        }
+        if (!leadership.isKnown()) {
+            return CompletableFuture.failedFuture(new KvException.Failed(KvError.NO_LEADER));
+        }
+        return links.askElsewhere(() -> replication
+                .group
+                .messenger()
+                .call(leadership.leaderId(), SHARE_LINKS, prefix, ANSWER)
+                .thenApply(NodeShares::parsed));
+    }
+
+    private static List<PeerLink> parsed(ByteString answer) {
+        try {
+            return ShareStatus.parseFrom(answer).getLinksList();
+        } catch (InvalidProtocolBufferException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}
