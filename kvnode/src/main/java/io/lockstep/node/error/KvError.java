@@ -168,7 +168,13 @@ public enum KvError {
     DIAL_UNREADABLE(Code.INVALID_ARGUMENT, "lockstep: the dial can't be read"),
     OTHER_CLUSTER(Code.FAILED_PRECONDITION, "lockstep: the session is of another cluster: begin a new one"),
     STALENESS_NOT_PROVEN(Code.UNAVAILABLE, "lockstep: this member lags more than was asked for"),
-    ACK_UNKNOWN(Code.INVALID_ARGUMENT, "lockstep: ack must be ACK_ACCEPTED, ACK_QUORUM or ACK_ALL"),
+    ACK_UNKNOWN(Code.INVALID_ARGUMENT, "lockstep: ack must be ACK_ACCEPTED, ACK_QUORUM, ACK_ALL or ACK_SITES"),
+    ACK_WITHOUT_SITES(
+            Code.FAILED_PRECONDITION,
+            "lockstep: the write has no key below a prefix that is shared with another site, so no other site could"
+                    + " confirm it: use --ack quorum, or see the shared prefixes in kv site status"),
+    /** The message adds the field that is wrong. */
+    SHARE_REQUEST_INVALID(Code.INVALID_ARGUMENT, "lockstep: invalid request about a shared prefix"),
     ACCEPTED_HAS_NO_ANSWER(
             Code.INVALID_ARGUMENT,
             "lockstep: ack=ACK_ACCEPTED answers before anything is known: it is for Put and DeleteRange without"

@@ -5,6 +5,7 @@ import io.lockstep.node.propose.Proposer;
 import io.lockstep.node.propose.Proposer.Total;
 import io.lockstep.node.read.ReadGate;
 import io.lockstep.node.rpc.LiveMetrics;
+import io.lockstep.node.rpc.ShareWaits;
 
 /** Metrics of writes and of ReadIndex rounds, under etcd's names where they mean the same. */
 public final class WritePathMetrics {
@@ -57,5 +58,16 @@ public final class WritePathMetrics {
                 "etcd_server_read_indexes_failed_total",
                 "ReadIndex rounds that failed and were tried again.",
                 gate::roundsFailedTotal);
+    }
+
+    public static void register(LiveMetrics metrics, ShareWaits waits) {
+        metrics.gauge(
+                "lockstep_writes_awaiting_sites",
+                "Writes that are applied here and wait until the other sites have them.",
+                () -> waits.waiting(ShareWaits.Kind.WRITE));
+        metrics.counter(
+                "lockstep_writes_not_awaiting_sites_total",
+                "Writes that should have waited for the other sites and were answered at once, as too many waited.",
+                waits::writesNotAwaited);
     }
 }

@@ -98,7 +98,8 @@ public record CallDial(OptionalLong maxStalenessMillis, long minRevision, Ack ac
             case "accepted" -> Ack.ACK_ACCEPTED;
             case "quorum" -> Ack.ACK_QUORUM;
             case "all" -> Ack.ACK_ALL;
-            default -> throw unreadable(ACK, String.valueOf(text), "is neither accepted nor quorum nor all");
+            case "sites" -> Ack.ACK_SITES;
+            default -> throw unreadable(ACK, String.valueOf(text), "is neither accepted nor quorum nor all nor sites");
         };
     }
 

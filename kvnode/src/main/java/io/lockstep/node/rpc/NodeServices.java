@@ -27,6 +27,8 @@ public record NodeServices(
         MemberCare care,
         Members members,
         Sites sites,
+        ShareWaits shareWaits,
+        ShareLinks shareLinks,
         LogIns logIns,
         LongAnswers longAnswers,
         PrometheusRegistry metrics) {}

@@ -11,6 +11,7 @@ import io.lockstep.api.MaintenanceGrpc;
 import io.lockstep.api.WatchGrpc;
 import io.lockstep.api.election.ElectionGrpc;
 import io.lockstep.api.lock.LockGrpc;
+import io.lockstep.proto.share.SharesGrpc;
 import io.lockstep.proto.site.SitesGrpc;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +31,7 @@ public final class ServiceTable {
             LockGrpc.getServiceDescriptor(),
             ElectionGrpc.getServiceDescriptor(),
             SitesGrpc.getServiceDescriptor(),
+            SharesGrpc.getServiceDescriptor(),
             HealthGrpc.getServiceDescriptor());
 
     private final Map<String, Rpc> byName;

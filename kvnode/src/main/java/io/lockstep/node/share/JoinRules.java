@@ -11,7 +11,7 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 
 /** Decides what a {@code Join} and a restore do to a prefix's record. Pure functions. */
-final class JoinRules {
+public final class JoinRules {
     private JoinRules() {}
 
     /**
@@ -52,7 +52,7 @@ final class JoinRules {
     }
 
     /** @throws KvException.Rejected SHARE_REFUSED */
-    static void requireValid(Join join) {
+    public static void requireValid(Join join) {
         require(
                 join.getRule() != ConflictRule.UNRECOGNIZED && join.getKeys() != Join.Keys.UNRECOGNIZED,
                 "this site does not know the request's rule for conflicts or for existing keys: update its software");

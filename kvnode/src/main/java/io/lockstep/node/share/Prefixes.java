@@ -3,11 +3,12 @@ package io.lockstep.node.share;
 import com.google.protobuf.ByteString;
 import io.lockstep.proto.share.Share;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Relates keys to shared prefixes. */
-final class Prefixes {
+public final class Prefixes {
     private Prefixes() {}
 
     /** Returns the record of the prefix that the key begins with, or null if the key is not shared. */
@@ -20,7 +21,7 @@ final class Prefixes {
         return null;
     }
 
-    static Optional<Share> find(List<Share> shares, ByteString prefix) {
+    public static Optional<Share> find(List<Share> shares, ByteString prefix) {
         return shares.stream().filter(share -> share.getPrefix().equals(prefix)).findAny();
     }
 
@@ -34,6 +35,11 @@ final class Prefixes {
             }
         }
         return null;
+    }
+
+    /** Returns the range_end of a RangeRequest for all keys with this prefix. */
+    public static ByteString rangeEnd(ByteString prefix) {
+        return ByteString.copyFrom(Objects.requireNonNullElse(end(prefix), new byte[1]));
     }
 
     /** Whether the key is in a range that is given as in a RangeRequest. */

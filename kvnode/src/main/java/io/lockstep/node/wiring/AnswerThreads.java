@@ -51,6 +51,11 @@ final class AnswerThreads implements AutoCloseable {
         return executor;
     }
 
+    /** The threads that belong to no event loop. */
+    Executor pool() {
+        return executor;
+    }
+
     /** An event loop, and the executor that replaces it once it has ended. */
     private record Loop(Executor loop, Executor successor) implements Executor {
         @Override

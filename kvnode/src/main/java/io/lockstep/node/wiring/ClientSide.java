@@ -16,6 +16,8 @@ import io.lockstep.node.rpc.port.ClientPort;
 import io.lockstep.node.version.Version;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 /** The last part of a node to start: opens the client port with its services, and publishes the port's URLs. */
 final class ClientSide {
@@ -33,6 +35,7 @@ final class ClientSide {
                 PartConfigs.clientPort(config),
                 replication.clientLoops,
                 services(setup, storage, replication, background, longAnswers)));
+        parts.opened(replication.shareWaits); // closes before the port, which would wait for the waiting calls
         parts.opened(MemberPublisher.start(
                 config,
                 storage.identity.memberId(),
@@ -63,6 +66,8 @@ final class ClientSide {
                 background.maintenance,
                 background.members,
                 background.sites,
+                replication.shareWaits,
+                prefix -> CompletableFuture.completedFuture(List.of()),
                 storage.logIns,
                 longAnswers,
                 setup.metrics());
@@ -72,6 +77,7 @@ final class ClientSide {
         PrometheusRegistry registry = setup.metrics();
         LiveMetrics metrics = new LiveMetrics(registry);
         WritePathMetrics.register(metrics, replication.proposer, replication.elsewhere, replication.gate);
+        WritePathMetrics.register(metrics, replication.shareWaits);
         NodeLeases.register(metrics, storage.leaseClock, replication.expiry);
         WatchMetrics.register(metrics, storage.watches);
         metrics.counter(

@@ -25,6 +25,7 @@ import io.lockstep.node.read.ReadGate;
 import io.lockstep.node.read.ReadLimits;
 import io.lockstep.node.read.RoundQuestion;
 import io.lockstep.node.read.StalenessBound;
+import io.lockstep.node.rpc.ShareWaits;
 import io.lockstep.node.site.role.LeadCheck;
 import io.lockstep.node.site.role.ThisSite;
 import io.lockstep.node.site.source.FollowedSite;
@@ -44,6 +45,7 @@ final class NodeReplication {
     final GroupLink link;
     final Proposer proposer;
     final AppliedElsewhere elsewhere;
+    final ShareWaits shareWaits;
     final NodeWrites writes;
 
     final Decorator.All decorators = Decorator.All.onClassPath();
@@ -87,6 +89,7 @@ final class NodeReplication {
         probe = new BoundProbe(gate, bound);
 
         elsewhere = parts.opened(new AppliedElsewhere(link::askApplied, config.electionTimeout()));
+        shareWaits = new ShareWaits(answers.pool(), answers::here);
         writes = new NodeWrites(memberId, proposer, elsewhere, storage.state, lead);
 
         expiry = new Expiry(storage.leaseClock, this::leadershipOfAllSites, gate::awaitCluster, proposer::propose);
@@ -131,11 +134,12 @@ final class NodeReplication {
         }
     }
 
-    /** Passes on a view's members and site record. Called during startup, and then by the apply thread. */
+    /** Passes on a view's members, site record and shared prefixes. Called during startup, and then by the apply thread. */
     private void onView(ReadView view) {
         link.onView(view);
         site.onRecord(view.site());
         gate.onSite(view.site());
+        shareWaits.onView(view.shares());
     }
 
     /** The callbacks that the clock thread must run on every tick. */
@@ -145,6 +149,7 @@ final class NodeReplication {
                 nowNanos -> gate.onTick(nowNanos, link.hasLeader()),
                 probe::onTick,
                 elsewhere::onTick,
+                shareWaits::onTick,
                 lead::onTick,
                 expiry::onTick,
                 leases.renewals()::onTick);

@@ -129,6 +129,8 @@ public final class FakeNode
 
     public final FakeSites sites = new FakeSites();
 
+    public final ShareWaits shareWaits = new ShareWaits(Runnable::run, () -> Runnable::run);
+
     /** Set: what backups are taken of. */
     public volatile Backup backup;
 
@@ -162,6 +164,8 @@ public final class FakeNode
                 this,
                 this,
                 sites,
+                shareWaits,
+                prefix -> CompletableFuture.completedFuture(List.of()),
                 logIns,
                 longAnswers,
                 new PrometheusRegistry());

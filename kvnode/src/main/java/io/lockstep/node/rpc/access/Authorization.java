@@ -135,6 +135,18 @@ public final class Authorization {
         inView(view -> access.keys(call, view).requireRead(key, rangeEnd));
     }
 
+    /** Whether a caller that has passed {@link #judge} with this view may read all keys with the prefix. */
+    public boolean mayReadPrefix(RpcCall call, ReadView view, ByteString prefix) {
+        try {
+            if (view.permissions().enabled()) {
+                CallerAccess.requirePrefix(access.keys(call, view), prefix);
+            }
+            return true;
+        } catch (KvException.Rejected denied) {
+            return false;
+        }
+    }
+
     /**
      * Checks that the caller may keep the lease alive. As in etcd, that takes the same permission as revoking it. Fails
      * with the same errors as {@link #judge}.

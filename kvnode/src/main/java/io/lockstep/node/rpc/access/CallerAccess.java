@@ -1,5 +1,6 @@
 package io.lockstep.node.rpc.access;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.lockstep.api.AuthRoleGetRequest;
 import io.lockstep.api.AuthUserGetRequest;
@@ -18,6 +19,10 @@ import io.lockstep.node.mvcc.ReadView;
 import io.lockstep.node.rpc.RpcCall;
 import io.lockstep.node.rpc.auth.Credentials;
 import io.lockstep.node.rpc.auth.LogIns;
+import io.lockstep.node.share.Prefixes;
+import io.lockstep.proto.share.ConflictsRequest;
+import io.lockstep.proto.share.NextConflictsRequest;
+import io.lockstep.proto.share.PullRequest;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -71,9 +76,19 @@ final class CallerAccess {
             }
         } else if (request instanceof LeaseLeasesRequest) {
             view.leases(LeaseReader::all).forEach(lease -> access.requireLeaseKeysReadable(lease.id()));
+        } else if (request instanceof PullRequest pull) {
+            requirePrefix(access, pull.getPrefix());
+        } else if (request instanceof ConflictsRequest conflicts) {
+            access.requireRead(conflicts.getKey(), conflicts.getRangeEnd());
+        } else if (request instanceof NextConflictsRequest next) {
+            access.requireRead(next.getKey(), next.getRangeEnd());
         } else {
             throw new KvException.Rejected(KvError.PERMISSION_DENIED);
         }
+    }
+
+    static void requirePrefix(RequestAccess access, ByteString prefix) {
+        access.requireRead(prefix, Prefixes.rangeEnd(prefix));
     }
 
     /** Returns the caller's permissions for keys. Auth must be enabled in the view. */

@@ -35,18 +35,24 @@ public final class AckedWrites {
             M typed = response == null ? empty : (M) response;
             return typed;
         }
+
+        long responseBytes() {
+            return response == null ? 0 : response.getSerializedSize();
+        }
     }
 
     private final NodeServices services;
     private final Headers headers;
     private final Writes writes;
     private final Authorization authorization;
+    private final SiteAcks siteAcks;
 
     public AckedWrites(NodeServices services, Headers headers, Authorization authorization) {
         this.services = services;
         this.headers = headers;
         this.writes = services.writes();
         this.authorization = authorization;
+        this.siteAcks = new SiteAcks(services);
     }
 
     public CompletableFuture<Done> submit(Command.Builder command, Ack ack, RpcCall call) {
@@ -74,10 +80,17 @@ public final class AckedWrites {
             return writes.accept(command, call.deadlineNanos())
                     .thenApply(taken -> new Done(headers.ofAccepted(services.views()), null));
         }
+        if (ack == Ack.ACK_SITES) {
+            return siteAcks.submit(command, call, () -> propose(command, call));
+        }
+        CompletableFuture<Done> done = propose(command, call);
+        return ack == Ack.ACK_ALL ? done.thenCompose(here -> everywhere(here, call)) : done;
+    }
+
+    private CompletableFuture<Done> propose(Command.Builder command, RpcCall call) {
         CompletableFuture<CommandResult> result = writes.propose(command, call.deadlineNanos());
         call.follow(result);
-        CompletableFuture<Done> done = result.thenApply(this::done);
-        return ack == Ack.ACK_ALL ? done.thenCompose(here -> everywhere(here, call)) : done;
+        return result.thenApply(this::done);
     }
 
     private <R> CompletableFuture<R> noSpace(RpcCall call) {
@@ -99,8 +112,7 @@ public final class AckedWrites {
 
     /** Waits until all members have applied a write. The write is committed, so this never fails (invariant I16). */
     private CompletableFuture<Done> everywhere(Done here, RpcCall call) {
-        long answerBytes = here.response() == null ? 0 : here.response().getSerializedSize();
-        CompletableFuture<List<Long>> missing = writes.appliedEverywhere(answerBytes, call.deadlineNanos());
+        CompletableFuture<List<Long>> missing = writes.appliedEverywhere(here.responseBytes(), call.deadlineNanos());
         return missing.thenApply(
                 ids -> new Done(here.header().toBuilder().addAllAckMissing(ids).build(), here.response()));
     }

@@ -178,6 +178,22 @@ public final class Reads {
         return behind(services.sites().confirmRead(gate), call, cost, body);
     }
 
+    /** Reads what belongs to keys, such as their conflicts, linearizably and on the read pool. May fail with CORRUPT. */
+    public <R> CompletableFuture<R> ofKeys(RpcCall call, Body<R> body) {
+        return read(call, ReadDial.LINEARIZABLE, Cost.SCAN, body);
+    }
+
+    /**
+     * Repeats a call's read {@link #ofKeys} once the wait is over. The answer is still linearizable, since the newer
+     * view has all that the first one had.
+     */
+    public <R> CompletableFuture<R> again(CompletableFuture<?> wait, RpcCall call, Body<R> body) {
+        return behind(wait, call, Cost.SCAN, (view, header) -> {
+            requireSound(view);
+            return body.read(view, header);
+        });
+    }
+
     /**
      * Reads cluster-local state, such as members and users, linearizably. A standby does not ask its source for this.
      */

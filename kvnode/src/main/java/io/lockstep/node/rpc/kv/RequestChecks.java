@@ -84,7 +84,7 @@ public final class RequestChecks {
      *
      * @param answers whether the caller needs a result of the write
      */
-    Ack ack(Ack asked, boolean answers, CallDial fromMetadata) {
+    public Ack ack(Ack asked, boolean answers, CallDial fromMetadata) {
         refuseIf(asked == Ack.UNRECOGNIZED, KvError.ACK_UNKNOWN);
         refuseIf(asked == Ack.ACK_ACCEPTED && answers, KvError.ACCEPTED_HAS_NO_ANSWER);
         Ack ack = asked != Ack.ACK_UNSET ? asked : fromMetadata.ack();
@@ -129,7 +129,7 @@ public final class RequestChecks {
         }
     }
 
-    private static void keyGiven(ByteString key) {
+    public static void keyGiven(ByteString key) {
         refuseIf(key.isEmpty(), KvError.KEY_NOT_PROVIDED);
     }
 

@@ -24,6 +24,7 @@ import io.lockstep.node.rpc.kv.WatchService;
 import io.lockstep.node.rpc.lock.ElectionService;
 import io.lockstep.node.rpc.lock.LockService;
 import io.lockstep.node.rpc.lock.Queueing;
+import io.lockstep.node.rpc.share.SharesService;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.stream.Stream;
@@ -72,6 +73,7 @@ public final class ClientApi {
                         new ClusterService(node, headers, reads, writes).rpcs(),
                         new AuthService(node, reads, writes).rpcs(),
                         new SitesService(node, reads, writes).rpcs(),
+                        new SharesService(node, checks, reads, writes).rpcs(),
                         health.rpcs())
                 .flatMap(List::stream)
                 .map(authorization::guard)

@@ -76,6 +76,7 @@ public record ThisSite(
                                 ? ""
                                 : view.alarms().get(0).getAlarm().name())
                 .setLeaseMillis(setup.lease().toMillis())
+                .setSharedPrefixes(view.shares().size())
                 .build();
         return new SiteState(site, view.revision(), view.site(), fitness, software());
     }

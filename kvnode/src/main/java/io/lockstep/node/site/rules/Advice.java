@@ -20,6 +20,10 @@ import org.jspecify.annotations.Nullable;
  * @param heardRevision the newest revision that the source has reported; 0 if it has not
  */
 public record Advice(SiteState here, SiteAnswer look, List<SiteAnswer> others, long heardRevision) {
+    private static final String AFTER_SHARING = " has only their visible keys, and no conflicts: a switch is refused"
+            + " until the peers have all writes, and the new leading site must then run \"kv site share PREFIX --with"
+            + " ENDPOINTS --copy\"; after a promotion it needs --merge instead, which may bring deleted keys back";
+
     /**
      * Returns the line for a site that does not lead; empty if all is well.
      *
@@ -184,6 +188,11 @@ public record Advice(SiteState here, SiteAnswer look, List<SiteAnswer> others, l
                 && !here.fitness().getAuthEnabled()) {
             warnings.add("the source has auth on and this site has not, so anybody can read all keys here: enable it,"
                     + " or copy the users with " + AdvisedCommands.followWithUsers(here.site(), source.site()));
+        }
+        if (knowsOthers && here.fitness().getSharedPrefixes() > 0) {
+            warnings.add("this site shares prefixes, but a standby" + AFTER_SHARING);
+        } else if (source != null && source.fitness().getSharedPrefixes() > 0) {
+            warnings.add("the source shares prefixes, but this site" + AFTER_SHARING);
         }
         return warnings;
     }

@@ -1,0 +1,128 @@
+package io.lockstep.node.rpc.share;
+
+import io.lockstep.node.rpc.RpcCall;
+import io.lockstep.node.rpc.ShareWaits;
+import io.lockstep.node.rpc.ShareWaits.Kind;
+import io.lockstep.node.rpc.kv.Reads;
+import io.lockstep.node.rpc.kv.SharedRanges;
+import io.lockstep.node.share.Prefixes;
+import io.lockstep.proto.share.NextConflictsRequest;
+import io.lockstep.proto.share.NextConflictsResponse;
+import io.lockstep.proto.share.Page;
+import io.lockstep.proto.share.PullRequest;
+import io.lockstep.proto.share.PullResponse;
+import io.lockstep.proto.share.Share;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+
+/**
+ * Serves the two calls that wait for news: a peer's pull, and a listener's request for new conflicts.
+ *
+ * <p>The first look is a linearizable read, so even an empty answer reflects every write that was acknowledged before
+ * the request arrived. If it finds nothing new, the call waits until the record of a prefix changes, and looks again.
+ * Each look checks the caller's permissions anew.
+ */
+final class ShareNews {
+    /** The longest wait. A call also waits for at most half of its time, so that its answer is not late. */
+    private static final Duration MAX_WAIT = Duration.ofSeconds(3);
+
+    /**
+     * A listener that was woken in vain pauses this long. Otherwise each write to a prefix with open conflicts would
+     * cost a read for every listener.
+     */
+    private static final long LISTENER_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+    /**
+     * What one view has for a call.
+     *
+     * @param mayHaveNews tells by the records of a newer view whether another look can find something
+     */
+    private record Look<R>(R response, boolean isNews, Predicate<List<Share>> mayHaveNews) {}
+
+    private final ShareWaits waits;
+    private final Reads reads;
+
+    ShareNews(ShareWaits waits, Reads reads) {
+        this.waits = waits;
+        this.reads = reads;
+    }
+
+    CompletableFuture<PullResponse> page(PullRequest request, RpcCall call) {
+        return new Poll<PullResponse>(Kind.PULL, call, request.getWaitMillis(), (view, header) -> {
+                    Page page = view.shared(rows -> rows.page(request));
+                    PullResponse response = PullResponse.newBuilder()
+                            .setHeader(header)
+                            .setPage(page)
+                            .build();
+                    Optional<Share> seen = Prefixes.find(view.shares(), request.getPrefix());
+                    return new Look<>(
+                            response,
+                            view.shared(rows -> rows.hasNews(request)),
+                            shares ->
+                                    !Prefixes.find(shares, request.getPrefix()).equals(seen));
+                })
+                .start();
+    }
+
+    CompletableFuture<NextConflictsResponse> conflicts(NextConflictsRequest request, RpcCall call) {
+        return new Poll<NextConflictsResponse>(Kind.CONFLICTS, call, request.getWaitMillis(), (view, header) -> {
+                    NextConflictsResponse response = view.shared(rows -> rows.nextConflicts(request)).toBuilder()
+                            .setHeader(header)
+                            .build();
+                    List<Share> seen = view.shares();
+                    return new Look<>(
+                            response,
+                            response.getConflictsCount() > 0,
+                            shares -> shares.stream().anyMatch(share -> mayHaveNewConflicts(share, seen, request)));
+                })
+                .start();
+    }
+
+    private static boolean mayHaveNewConflicts(Share share, List<Share> seen, NextConflictsRequest request) {
+        return share.getConflicts() > 0
+                && SharedRanges.overlaps(share.getPrefix(), request.getKey(), request.getRangeEnd())
+                && Prefixes.find(seen, share.getPrefix())
+                        .filter(old -> old.getOrigin() == share.getOrigin() && old.getSequence() == share.getSequence())
+                        .isEmpty();
+    }
+
+    /** One call, which looks and waits in turns until it has news or its time is over. */
+    private final class Poll<R> {
+        private final Kind kind;
+        private final RpcCall call;
+        private final long endNanos;
+        private final Reads.Body<Look<R>> body;
+
+        Poll(Kind kind, RpcCall call, long waitMillis, Reads.Body<Look<R>> body) {
+            this.kind = kind;
+            this.call = call;
+            this.endNanos = System.nanoTime()
+                    + Math.min(TimeUnit.MILLISECONDS.toNanos(waitMillis), call.patienceNanos(MAX_WAIT));
+            this.body = body;
+        }
+
+        CompletableFuture<R> start() {
+            return reads.ofKeys(call, body).thenCompose(look -> after(look, 0));
+        }
+
+        private CompletableFuture<R> after(Look<R> look, long pauseNanos) {
+            long nowNanos = System.nanoTime();
+            if (look.isNews() || nowNanos - endNanos >= 0) {
+                return CompletableFuture.completedFuture(look.response());
+            }
+            return await(shares -> pauseNanos == 0, nowNanos + Math.min(pauseNanos, endNanos - nowNanos))
+                    .thenCompose(paused -> reads.again(await(look.mayHaveNews(), endNanos), call, body))
+                    .thenCompose(next -> after(next, kind == Kind.CONFLICTS ? LISTENER_PAUSE_NANOS : 0));
+        }
+
+        private CompletableFuture<Void> await(Predicate<List<Share>> until, long untilNanos) {
+            long heldBytes = Objects.requireNonNull(call.request()).getSerializedSize();
+            return waits.await(new ShareWaits.Wait(kind, until, heldBytes, untilNanos));
+        }
+    }
+}

@@ -1,0 +1,90 @@
+package io.lockstep.node.rpc.share;
+
+import static io.lockstep.node.rpc.AccessRule.KEYS;
+import static io.lockstep.node.rpc.AccessRule.ROOT;
+import static io.lockstep.node.rpc.AccessRule.USER;
+import static io.lockstep.node.rpc.JsonPaths.NO_JSON;
+import static io.lockstep.node.rpc.JsonPaths.json;
+
+import io.lockstep.api.Ack;
+import io.lockstep.node.rpc.NodeServices;
+import io.lockstep.node.rpc.Rpc;
+import io.lockstep.node.rpc.RpcCall;
+import io.lockstep.node.rpc.UnaryRpc;
+import io.lockstep.node.rpc.kv.AckedWrites;
+import io.lockstep.node.rpc.kv.Reads;
+import io.lockstep.node.rpc.kv.RequestChecks;
+import io.lockstep.proto.log.Command;
+import io.lockstep.proto.share.ChangeShareRequest;
+import io.lockstep.proto.share.ConflictsRequest;
+import io.lockstep.proto.share.ConflictsResponse;
+import io.lockstep.proto.share.NextConflictsRequest;
+import io.lockstep.proto.share.NextConflictsResponse;
+import io.lockstep.proto.share.PullRequest;
+import io.lockstep.proto.share.PullResponse;
+import io.lockstep.proto.share.ResolveRequest;
+import io.lockstep.proto.share.ResolveResponse;
+import io.lockstep.proto.share.ShareStatusResponse;
+import io.lockstep.proto.share.SharesGrpc;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** Serves the calls of operators, peers and applications about shared prefixes. */
+public final class SharesService {
+    private final ShareChecks checks;
+    private final Reads reads;
+    private final AckedWrites writes;
+    private final ShareStatuses statuses;
+    private final ShareNews news;
+
+    public SharesService(NodeServices services, RequestChecks checks, Reads reads, AckedWrites writes) {
+        this.checks = new ShareChecks(checks);
+        this.reads = reads;
+        this.writes = writes;
+        this.statuses = new ShareStatuses(services, reads);
+        this.news = new ShareNews(services.shareWaits(), reads);
+    }
+
+    public List<Rpc> rpcs() {
+        return List.of(
+                new UnaryRpc<>(SharesGrpc.getStatusMethod(), USER, json("share/status"), statuses::of),
+                new UnaryRpc<>(SharesGrpc.getChangeMethod(), ROOT, json("share/change"), this::change),
+                new UnaryRpc<>(SharesGrpc.getPullMethod(), KEYS, NO_JSON, this::pull),
+                new UnaryRpc<>(SharesGrpc.getConflictsMethod(), KEYS, json("conflicts/list"), this::conflicts),
+                new UnaryRpc<>(SharesGrpc.getNextConflictsMethod(), KEYS, json("conflicts/next"), this::nextConflicts),
+                new UnaryRpc<>(SharesGrpc.getResolveMethod(), KEYS, json("conflicts/resolve"), this::resolve));
+    }
+
+    private CompletableFuture<ShareStatusResponse> change(ChangeShareRequest request, RpcCall call) {
+        checks.change(request);
+        return writes.submit(Command.newBuilder().setChangeShare(request), Ack.ACK_QUORUM, call)
+                .thenCompose(done -> statuses.afterChange(done.header()));
+    }
+
+    private CompletableFuture<PullResponse> pull(PullRequest request, RpcCall call) {
+        checks.pull(request);
+        return news.page(request, call);
+    }
+
+    private CompletableFuture<ConflictsResponse> conflicts(ConflictsRequest request, RpcCall call) {
+        checks.conflicts(request);
+        return reads.ofKeys(
+                call,
+                (view, header) -> view.shared(rows -> rows.conflicts(request)).toBuilder()
+                        .setHeader(header)
+                        .build());
+    }
+
+    private CompletableFuture<NextConflictsResponse> nextConflicts(NextConflictsRequest request, RpcCall call) {
+        checks.nextConflicts(request);
+        return news.conflicts(request, call);
+    }
+
+    private CompletableFuture<ResolveResponse> resolve(ResolveRequest request, RpcCall call) {
+        Ack ack = checks.resolve(request, call.dial());
+        return writes.submit(Command.newBuilder().setResolve(request), ack, call)
+                .thenApply(done -> done.responseOr(ResolveResponse.getDefaultInstance()).toBuilder()
+                        .setHeader(done.header())
+                        .build());
+    }
+}
