@@ -16,8 +16,6 @@ import io.lockstep.node.rpc.port.ClientPort;
 import io.lockstep.node.version.Version;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
-import java.util.List;
-import java.util.concurrent.CompletableFuture;
 
 /** The last part of a node to start: opens the client port with its services, and publishes the port's URLs. */
 final class ClientSide {
@@ -67,7 +65,7 @@ final class ClientSide {
                 background.members,
                 background.sites,
                 replication.shareWaits,
-                prefix -> CompletableFuture.completedFuture(List.of()),
+                background.shares,
                 storage.logIns,
                 longAnswers,
                 setup.metrics());
