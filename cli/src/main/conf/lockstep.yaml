@@ -224,18 +224,18 @@
 # options. Default: true if started as etcd, otherwise false.
 #strict-json:
 
-# The CAs that signed the certificates of the site that this one follows. If not set, the CAs that
-# Java trusts are used.
+# The CAs that signed the certificates of other sites: the one that this site follows, and those
+# with which it shares a prefix. If not set, the CAs that Java trusts are used.
 #site-cacert:
 
-# The certificate that this node presents to the site that it follows.
+# The certificate that this node presents to other sites.
 #site-cert:
 
 # The private key of site-cert.
 #site-key:
 
-# The user as which this node logs in at the site that it follows. The user must be allowed to read
-# all keys there.
+# The user as which this node logs in at other sites. The user must be allowed to read all keys at
+# the site that this one follows, and a shared prefix at its peers.
 #site-user:
 
 # A file that contains only the password of site-user.

@@ -388,11 +388,11 @@ public final class Settings {
 
     public static final Setting<Path> SITE_CACERT = addFile(
             "site-cacert",
-            "The CAs that signed the certificates of the site that this one follows. If not set, the CAs that"
-                    + " Java trusts are used.");
+            "The CAs that signed the certificates of other sites: the one that this site follows, and those with"
+                    + " which it shares a prefix. If not set, the CAs that Java trusts are used.");
 
     public static final Setting<Path> SITE_CERT =
-            addFile("site-cert", "The certificate that this node presents to the site that it follows.");
+            addFile("site-cert", "The certificate that this node presents to other sites.");
 
     public static final Setting<Path> SITE_KEY = addFile("site-key", "The private key of --site-cert.");
 
@@ -400,8 +400,8 @@ public final class Settings {
             "site-user",
             ValueKind.text("NAME"),
             null,
-            "The user as which this node logs in at the site that it follows. The user must be allowed to"
-                    + " read all keys there.");
+            "The user as which this node logs in at other sites. The user must be allowed to read all keys at the"
+                    + " site that this one follows, and a shared prefix at its peers.");
 
     public static final Setting<Path> SITE_PASSWORD_FILE = addWithout(
             "site-password-file",
