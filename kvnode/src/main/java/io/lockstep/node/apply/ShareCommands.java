@@ -72,8 +72,8 @@ final class ShareCommands implements VisibleKeys {
     }
 
     /**
-     * Rejects a large deletion that has shared keys in its range. Each of those needs a row, and the rows of one command
-     * must fit into memory.
+     * Rejects a large deletion that has shared keys in its range. Each of those needs a row, and the rows of one
+     * command must fit into memory.
      */
     void requireNoSharedKeys(DeleteRangeRequest delete) {
         KeyRange range = KeyRange.of(delete.getKey(), delete.getRangeEnd());

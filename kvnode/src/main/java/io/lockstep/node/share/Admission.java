@@ -43,7 +43,7 @@ record Admission(Share share, Peer peer, long origin, Peer known) {
         }
         if (peer.getFormerList().stream().anyMatch(former -> former.getOrigin() == origin)) {
             throw Refusals.refused("two clusters claim to be site " + there + ", and site " + here
-                    + " has continued with the newer one: stop one of them; to keep the older one "
+                    + " has continued with the newer one: stop one of them; if the older one is to stay, then "
                     + Refusals.rejoin(share, there, known.getEndpointsList()));
         }
         if (known.getOrigin() == share.getOrigin() && known.getPosition() > share.getSequence()) {

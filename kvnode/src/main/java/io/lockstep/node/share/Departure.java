@@ -19,7 +19,7 @@ record Departure(ShareRows rows, Share share) {
     /**
      * A site that begins to follow loses its keys too, so the peers must have all its rows.
      *
-     * @param yields whether this is a planned switch, after which the new leading site gets the conflicts from the peers
+     * @param yields whether this is a planned switch; the new leading site then gets the conflicts from the peers
      */
     void requireMayFollow(boolean yields) {
         String otherwise = "run " + Refusals.unshare(share) + " --force first";

@@ -187,6 +187,7 @@ public final class JoinRules {
                     .clearConfirmed()
                     .clearSettled()
                     .clearJoining()
+                    .clearRival()
                     .setRestored(true);
         }
         return next.build();

@@ -40,20 +40,38 @@ public final class PullRules {
             throw new KvException.Rejected(KvError.SHARE_PAGE_LATE);
         }
         admission.require();
+        requireNoRival(share, admission.peer(), page);
         if (page.getCopying() && share.getStage() == Share.Stage.COPYING && share.getPeersCount() == 1) {
             throw Refusals.refused("sites " + share.getSite() + " and " + page.getSite() + " each wait to become a copy"
                     + " of the other: at the site whose keys should stay, run kv site share with --merge");
         }
     }
 
-    /** Rule 4: a page must continue the stored position. An older one may hold a version whose deletion is forgotten. */
+    /** Rule 4: a page must continue the stored position. An older one may revive a key whose deletion is gone. */
     private static boolean isLate(Share share, Peer peer, Page page) {
         boolean continues = page.getOrigin() == peer.getOrigin();
         return page.getOrigin() == 0
                 || (page.hasAskedBy() && page.getAskedBy() != share.getOrigin())
                 || (page.hasKnownOrigin() && page.getKnownOrigin() != peer.getOrigin())
                 || page.getAfter() != (continues ? peer.getPosition() : 0)
-                || (continues && confirmedBy(share, page) < peer.getConfirmed());
+                || (continues && page.getUpTo() == page.getAfter() && confirmedBy(share, page) < peer.getConfirmed());
+    }
+
+    /**
+     * Refuses to continue while the peer keeps getting changes from another cluster with this site's name. This
+     * cluster's writes would reach nobody, although its link would look sound.
+     */
+    private static void requireNoRival(Share share, Peer peer, Page page) {
+        Peer known = page.getReceiver();
+        if (peer.hasRival()
+                && known.getOrigin() == peer.getRival().getOrigin()
+                && known.getPosition() > peer.getRival().getNumber()) {
+            throw Refusals.refused("two clusters claim to be site " + share.getSite() + ", and site " + peer.getSite()
+                    + " gets its changes from the other one, at "
+                    + Refusals.word(String.join(",", known.getEndpointsList()))
+                    + ": at this one, run " + Refusals.unshare(share) + " --force; or stop the other one, and run "
+                    + Refusals.share(share, peer.getEndpointsList()));
+        }
     }
 
     private static long confirmedBy(Share share, Page page) {
@@ -72,9 +90,15 @@ public final class PullRules {
         peer.setClusterId(page.getClusterId())
                 .setOrigin(page.getOrigin())
                 .setPosition(page.getUpTo())
-                .setConfirmed(confirmedBy(share, page))
+                .setConfirmed(Math.max(peer.getConfirmed(), confirmedBy(share, page)))
                 .setJoining(before.getJoining() && !knowsThisSite(share, page))
                 .setRestored(false);
+        Peer known = page.getReceiver();
+        if (known.getOrigin() == 0 || knowsThisSite(share, page)) {
+            peer.clearRival();
+        } else {
+            peer.setRival(RowRules.id(known.getOrigin(), known.getPosition()));
+        }
         if (page.getForgotten() > Math.max(peer.getPosition(), peer.getFloor())) {
             // The peer has admitted this site, so the deletions that it has forgotten are of no concern here.
             peer.setFloor(page.getForgotten());
@@ -85,7 +109,8 @@ public final class PullRules {
         }
         if (page.getComplete()) {
             // Only now has this site all that the peer wrote before it merged the rows that it confirms.
-            peer.setSettled(peer.getConfirmed()).setClockAccepted(false);
+            peer.setSettled(Math.max(peer.getSettled(), confirmedBy(share, page)))
+                    .setClockAccepted(false);
             next.setCopied(share.getCopied() || (share.getStage() == Share.Stage.COPYING && !page.getCopying()));
         }
         return Peers.put(next, peer.build()).build();
@@ -97,6 +122,7 @@ public final class PullRules {
                 .clearFormer()
                 .addAllFormer(Peers.positions(peer))
                 .clearFloor()
+                .clearConfirmed()
                 .clearSettled();
     }
 }

@@ -244,6 +244,7 @@ public final class ShareTable {
                 .putLong(command.getOrigin().getMemberId())
                 .putLong(command.getOrigin().getBootId())
                 .putLong(command.getOrigin().getCounter())
+                .putLong(command.getProposerWallMillis())
                 .putString(share.getSite(), StandardCharsets.UTF_8)
                 .hash()
                 .asLong();

@@ -32,6 +32,7 @@ import io.lockstep.proto.log.Command;
 import io.lockstep.proto.log.ExpireLease;
 import io.lockstep.proto.log.RenewLeases;
 import io.lockstep.proto.log.RenewedLeases;
+import io.lockstep.proto.share.Share;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -339,6 +340,12 @@ final class Transcript {
         }
         if (message instanceof RenewedLeases renewed) {
             return ", ttls " + renewed.getTtlsList();
+        }
+        if (message instanceof Share share) {
+            return share.getPrefix().isEmpty()
+                    ? ", not shared"
+                    : ", " + share.getStage() + ", sequence " + share.getSequence() + ", conflicts "
+                            + share.getConflicts() + ", deletions " + share.getDeletions();
         }
         if (message instanceof AlarmResponse alarms) {
             return alarms.getAlarmsList().stream()

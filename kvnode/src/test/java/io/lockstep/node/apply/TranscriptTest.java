@@ -27,7 +27,8 @@ class TranscriptTest {
                 "commands.txt",
                 "sites.txt",
                 "site-roles.txt",
-                "site-copy.txt"
+                "site-copy.txt",
+                "shares.txt"
             })
     void transcript_givesTheAnswersItShows(String file) throws IOException {
         String text = read(file);
