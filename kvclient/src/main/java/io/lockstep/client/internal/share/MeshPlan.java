@@ -74,6 +74,7 @@ final class MeshPlan {
             throw new Refused(all.size() + " sites would share " + prefix + ", but the limit is " + MAX_SITES);
         }
         all.forEach(this::checkPrefixes);
+        all.forEach(MeshPlan::checkNotCut);
         Join settings = settings();
         List<Named> sites = names();
         boolean joined = areJoined(nameOf(here), nameOf(there));
@@ -104,6 +105,13 @@ final class MeshPlan {
         if (site.share().isEmpty() && site.response().getSharesCount() >= MAX_PREFIXES) {
             throw new Refused(site.label() + " shares " + MAX_PREFIXES + " prefixes, which is the limit");
         }
+    }
+
+    private static void checkNotCut(SiteFacts site) {
+        site.peers().stream().filter(Peer::getCut).findFirst().ifPresent(peer -> {
+            throw new Refused(
+                    site.label() + " has cut its link to " + peer.getSite() + ": run \"kv site heal\" there first");
+        });
     }
 
     private Join settings() {
@@ -146,8 +154,8 @@ final class MeshPlan {
             for (Named earlier : named) {
                 if (earlier.name().equals(name)) {
                     throw new Refused(site.label() + " and " + earlier.site().label() + " would both be named " + name
-                            + ": choose another name (--name, --their-name), or remove a site that is gone with `kv"
-                            + " site unshare " + prefix + " --peer " + name + "`");
+                            + ": choose another name (--name, --their-name), or remove a site that is gone with \"kv"
+                            + " site unshare " + prefix + " --peer " + name + "\"");
                 }
             }
             named.add(new Named(name, site));
@@ -178,13 +186,14 @@ final class MeshPlan {
 
     /**
      * Returns whether the two sites are peers already, so that their keys need no decision. A choice to merge or to
-     * copy counts only while a link between them is down: a repeated copy would drop the writes made since the first.
+     * copy counts only while a link of this site is down: a repeated copy would drop the writes made since the first.
      */
     private boolean areJoined(String hereName, String thereName) {
         boolean mutual =
                 here.peer(thereName).isPresent() && there.peer(hereName).isPresent();
-        boolean down = here.problemWith(thereName).isPresent()
-                || there.problemWith(hereName).isPresent();
+        boolean down = there.problemWith(hereName).isPresent()
+                || here.peers().stream()
+                        .anyMatch(peer -> here.problemWith(peer.getSite()).isPresent());
         return mutual && (wish.keys() == ExistingKeys.REFUSE || !down);
     }
 
@@ -198,7 +207,11 @@ final class MeshPlan {
                 }
                 yield Join.Keys.OWN;
             }
-            case MERGE -> site.equals(here) || site.equals(there) ? Join.Keys.MERGE : Join.Keys.OWN;
+            // A site that merges begins a new history, which only the newcomer or the refused site needs.
+            case MERGE ->
+                site.equals(there.share().isEmpty() && here.share().isPresent() ? there : here)
+                        ? Join.Keys.MERGE
+                        : Join.Keys.OWN;
             case COPY -> {
                 if (there.share().isEmpty() && here.peers().stream().anyMatch(peer -> !there.is(peer, here))) {
                     throw new Refused("a copy would replace the keys of this site, which shares " + prefix + " with"

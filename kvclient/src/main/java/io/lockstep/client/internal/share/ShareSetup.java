@@ -106,7 +106,7 @@ public final class ShareSetup {
             Visit visit = entry.connect()
                     .apply(peer.getEndpointsList().stream().map(Endpoint::parse).toList());
             visits.add(visit);
-            String remove = "`kv site unshare " + wish.prefix().toStringUtf8() + " --peer " + peer.getSite() + "`";
+            String remove = "\"kv site unshare " + wish.prefix().toStringUtf8() + " --peer " + peer.getSite() + "\"";
             String label = "the peer " + peer.getSite() + " of " + site.label();
             try {
                 sites.add(inspect(label, visit.caller(), peer.getEndpointsList()));

@@ -69,7 +69,7 @@ record SiteFacts(String label, ByteString prefix, List<String> urls, ShareStatus
     /** Returns what keeps the peer's changes from arriving at this site, or empty if they arrive. */
     Optional<String> problemWith(String name) {
         if (peer(name).filter(Peer::getCut).isPresent()) {
-            return Optional.of("it is cut; run `kv site heal " + name + "` there");
+            return Optional.of("it is cut; run \"kv site heal " + name + "\" there");
         }
         PeerLink link = link(name).orElse(PeerLink.getDefaultInstance());
         if (!link.getProblem().isEmpty()) {

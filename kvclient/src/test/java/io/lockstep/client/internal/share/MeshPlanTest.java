@@ -1,0 +1,111 @@
+package io.lockstep.client.internal.share;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import io.lockstep.client.ShareOptions.ExistingKeys;
+import io.lockstep.proto.share.ConflictRule;
+import io.lockstep.proto.share.ShareStatus;
+import io.lockstep.proto.share.ShareStatusResponse;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+
+final class MeshPlanTest {
+    private static final ByteString PREFIX = ByteString.copyFromUtf8("carts/");
+
+    private static SiteFacts alone(String name, boolean hasKeys) {
+        ShareStatusResponse.Builder response = ShareStatusResponse.newBuilder().setHasProbedKeys(hasKeys);
+        response.getHeaderBuilder().setClusterId(name.charAt(0));
+        return new SiteFacts(name, PREFIX, List.of("http://" + name), response.build());
+    }
+
+    /** Returns a site that has written to the prefix, and whose links to these peers are up or down. */
+    private static SiteFacts sharing(String name, boolean connected, String... peers) {
+        ShareStatus.Builder status = ShareStatus.newBuilder();
+        status.getShareBuilder()
+                .setPrefix(PREFIX)
+                .setSite(name)
+                .setRule(ConflictRule.KEEP)
+                .setSequence(1);
+        for (String peer : peers) {
+            status.getShareBuilder().addPeersBuilder().setSite(peer).addEndpoints("http://" + peer);
+            status.addLinksBuilder().setSite(peer).setConnected(connected);
+        }
+        SiteFacts site = alone(name, false);
+        return new SiteFacts(
+                name,
+                PREFIX,
+                site.urls(),
+                site.response().toBuilder().addShares(status).build());
+    }
+
+    private static List<String> plan(ExistingKeys keys, SiteFacts here, SiteFacts there, SiteFacts... others) {
+        Wish wish = new Wish(
+                PREFIX,
+                null,
+                0,
+                keys,
+                new Wish.Side(here.label(), List.of()),
+                new Wish.Side(there.label(), List.of()),
+                Duration.ZERO);
+        return new MeshPlan(wish, here, there, List.of(others))
+                .steps().stream()
+                        .map(MeshPlan.Step::join)
+                        .map(join -> join.getSite() + " " + join.getRule() + " " + join.getKeys() + " with "
+                                + join.getPeersList().stream()
+                                        .map(peer -> peer.getSite())
+                                        .sorted()
+                                        .collect(Collectors.joining()))
+                        .toList();
+    }
+
+    @Test
+    void newSite_takesTheRuleOfTheMesh_andJoinsLast() {
+        assertThat(plan(ExistingKeys.REFUSE, sharing("a", true, "b"), alone("c", false), sharing("b", true, "a")))
+                .containsExactly("b KEEP OWN with ac", "a KEEP OWN with bc", "c KEEP OWN with ab");
+    }
+
+    @Test
+    void interruptedSetup_repeated_completes() {
+        assertThat(plan(ExistingKeys.REFUSE, alone("b", false), sharing("a", false, "b")))
+                .containsExactly("a KEEP OWN with b", "b KEEP OWN with a");
+        assertThat(plan(ExistingKeys.REFUSE, sharing("b", false, "a"), sharing("a", false, "b")))
+                .hasSize(2);
+    }
+
+    @Test
+    void siteWithKeys_joiningPeersThatHaveDeletedAll_mustChoose() {
+        assertThatThrownBy(() -> plan(ExistingKeys.REFUSE, alone("b", true), sharing("a", true)))
+                .hasMessageContaining("--merge");
+    }
+
+    @Test
+    void expelledSite_returning_mustChoose() {
+        assertThatThrownBy(() -> plan(ExistingKeys.REFUSE, sharing("b", false, "a"), sharing("a", true)))
+                .hasMessageContaining("--copy");
+    }
+
+    @Test
+    void copy_repeatedWhileTheLinksWork_dropsNothing() {
+        assertThat(plan(ExistingKeys.COPY, sharing("b", true, "a"), sharing("a", true, "b")))
+                .containsExactly("a KEEP OWN with b", "b KEEP OWN with a");
+        assertThat(plan(ExistingKeys.COPY, sharing("b", false, "a"), sharing("a", false, "b")))
+                .containsExactly("a KEEP OWN with b", "b KEEP COPY with a");
+    }
+
+    @Test
+    void copy_ofANewSiteIntoAMesh_isRefused() {
+        assertThatThrownBy(() ->
+                        plan(ExistingKeys.COPY, sharing("a", true, "b"), alone("c", true), sharing("b", true, "a")))
+                .hasMessageContaining("run the command there");
+    }
+
+    @Test
+    void merge_ofANewSiteIntoAMesh_leavesTheHistoriesOfTheMesh() {
+        assertThat(plan(ExistingKeys.MERGE, sharing("a", true, "b"), alone("c", true), sharing("b", true, "a")))
+                .containsExactly("b KEEP OWN with ac", "a KEEP OWN with bc", "c KEEP MERGE with ab");
+    }
+}
