@@ -44,7 +44,8 @@ final class KvSession {
         } else if (READS.contains(words.get(0))) {
             await().atMost(TIMEOUT).pollInSameThread().untilAsserted(() -> assertShown(step, run(words, step.input())));
         } else {
-            if (Set.of("put", "del", "txn", "lease", "compact").contains(words.get(0))) {
+            if (Set.of("put", "del", "txn", "lease", "compact", "site", "conflicts")
+                    .contains(words.get(0))) {
                 words.add("--command-timeout=" + TIMEOUT.toSeconds() + "s");
             }
             String output = run(words, step.input());

@@ -57,6 +57,7 @@ record Step(List<String> words, String input, String shown, boolean endless) {
         String text = output.strip()
                 .replaceAll("(lease|member) \\p{XDigit}+\\b", "$1 ID")
                 .replaceAll("at most \\d+ ms", "at most N ms")
+                .replaceAll("\\d{4}-[\\d-]{5}T[\\d:.]{12}Z", "TIME")
                 .replaceAll("node\\d", "node");
         if (!words.get(1).equals("status")) {
             return text;

@@ -18,21 +18,36 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Follows docs/use/tutorial.md with real processes. Only ports and timeouts differ from the page. */
+/** Follows the tutorials of docs/use with real processes. Only ports, timeouts and the size of sites differ. */
 @Tag("cluster")
 @Timeout(540)
 final class TutorialTest {
     @Test
     void tutorial_typedInOrder_printsWhatThePageShows(@TempDir Path folder) throws Exception {
-        installLauncher(folder.resolve("kv"));
         List<Step> steps = Step.of("tutorial.md");
         assertThat(steps).hasSizeGreaterThan(20);
+        follow(steps, 3, folder);
+    }
+
+    @Test
+    @Tag("full")
+    void sharedPrefixes_typedInOrder_printsWhatThePageShows(@TempDir Path folder) throws Exception {
+        List<Step> steps = Step.of("shared-prefixes.md");
+        assertThat(steps).hasSizeGreaterThan(10);
+        follow(steps, 1, folder);
+    }
+
+    private static void follow(List<Step> steps, int nodes, Path folder) throws Exception {
+        installLauncher(folder.resolve("kv"));
         KvSession session = new KvSession(folder, Map.of());
         try {
             for (Step step : steps) {
                 switch (step.words().get(1)) {
-                    case "up" -> session.check(step, "--client-ports", freePorts(), "--wait", "180s");
+                    case "up" -> session.check(step, "--client-ports", freePorts(nodes), "--wait", "180s");
                     case "start" -> session.check(step, "--wait", "180s");
+                    case "site" ->
+                        session.check(
+                                step, step.words().contains("heal") ? new String[] {"--wait", "180s"} : new String[0]);
                     default -> session.check(step);
                 }
             }
@@ -53,12 +68,12 @@ final class TutorialTest {
         System.setProperty("kv.program", launcher.toAbsolutePath().toString());
     }
 
-    /** Returns three client ports, each with a free peer port above it, below the kernel's ephemeral range. */
-    private static String freePorts() {
+    /** Returns client ports, each with a free peer port above it, below the kernel's ephemeral range. */
+    private static String freePorts(int count) {
         return Stream.generate(() -> ThreadLocalRandom.current().nextInt(3_500, 4_500) * 2)
                 .distinct()
                 .filter(port -> isFree(port) && isFree(port + 1))
-                .limit(3)
+                .limit(count)
                 .map(String::valueOf)
                 .collect(Collectors.joining(","));
     }

@@ -5,13 +5,18 @@ import io.lockstep.cli.command.Connection;
 import io.lockstep.cli.command.Console;
 import io.lockstep.cli.command.Explain;
 import io.lockstep.cli.command.Members;
+import io.lockstep.cli.output.SharePrinter;
+import io.lockstep.cli.output.Shown;
 import io.lockstep.cli.output.Text;
+import io.lockstep.cli.share.SharesLook;
 import io.lockstep.cli.site.SiteLook;
 import io.lockstep.cli.usage.CommandFailed;
 import io.lockstep.cli.usage.DurationConverter;
 import io.lockstep.client.ClientException;
 import io.lockstep.client.Endpoint;
 import io.lockstep.client.KvClient;
+import io.lockstep.client.SharedPrefix;
+import io.lockstep.client.SharedPrefix.Peer;
 import io.lockstep.client.SiteStatus.Link;
 import java.io.IOException;
 import java.time.Duration;
@@ -36,7 +41,8 @@ import picocli.CommandLine.Option;
             "LAG is the number of log entries by which a member trails the most advanced one. STALENESS is a proven"
                     + " bound: the member has every write that was acknowledged longer ago than that. It keeps growing on"
                     + " a partitioned member. At a standby, the last line shows the source site's newest revision, and"
-                    + " staleness is measured against the source.",
+                    + " staleness is measured against the source. A line for each peer of a shared prefix gives the same bound for that"
+                    + " peer's writes.",
             "",
             "Examples:",
             "  kv lag                                 until Ctrl-C",
@@ -92,9 +98,10 @@ final class LagCommand implements Callable<Integer> {
                 }
                 KvClient quick = client.withTimeout(timeout(interval));
                 CompletableFuture<Optional<Source>> source = source(quick, members.values());
+                CompletableFuture<List<SharedPrefix>> shares = SharesLook.forDisplay(quick);
                 List<Look> looks = looks(quick, members);
                 allAnswer = looks.stream().allMatch(each -> each.status() != null);
-                draw(looks, source.join());
+                draw(looks, source.join(), shares.join());
             }
         }
         return allAnswer ? CommandFailed.DONE : CommandFailed.FAILED;
@@ -137,7 +144,7 @@ final class LagCommand implements Callable<Integer> {
                                 .map(link -> new Source(new SiteLook(console).name(source.endpoints()), link)))));
     }
 
-    private void draw(List<Look> looks, Optional<Source> source) {
+    private void draw(List<Look> looks, Optional<Source> source, List<SharedPrefix> shares) {
         boolean again = drawnLines > 0;
         if (console.colour() && again) {
             console.out().print("\u001b[" + drawnLines + "A\u001b[J");
@@ -154,7 +161,11 @@ final class LagCommand implements Callable<Integer> {
             line(row(look, farthest));
         }
         source.ifPresent(known -> line(row(known)));
-        drawnLines = 1 + looks.size() + (source.isPresent() ? 1 : 0);
+        List<String> peers = shares.stream()
+                .flatMap(share -> share.peers().stream().map(peer -> row(share, peer)))
+                .toList();
+        peers.forEach(this::line);
+        drawnLines = 1 + looks.size() + peers.size() + (source.isPresent() ? 1 : 0);
         if (console.out().checkError()) {
             throw new CommandFailed(Text.LOST);
         }
@@ -197,6 +208,13 @@ final class LagCommand implements Callable<Integer> {
                 "-",
                 source.link().newestRevision(),
                 source.link().connected() ? console.good(heard) : console.bad("does not answer, " + heard));
+    }
+
+    private String row(SharedPrefix share, Peer peer) {
+        String name = Shown.line(peer.name() + " " + share.prefix().toStringUtf8());
+        String link = SharePrinter.link(peer);
+        return String.format(
+                ROW, name, "peer", "-", "-", "-", "-", peer.works() ? console.good(link) : console.bad(link));
     }
 
     private String staleness(StatusResponse status) {

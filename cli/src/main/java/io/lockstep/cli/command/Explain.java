@@ -33,6 +33,9 @@ public final class Explain {
                     + " is an etcd or Lockstep 0.1.0, which knows nothing of sites: send the command to"
                     + " its standby with --endpoints; to list its changes, use \"kv site lost --since REVISION\"";
         }
+        if (failed.code() == Status.Code.UNIMPLEMENTED && failed.reason().contains("lockstep.share.")) {
+            return failed.endpoint() + " is an etcd or a Lockstep older than 0.3.0, which can't share a prefix";
+        }
         String advice = advice(failed, loggedIn);
         String what = text(failed) + away(failed.made());
         return advice.isEmpty() ? what : what + "; " + advice;

@@ -9,8 +9,8 @@ public final class Hints {
      * Matches a suggested command. The pattern leaves out {@code kv site}, because advice about sites already names the
      * cluster to use.
      */
-    private static final Pattern COMMAND =
-            Pattern.compile("\"(kv (?:get|del|compact|defrag|endpoint|alarm|member|lease|user|role|auth) [^\"]*)\"");
+    private static final Pattern COMMAND = Pattern.compile(
+            "\"(kv (?:get|del|compact|defrag|endpoint|alarm|member|lease|user|role|auth|conflicts) [^\"]*)\"");
 
     private Hints() {}
 

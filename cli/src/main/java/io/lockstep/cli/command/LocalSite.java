@@ -2,12 +2,14 @@ package io.lockstep.cli.command;
 
 import io.lockstep.cli.input.Words;
 import io.lockstep.cli.usage.CommandFailed;
+import io.lockstep.client.Endpoint;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
@@ -102,5 +104,35 @@ public record LocalSite(Path root, String name, String folder) {
     /** As {@link #typed}, in quotes. */
     public String command(String words) {
         return '"' + typed(words) + '"';
+    }
+
+    /** Returns the name of the local site that has one of these endpoints. */
+    public static Optional<String> nameOf(List<Endpoint> endpoints, Console console) {
+        try {
+            for (LocalSite site : all(console.resolve(ClusterFile.FOLDER))) {
+                if (endpoints.stream()
+                        .map(Endpoint::toString)
+                        .anyMatch(site.cluster().endpoints()::contains)) {
+                    return Optional.of(site.name());
+                }
+            }
+        } catch (IOException | CommandFailed unreadable) {
+            // A site whose file can't be read has no name.
+        }
+        return Optional.empty();
+    }
+
+    /** Returns the endpoints in an argument, which lists them or names a local site. */
+    public static List<String> endpointsOf(String argument, Console console) {
+        try {
+            for (LocalSite site : all(console.resolve(ClusterFile.FOLDER))) {
+                if (site.name().equals(argument)) {
+                    return site.cluster().endpoints();
+                }
+            }
+        } catch (IOException unreadable) {
+            throw new CommandFailed(String.valueOf(unreadable.getMessage()));
+        }
+        return List.of(argument.split(","));
     }
 }

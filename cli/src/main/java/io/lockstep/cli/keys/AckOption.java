@@ -3,6 +3,7 @@ package io.lockstep.cli.keys;
 import io.lockstep.api.Ack;
 import io.lockstep.api.ResponseHeader;
 import io.lockstep.cli.command.Console;
+import io.lockstep.cli.usage.CommandFailed;
 import picocli.CommandLine.Option;
 
 /** The option {@code --ack}, which chooses when a write is acknowledged. */
@@ -11,7 +12,8 @@ final class AckOption {
     enum Kind {
         accepted(Ack.ACK_ACCEPTED),
         quorum(Ack.ACK_UNSET),
-        all(Ack.ACK_ALL);
+        all(Ack.ACK_ALL),
+        sites(Ack.ACK_SITES);
 
         private final Ack wire;
 
@@ -26,18 +28,25 @@ final class AckOption {
             defaultValue = "quorum",
             description =
                     "When to acknowledge the write. accepted: the leader has received it, and it may still be lost."
-                            + " quorum: it is committed. all: every member has applied it. Default: quorum.")
+                            + " quorum: it is committed. all: every member has applied it."
+                            + " sites: every site that shares the key has merged it, or else the exit code is 1. Default: quorum.")
     Kind kind = Kind.quorum;
 
     Ack wire() {
         return kind.wire;
     }
 
-    /** Warns about members that have not confirmed an {@code --ack all} write. */
-    static void report(ResponseHeader header, Console console) {
+    /** Names the members or sites that have not confirmed the write, and returns the command's exit code. */
+    static int report(ResponseHeader header, Console console) {
+        if (header.getAckMissingSitesCount() > 0) {
+            console.error("the write is committed at this site, but these sites have not confirmed it: "
+                    + String.join(", ", header.getAckMissingSitesList()) + "; it reaches them when their links work");
+            return CommandFailed.FAILED;
+        }
         String missing = HeaderNotes.missing(header);
         if (!missing.isEmpty()) {
             console.error(missing);
         }
+        return CommandFailed.DONE;
     }
 }

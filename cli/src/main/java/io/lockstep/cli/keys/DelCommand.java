@@ -69,8 +69,7 @@ final class DelCommand extends ClientCommand {
         } else {
             output.printer().delete(out, answer);
         }
-        AckOption.report(answer.getHeader(), console());
-        return CommandFailed.DONE;
+        return AckOption.report(answer.getHeader(), console());
     }
 
     DeleteRangeRequest request() {

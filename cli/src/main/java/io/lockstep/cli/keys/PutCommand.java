@@ -85,8 +85,7 @@ final class PutCommand extends ClientCommand {
     public int run(KvClient client, Text out) {
         PutResponse answer = Waiting.on(client.raw().put(request()));
         output.printer().put(out, answer);
-        AckOption.report(answer.getHeader(), console());
-        return CommandFailed.DONE;
+        return AckOption.report(answer.getHeader(), console());
     }
 
     PutRequest request() {

@@ -237,7 +237,7 @@ public final class LocalCluster implements AutoCloseable {
         for (LocalNode node : nodes()) {
             deleteTree(node.directory());
         }
-        for (String own : List.of("cluster.properties", ".gitignore", LOCK_FILE)) {
+        for (String own : List.of("cluster.properties", ".gitignore", LocalPeer.MARK, LOCK_FILE)) {
             Files.deleteIfExists(directory.resolve(own));
         }
         boolean isLast = deleteIfEmpty(directory)

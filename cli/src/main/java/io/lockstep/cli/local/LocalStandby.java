@@ -38,12 +38,12 @@ final class LocalStandby {
         return site.withName(LocalSite.FIRST);
     }
 
-    /** Fails unless the first site is running, since a new standby needs a site to follow. */
-    static void requireSource(LocalSite site, Console console) throws IOException {
+    /** Fails unless the first site is running, since a further site follows it or shares a prefix with it. */
+    static void requireSource(LocalSite site, String need, Console console) throws IOException {
         LocalSite first = first(site);
         try (LocalCluster source = LocalCluster.look(first, console)) {
             if (source.nodes().stream().allMatch(node -> node.pid().isEmpty())) {
-                throw new CommandFailed("site " + site.name() + " needs to follow site " + first.name()
+                throw new CommandFailed("site " + site.name() + " needs to " + need + " site " + first.name()
                         + ", which does not run: start that with " + first.command("up"));
             }
         }
@@ -51,7 +51,7 @@ final class LocalStandby {
 
     void follow(Duration timeout) throws IOException {
         SiteLook look = new SiteLook(console);
-        try (KvClient standby = client(site)) {
+        try (KvClient standby = client(site, console)) {
             SiteStatus status = look.of(standby).status();
             if (status.role() == Role.LEADS && status.epoch() == 0 && !status.detached()) {
                 Waiting.on(standby.sites().follow(source(look), false));
@@ -69,11 +69,11 @@ final class LocalStandby {
         }
     }
 
-    private KvClient client(LocalSite of) throws IOException {
-        return client(of.cluster().endpoints().stream().map(Endpoint::parse).toList());
+    static KvClient client(LocalSite of, Console console) throws IOException {
+        return client(of.cluster().endpoints().stream().map(Endpoint::parse).toList(), console);
     }
 
-    private KvClient client(List<Endpoint> endpoints) {
+    private static KvClient client(List<Endpoint> endpoints, Console console) {
         Connection connection = new Connection();
         connection.endpoints = endpoints.stream().map(Endpoint::toString).collect(Collectors.joining(","));
         return connection.open(console, false);
@@ -81,7 +81,7 @@ final class LocalStandby {
 
     /** Returns the endpoints to follow. After a switch, the first site is itself a standby of another site. */
     private List<Endpoint> source(SiteLook look) throws IOException {
-        try (KvClient first = client(first(site))) {
+        try (KvClient first = client(first(site), console)) {
             return look.of(first).status().source().map(Site::endpoints).orElse(first.endpoints());
         }
     }
@@ -114,7 +114,7 @@ final class LocalStandby {
         if (standby.link().flatMap(SiteStatus.Link::unregistered).isPresent()) {
             return true;
         }
-        try (KvClient source = client(standby.source().orElseThrow().endpoints())) {
+        try (KvClient source = client(standby.source().orElseThrow().endpoints(), console)) {
             return look.of(source).status().standbys().stream()
                     .anyMatch(known -> known.clusterId() == standby.clusterId());
         }

@@ -6,8 +6,11 @@ import io.lockstep.cli.command.ClusterFile;
 import io.lockstep.cli.command.Console;
 import io.lockstep.cli.command.LocalSite;
 import io.lockstep.cli.command.Progress;
+import io.lockstep.cli.share.Sharing;
 import io.lockstep.cli.usage.CommandFailed;
 import io.lockstep.cli.usage.DurationConverter;
+import io.lockstep.client.ShareOptions;
+import io.lockstep.client.SharedPrefix.Rule;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashSet;
@@ -30,12 +33,14 @@ import picocli.CommandLine.Option;
             "The client ports are 2379, 22379 and 32379, and with five nodes also 42379 and 52379. Each peer port is"
                     + " the client port plus one. If the cluster exists, the command starts its stopped nodes.",
             "",
-            "With --site, the command starts a second cluster as a standby of the first, on free ports from 12379 up.",
+            "With --site, the command starts a second cluster as a standby of the first, on free ports from 12379 up."
+                    + " With --share, that cluster accepts writes instead, and shares a prefix with the first site and its peers.",
             "",
             "Examples:",
             "  kv up",
             "  kv up --nodes 5",
             "  kv up --site b                         a standby; try: kv get greeting --site b --consistency stale",
+            "  kv up --site b --share carts/          a second site that writes",
             "  kv up --client-ports 5000,5010,5020 --dir /tmp/other"
         })
 final class UpCommand implements Callable<Integer> {
@@ -66,6 +71,21 @@ final class UpCommand implements Callable<Integer> {
             description = "How long to wait until every node serves requests. Default: 60s.")
     Duration timeout = Duration.ofSeconds(60);
 
+    @Option(
+            names = "--share",
+            paramLabel = "PREFIX",
+            description = "Make the site of --site share this prefix, instead of being a standby.")
+    @Nullable
+    String share;
+
+    @Option(
+            names = "--conflicts",
+            paramLabel = "RULE",
+            description =
+                    "With --share: newest or keep, as for \"kv site share\". Default: the rule of the peers, or newest.")
+    @Nullable
+    Rule rule;
+
     private final Console console;
 
     UpCommand(Console console) {
@@ -75,13 +95,17 @@ final class UpCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         LocalSite site = cluster.site(console);
+        checkShare(site);
         Optional<List<Integer>> wanted = wantedPorts(site);
         boolean isNew = ClusterFile.read(site.directory()).isEmpty();
         if (isNew && !site.isFirst()) {
-            LocalStandby.requireSource(site, console);
+            LocalStandby.requireSource(site, share == null ? "follow" : "share with", console);
         }
         List<Integer> usual = wanted.isEmpty() && isNew ? ports(site, DEFAULT_NODES) : List.of();
         try (LocalCluster local = LocalCluster.openOrCreate(site, wanted, usual, console)) {
+            if (isNew && share != null) {
+                new LocalPeer(site, console).mark();
+            }
             List<LocalNode> started = local.start(local.nodes());
             if (started.isEmpty()) {
                 console.say("the cluster in " + site.directory() + " already runs");
@@ -101,12 +125,38 @@ final class UpCommand implements Callable<Integer> {
                         + site.typedCall("get greeting", console) + "; " + site.typed("status") + "; "
                         + site.typed("down"));
             } else {
-                try (Progress unused = Progress.of(console, "copying the keys")) {
-                    new LocalStandby(site, console).follow(timeout);
-                }
+                connect(site);
             }
         }
         return CommandFailed.DONE;
+    }
+
+    private void checkShare(LocalSite site) {
+        if (share == null && rule != null) {
+            throw CommandFailed.usage("--conflicts needs --share PREFIX");
+        }
+        if (share != null && site.isFirst()) {
+            throw CommandFailed.usage(
+                    "--share starts a further site, which shares with the first: name it, as in --site b");
+        }
+        if (share != null) {
+            var unused = Sharing.prefix(share);
+        }
+    }
+
+    /** Connects a further site with the first one, as a peer or as a standby. */
+    private void connect(LocalSite site) throws IOException {
+        LocalPeer peer = new LocalPeer(site, console);
+        if (share != null) {
+            ShareOptions options = ShareOptions.DEFAULT.withTimeout(timeout);
+            peer.share(Sharing.prefix(share), rule == null ? options : options.withRule(rule));
+        } else if (peer.isMarked()) {
+            peer.describe();
+        } else {
+            try (Progress unused = Progress.of(console, "copying the keys")) {
+                new LocalStandby(site, console).follow(timeout);
+            }
+        }
     }
 
     /**

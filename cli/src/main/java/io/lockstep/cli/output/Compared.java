@@ -23,7 +23,7 @@ public record Compared(long revision, long keys, long different, List<Pair> firs
             return here != null && here.equals(there);
         }
 
-        ByteString key() {
+        public ByteString key() {
             KeyValue any = here == null ? there : here;
             return any == null ? ByteString.EMPTY : any.getKey();
         }
@@ -85,7 +85,7 @@ public record Compared(long revision, long keys, long different, List<Pair> firs
         }
     }
 
-    private static String shown(ByteString value) {
+    static String shown(ByteString value) {
         return value.size() <= LONGEST_VALUE
                 ? Go.quote(value)
                 : Go.quote(value.substring(0, LONGEST_VALUE)) + "... (" + value.size() + " bytes)";

@@ -22,6 +22,7 @@ public record SitePrinter(Format format) {
     private static void lines(Text out, SiteView site) {
         out.line(line(site));
         site.standbys().forEach(standby -> out.line(line(standby)));
+        site.shares().forEach(share -> SharePrinter.lines(share).forEach(out::line));
         Stream.concat(Stream.of(site), site.standbys().stream())
                 .flatMap(each -> each.warnings().stream())
                 .forEach(text -> out.line("warning: " + text));
@@ -39,7 +40,7 @@ public record SitePrinter(Format format) {
                 site.name()
                         + (status.detached() ? " is detached, and leads: " : " leads: ")
                         + revision
-                        + (site.hasStandbys() ? "" : "; no site follows it");
+                        + (site.hasStandbys() || !site.shares().isEmpty() ? "" : "; no site follows it");
             case FOLLOWS -> site.name() + " follows " + site.other() + ": " + revision + distance(site);
             case SUPERSEDED -> site.name() + " takes no writes, since " + site.other() + " has taken over: " + revision;
         };
@@ -95,12 +96,13 @@ public record SitePrinter(Format format) {
                         .number("received_bytes", link.receivedBytes()));
         site.stalenessMillis().ifPresent(millis -> json.raw("staleness_millis", millis));
         return json.array("standbys", site.standbys(), SitePrinter::json)
+                .array("shares", site.shares(), SharePrinter::json)
                 .texts("silent", site.silent())
                 .text("warning", String.join("; ", site.warnings()))
                 .text("problem", site.problem());
     }
 
-    private static Json site(String name, Site site) {
+    static Json site(String name, Site site) {
         return new Json()
                 .text("site", name)
                 .unsigned("cluster_id", site.clusterId())

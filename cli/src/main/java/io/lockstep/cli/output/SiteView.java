@@ -1,8 +1,10 @@
 package io.lockstep.cli.output;
 
+import io.lockstep.client.SharedPrefix;
 import io.lockstep.client.SiteStatus;
 import io.lockstep.client.SiteStatus.Link;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
 
@@ -16,6 +18,7 @@ import java.util.stream.Stream;
  * @param standbys for a leading site, the standbys that answered
  * @param silent the names of the standbys that did not answer
  * @param refusals a message for each standby that refused the caller's credentials
+ * @param shares the prefixes that the site shares with other sites
  */
 public record SiteView(
         String name,
@@ -24,11 +27,20 @@ public record SiteView(
         OptionalLong stalenessMillis,
         List<SiteView> standbys,
         List<String> silent,
-        List<String> refusals) {
+        List<String> refusals,
+        List<SharedPrefix> shares) {
+    /** Returns this view with the site's shared prefixes. */
+    public SiteView withShares(List<SharedPrefix> known) {
+        return new SiteView(name, other, status, stalenessMillis, standbys, silent, refusals, known);
+    }
+
     /** Returns the problem that needs an operator's attention, or an empty string if there is none. */
     public String problem() {
         return switch (status.role()) {
-            case LEADS -> status.problem().orElseGet(this::problemOfStandbys);
+            case LEADS ->
+                status.problem()
+                        .or(() -> Optional.of(problemOfStandbys()).filter(text -> !text.isEmpty()))
+                        .orElseGet(() -> SharePrinter.problem(shares));
             case FOLLOWS -> link();
             case SUPERSEDED ->
                 status.problem()

@@ -1,8 +1,8 @@
 package io.lockstep.cli.site;
 
-import io.lockstep.cli.command.ClusterFile;
 import io.lockstep.cli.command.Console;
 import io.lockstep.cli.command.LocalSite;
+import io.lockstep.cli.command.OtherSite;
 import io.lockstep.cli.command.Question;
 import io.lockstep.cli.command.Waiting;
 import io.lockstep.cli.output.Text;
@@ -12,7 +12,6 @@ import io.lockstep.client.DefiniteFailure;
 import io.lockstep.client.Endpoint;
 import io.lockstep.client.KvClient;
 import io.lockstep.client.Sites.FollowOption;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -101,26 +100,13 @@ final class SiteFollowCommand extends SiteCommand {
     private List<Endpoint> endpoints() {
         List<Endpoint> parsed = new ArrayList<>();
         try {
-            for (String text : localOr(Bytes.text(source).split(","))) {
+            for (String text : LocalSite.endpointsOf(Bytes.text(source), console())) {
                 parsed.add(Endpoint.parse(text));
             }
             return parsed;
         } catch (IllegalArgumentException bad) {
             throw CommandFailed.usage(String.valueOf(bad.getMessage()));
         }
-    }
-
-    private List<String> localOr(String... texts) {
-        try {
-            for (LocalSite site : LocalSite.all(console().resolve(ClusterFile.FOLDER))) {
-                if (texts.length == 1 && site.name().equals(texts[0])) {
-                    return site.cluster().endpoints();
-                }
-            }
-        } catch (IOException unreadable) {
-            throw new CommandFailed(String.valueOf(unreadable.getMessage()));
-        }
-        return List.of(texts);
     }
 
     @Override

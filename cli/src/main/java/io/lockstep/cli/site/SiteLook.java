@@ -1,21 +1,19 @@
 package io.lockstep.cli.site;
 
 import io.lockstep.api.StatusResponse;
-import io.lockstep.cli.command.ClusterFile;
 import io.lockstep.cli.command.Connection;
 import io.lockstep.cli.command.Console;
 import io.lockstep.cli.command.Explain;
 import io.lockstep.cli.command.LocalSite;
 import io.lockstep.cli.command.Members;
+import io.lockstep.cli.command.OtherSite;
 import io.lockstep.cli.command.Waiting;
 import io.lockstep.cli.output.SiteView;
-import io.lockstep.cli.usage.CommandFailed;
 import io.lockstep.client.ClientException;
 import io.lockstep.client.Endpoint;
 import io.lockstep.client.KvClient;
 import io.lockstep.client.Site;
 import io.lockstep.client.SiteStatus;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -75,6 +73,7 @@ public final class SiteLook {
                 staleness(quick, members, site.member()),
                 List.of(),
                 List.of(),
+                List.of(),
                 List.of());
     }
 
@@ -117,21 +116,13 @@ public final class SiteLook {
                 site.stalenessMillis(),
                 List.copyOf(standbys),
                 List.copyOf(silent),
-                List.copyOf(refusals));
+                List.copyOf(refusals),
+                site.shares());
     }
 
     /** Returns a site's display name: its local name if {@code kv up} created it, or else its first endpoint. */
     public String name(List<Endpoint> endpoints) {
-        try {
-            for (LocalSite site : LocalSite.all(console.resolve(ClusterFile.FOLDER))) {
-                List<String> own = site.cluster().endpoints();
-                if (endpoints.stream().map(Endpoint::toString).anyMatch(own::contains)) {
-                    return site.name();
-                }
-            }
-        } catch (IOException | CommandFailed unreadable) {
-            // The site has no local name, so its endpoint is used.
-        }
-        return endpoints.isEmpty() ? "a site" : endpoints.get(0).toString();
+        return LocalSite.nameOf(endpoints, console)
+                .orElse(endpoints.isEmpty() ? "a site" : endpoints.get(0).toString());
     }
 }

@@ -2,6 +2,7 @@ package io.lockstep.cli.site;
 
 import io.lockstep.cli.command.ClientCommand;
 import io.lockstep.cli.command.Console;
+import io.lockstep.cli.command.OtherSite;
 import io.lockstep.cli.command.Progress;
 import io.lockstep.cli.command.Waiting;
 import io.lockstep.cli.output.SitePrinter;

@@ -2,27 +2,36 @@ package io.lockstep.cli.site;
 
 import io.lockstep.cli.command.ClientCommand;
 import io.lockstep.cli.command.Console;
+import io.lockstep.cli.command.OtherSite;
 import io.lockstep.cli.command.Progress;
 import io.lockstep.cli.command.Waiting;
 import io.lockstep.cli.output.Compared;
+import io.lockstep.cli.output.ShareCompared;
 import io.lockstep.cli.output.SitePrinter;
 import io.lockstep.cli.output.Text;
+import io.lockstep.cli.share.SharesVerification;
 import io.lockstep.cli.usage.CommandFailed;
 import io.lockstep.client.ClientException;
 import io.lockstep.client.KvClient;
 import io.lockstep.client.SiteStatus;
 import io.lockstep.client.Sites.Comparison;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 @Command(
         name = "verify",
-        description = "Checks that two sites have the same data at one revision. Writes may continue meanwhile.",
+        description =
+                "Checks that a standby, or each peer of a shared prefix, has the same data. Writes may continue meanwhile.",
         footer = {
             "",
             "Two Lockstep sites with the same compact revision are compared by hash. Otherwise every key is compared,"
                     + " with its value, version, revisions and lease. If the sites differ, the first differences are"
                     + " printed and the exit code is 1.",
+            "",
+            "Each shared prefix is compared with each peer: its keys, values and conflicts. A key counts as different only"
+                    + " after both sites have merged each other's changes. Keys that can't be decided, because a link is down"
+                    + " or they keep changing, are reported as not verified, with exit code 1.",
             "",
             "Examples:",
             "  kv site verify --site b",
@@ -38,14 +47,27 @@ final class SiteVerifyCommand extends ClientCommand {
 
     @Override
     public int run(KvClient client, Text out) {
+        SiteStatus here = new SiteLook(console()).of(client).status();
+        List<ShareCompared> shared =
+                here.role() == SiteStatus.Role.LEADS ? new SharesVerification(this, other, client).run() : List.of();
+        shared.forEach(result -> result.print(out, output.format));
+        boolean needsWhole =
+                shared.isEmpty() || (other.endpoints == null && !here.standbys().isEmpty());
+        boolean isWholeEqual = !needsWhole || compareWhole(client, here, out);
+        return isWholeEqual && shared.stream().allMatch(ShareCompared::isEqual)
+                ? CommandFailed.DONE
+                : CommandFailed.FAILED;
+    }
+
+    /** Compares all keys with a standby, a source, or the site at {@code --other-endpoints}. */
+    private boolean compareWhole(KvClient client, SiteStatus here, Text out) {
         SiteLook look = new SiteLook(console());
-        SiteStatus here = look.of(client).status();
         try (KvClient there = other.open(here, connection, console());
                 Progress progress = Progress.of(console(), "comparing the sites")) {
             requireSameHistory(client, here, there);
             Compared result = new StoreComparison(client, there, progress).run();
             result.print(out, output.format, look.name(client.endpoints()), look.name(there.endpoints()));
-            return result.isEqual() ? CommandFailed.DONE : CommandFailed.FAILED;
+            return result.isEqual();
         }
     }
 

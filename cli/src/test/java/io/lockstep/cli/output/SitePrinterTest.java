@@ -19,7 +19,7 @@ final class SitePrinterTest {
     private static SiteView follower(long copied, Link link) {
         SiteStatus status =
                 new SiteStatus(8, 1, 88_112, Role.FOLLOWS, 3, Optional.of(A), List.of(), 0, copied, Optional.of(link));
-        return new SiteView("b", "a", status, OptionalLong.of(41), List.of(), List.of(), List.of());
+        return new SiteView("b", "a", status, OptionalLong.of(41), List.of(), List.of(), List.of(), List.of());
     }
 
     private static Link link(boolean connected, long newest, String problem) {
@@ -30,7 +30,7 @@ final class SitePrinterTest {
     private static SiteView leader(List<SiteView> standbys, List<String> silent) {
         SiteStatus status =
                 new SiteStatus(7, 1, 88_112, Role.LEADS, 0, Optional.empty(), List.of(), 0, 0, Optional.empty());
-        return new SiteView("a", "", status, OptionalLong.of(0), standbys, silent, List.of());
+        return new SiteView("a", "", status, OptionalLong.of(0), standbys, silent, List.of(), List.of());
     }
 
     private static String printed(Format format, SiteView site) {

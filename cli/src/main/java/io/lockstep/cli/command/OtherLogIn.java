@@ -1,25 +1,13 @@
-package io.lockstep.cli.site;
+package io.lockstep.cli.command;
 
-import io.lockstep.cli.command.Connection;
-import io.lockstep.cli.command.Console;
-import io.lockstep.cli.usage.CommandFailed;
 import io.lockstep.client.KvClient;
 import io.lockstep.client.Site;
-import io.lockstep.client.SiteStatus;
-import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The options with which a command connects to a second site. */
-final class OtherSite {
-    @Option(
-            names = "--other-endpoints",
-            paramLabel = "HOST:PORT[,...]",
-            description = "The client addresses of the other site. Default: the addresses that this site has stored.")
-    @Nullable
-    String endpoints;
-
+/** The options with which a command logs in at other sites. */
+public class OtherLogIn {
     @Option(
             names = "--other-user",
             paramLabel = "NAME[:PASSWORD]",
@@ -44,33 +32,20 @@ final class OtherSite {
     @Nullable
     String key;
 
-    /** Connects to {@code --other-endpoints}, or else to this site's source, successor or only standby. */
-    KvClient open(SiteStatus here, Connection connection, Console console) {
-        return open(endpoints == null ? endpoints(known(here)) : endpoints, connection, console);
-    }
-
-    private static Site known(SiteStatus here) {
-        Optional<Site> only =
-                here.standbys().size() == 1 ? Optional.of(here.standbys().get(0)) : Optional.empty();
-        return here.source()
-                .or(() -> only)
-                .orElseThrow(() -> CommandFailed.usage("this site knows "
-                        + (here.standbys().isEmpty() ? "no other site" : "several other sites")
-                        + ": name one with --other-endpoints"));
-    }
-
-    private static String endpoints(Site site) {
+    /** Returns the URLs of a site, as {@code --endpoints} takes them. */
+    public static String endpoints(Site site) {
         return site.endpoints().stream()
                 .map(endpoint -> (endpoint.tls() ? "https://" : "http://") + endpoint)
                 .collect(Collectors.joining(","));
     }
 
     /** Connects to a site that is listed in this site's status. */
-    KvClient open(Site other, Connection connection, Console console) {
+    public KvClient open(Site other, Connection connection, Console console) {
         return open(endpoints(other), connection, console);
     }
 
-    KvClient open(String where, Connection here, Console console) {
+    /** Connects to these endpoints. */
+    public KvClient open(String where, Connection here, Console console) {
         Connection there = new Connection();
         there.endpoints = where;
         there.timeout = here.timeout;

@@ -1,0 +1,103 @@
+package io.lockstep.cli.output;
+
+import io.lockstep.client.SharedPrefix;
+import io.lockstep.client.SharedPrefix.Peer;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
+
+/** Prints the shared prefixes of a site, as lines or as JSON. */
+public final class SharePrinter {
+    private SharePrinter() {}
+
+    /** Prints the result of a command that changed these prefixes. The JSON form leaves out the messages. */
+    public static void changed(Text out, Format format, List<SharedPrefix> shares, List<String> messages) {
+        switch (format) {
+            case simple -> messages.forEach(out::line);
+            case json ->
+                out.line(new Json()
+                        .raw("shares", Json.array(shares, SharePrinter::json))
+                        .toString());
+            case fields, table -> throw new NoTable();
+        }
+    }
+
+    /** Returns a line for the prefix, such as "a shares carts/ (keep): 1 open conflict", and one for each peer. */
+    public static List<String> lines(SharedPrefix share) {
+        String dropped = share.droppedVersions() == 0
+                ? ""
+                : "; " + count(share.droppedVersions(), "losing version") + " dropped, since a key had too many";
+        String stage = switch (share.stage()) {
+            case READY -> "";
+            case ADOPTING -> "; still taking in the keys that it had before";
+            case COPYING -> "; still copying the keys of a peer";
+            case CLEARING -> "; still removing its records of these keys";
+        };
+        String first =
+                share.site() + " shares " + share.prefix().toStringUtf8() + " (" + lowerCase(share.rule()) + "): "
+                        + count(share.conflicts(), "open conflict") + dropped + stage
+                        + (share.peers().isEmpty() ? "; it has no peer" : "");
+        return Stream.concat(
+                        Stream.of(first),
+                        share.peers().stream().map(peer -> "  with " + peer.name() + ": " + link(peer)))
+                .toList();
+    }
+
+    /** Returns the state of a link and its proven bound, such as "cut, at most 4,100 ms behind". */
+    public static String link(Peer peer) {
+        String state = peer.cut() ? "cut, " : peer.stopped() ? "stopped, " : peer.connected() ? "" : "not connected, ";
+        return state
+                + peer.behind()
+                        .map(behind -> "at most " + SitePrinter.number(behind.toMillis()) + " ms behind")
+                        .orElse("no bound is proven");
+    }
+
+    /** Returns what an operator should know about the first link that does not work, or an empty string. */
+    public static String problem(List<SharedPrefix> shares) {
+        return shares.stream()
+                .flatMap(share -> share.peers().stream()
+                        .filter(peer -> !peer.works())
+                        .map(peer -> share.prefix().toStringUtf8() + ": " + problem(peer)))
+                .findFirst()
+                .orElse("");
+    }
+
+    /** Returns why the link to this peer does not work. */
+    public static String problem(Peer peer) {
+        return peer.cut()
+                ? "the link to " + peer.name() + " is cut; \"kv site heal " + peer.name() + "\" at this site heals it"
+                : peer.problem().orElse(peer.name() + " does not answer");
+    }
+
+    /** Returns a text such as "1 key" or "1,200 keys". */
+    public static String count(long number, String noun) {
+        return SitePrinter.number(number) + " " + noun + (number == 1 ? "" : "s");
+    }
+
+    static Json json(SharedPrefix share) {
+        return new Json()
+                .textOrBytes("prefix", share.prefix())
+                .text("site", share.site())
+                .text("rule", lowerCase(share.rule()))
+                .raw("retention_millis", share.retention().toMillis())
+                .text("stage", lowerCase(share.stage()))
+                .raw("conflicts", share.conflicts())
+                .number("deletions", share.deletions())
+                .number("dropped_versions", share.droppedVersions())
+                .array("peers", share.peers(), SharePrinter::json);
+    }
+
+    private static Json json(Peer peer) {
+        Json json = SitePrinter.site(peer.name(), peer.site())
+                .raw("connected", peer.connected())
+                .flag("cut", peer.cut())
+                .flag("stopped", peer.stopped())
+                .number("received_bytes", peer.receivedBytes());
+        peer.behind().ifPresent(behind -> json.raw("behind_millis", behind.toMillis()));
+        return json.text("problem", peer.works() ? "" : problem(peer));
+    }
+
+    private static String lowerCase(Enum<?> value) {
+        return value.name().toLowerCase(Locale.ROOT);
+    }
+}

@@ -1,0 +1,71 @@
+package io.lockstep.cli.share;
+
+import com.google.protobuf.ByteString;
+import io.lockstep.cli.command.ClientCommand;
+import io.lockstep.cli.command.Console;
+import io.lockstep.cli.output.ConflictPrinter;
+import io.lockstep.cli.output.Format;
+import io.lockstep.cli.output.Text;
+import io.lockstep.cli.usage.Bytes;
+import io.lockstep.cli.usage.CommandFailed;
+import io.lockstep.client.KeyRange;
+import io.lockstep.client.KvClient;
+import io.lockstep.client.SharedPrefix;
+import io.lockstep.proto.share.Conflict;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "list",
+        description = "Lists the shared keys that several sites wrote without knowing of each other's writes.",
+        footer = {
+            "",
+            "Each line has a key and its versions, the visible one first. With -w json, each line is one object.",
+            "",
+            "Examples:",
+            "  kv conflicts list                      carts/ada: put at b, deleted at a",
+            "  kv conflicts list carts/ -w json"
+        })
+final class ConflictsListCommand extends ClientCommand {
+    @Parameters(
+            index = "0",
+            arity = "0..1",
+            paramLabel = "PREFIX",
+            description = "List only the keys with this prefix. Default: all shared prefixes that the user may read.")
+    String prefix = "";
+
+    ConflictsListCommand(Console console) {
+        super(console);
+    }
+
+    @Override
+    public boolean prints(Format format) {
+        return format == Format.simple || format == Format.json;
+    }
+
+    @Override
+    public int run(KvClient client, Text out) {
+        List<ByteString> prefixes = prefix.isEmpty()
+                ? SharesLook.all(client).stream().map(SharedPrefix::prefix).toList()
+                : List.of(Bytes.of(prefix));
+        long listed = prefixes.stream().mapToLong(each -> list(client, each)).sum();
+        if (listed == 0) {
+            console().note(prefixes.isEmpty() ? "this site shares no prefix that you may read" : "no open conflicts");
+        }
+        return CommandFailed.DONE;
+    }
+
+    private long list(KvClient client, ByteString keys) {
+        ConflictPrinter printer = new ConflictPrinter(output.format, output.hex, false);
+        ConflictPages pages = new ConflictPages(client, KeyRange.prefix(keys), false);
+        long listed = 0;
+        for (List<Conflict> page = pages.next(); !page.isEmpty(); page = pages.next()) {
+            Text text = console().text();
+            page.forEach(conflict -> printer.brief(text, conflict));
+            print(text);
+            listed += page.size();
+        }
+        return listed;
+    }
+}

@@ -1,0 +1,188 @@
+package io.lockstep.cli.share;
+
+import io.lockstep.cli.command.Console;
+import io.lockstep.cli.command.LocalSite;
+import io.lockstep.cli.command.OtherLogIn;
+import io.lockstep.cli.command.Progress;
+import io.lockstep.cli.command.Question;
+import io.lockstep.cli.output.SharePrinter;
+import io.lockstep.cli.output.Text;
+import io.lockstep.cli.usage.Bytes;
+import io.lockstep.cli.usage.CommandFailed;
+import io.lockstep.cli.usage.DurationConverter;
+import io.lockstep.client.Endpoint;
+import io.lockstep.client.KvClient;
+import io.lockstep.client.ShareOptions;
+import io.lockstep.client.ShareOptions.ExistingKeys;
+import io.lockstep.client.SharedPrefix;
+import io.lockstep.client.SharedPrefix.Rule;
+import io.lockstep.client.SharedPrefix.Stage;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "share",
+        description = "Shares a prefix with another site, so that both write its keys, even while they are cut off.",
+        footer = {
+            "",
+            "The command sets up both sites. If either has peers already, it connects all of them with each other. It"
+                    + " changes nothing if it must refuse, and returns when all links work. If it is interrupted, repeat it.",
+            "",
+            "A site that its peers refuse, because it was expelled or restored from an old backup, returns with --copy or --merge.",
+            "",
+            "Examples:",
+            "  kv site share carts/ --with b --conflicts keep",
+            "  kv site share carts/ --with 10.1.0.1:2379 --name paris --their-name tokyo",
+            "  kv site share carts/ --with a --copy --site b      b gets the keys of a"
+        })
+final class ShareCommand extends ChangeCommand {
+    @Parameters(index = "0", paramLabel = "PREFIX", description = "The prefix of the keys to share.")
+    String prefix = "";
+
+    @Option(
+            names = "--with",
+            required = true,
+            paramLabel = "HOST:PORT[,...]",
+            description = "The client addresses of the other site, or the name of a local site.")
+    String with = "";
+
+    @Option(
+            names = "--conflicts",
+            paramLabel = "RULE",
+            description =
+                    "What happens to the losing version of a conflict. newest: it is dropped after the retention."
+                            + " keep: it stays until somebody resolves the conflict. Default: the rule of the peers, or newest.")
+    @Nullable
+    Rule rule;
+
+    @Option(
+            names = "--retention",
+            paramLabel = "TIME",
+            converter = DurationConverter.class,
+            description =
+                    "How long deletions are remembered, and how long the rule newest lists a conflict. Default: the"
+                            + " retention of the peers, or 168h.")
+    @Nullable
+    Duration retention;
+
+    @Option(
+            names = "--merge",
+            description =
+                    "Merge the keys of both sites. Every difference becomes a conflict, and deleted keys may come back.")
+    boolean merge;
+
+    @Option(names = "--copy", description = "Replace this site's keys below the prefix with those of the other site.")
+    boolean copy;
+
+    @Option(names = "--yes", description = "Don't ask for confirmation before --copy replaces keys.")
+    boolean yes;
+
+    @Option(
+            names = "--name",
+            paramLabel = "NAME",
+            description =
+                    "This site's name among its peers. Default: the name that it has, its local name, or site- and"
+                            + " the start of its cluster id.")
+    @Nullable
+    String name;
+
+    @Option(names = "--their-name", paramLabel = "NAME", description = "The other site's name, with the same default.")
+    @Nullable
+    String theirName;
+
+    @Option(
+            names = "--advertise",
+            paramLabel = "URL[,...]",
+            description = "Where peers reach this site. Default: the client URLs that its members advertise.")
+    @Nullable
+    String advertise;
+
+    @Option(names = "--their-advertise", paramLabel = "URL[,...]", description = "Where peers reach the other site.")
+    @Nullable
+    String theirAdvertise;
+
+    @Option(
+            names = "--wait",
+            paramLabel = "TIME",
+            converter = DurationConverter.class,
+            description = "How long to wait until all links work. Default: 60s.")
+    Duration timeout = Duration.ofSeconds(60);
+
+    @Mixin
+    OtherLogIn other = new OtherLogIn();
+
+    ShareCommand(Console console) {
+        super(console);
+    }
+
+    @Override
+    public void check() {
+        if (merge && copy) {
+            throw CommandFailed.usage("--merge and --copy contradict each other: give one of them");
+        }
+        var unusedPrefix = Sharing.prefix(prefix);
+        var unused = options();
+    }
+
+    private ShareOptions options() {
+        try {
+            ShareOptions options = ShareOptions.DEFAULT
+                    .withTimeout(timeout)
+                    .withExistingKeys(merge ? ExistingKeys.MERGE : copy ? ExistingKeys.COPY : ExistingKeys.REFUSE)
+                    .withEndpoints(endpoints(advertise))
+                    .withTheirEndpoints(endpoints(theirAdvertise));
+            options = rule == null ? options : options.withRule(rule);
+            options = retention == null ? options : options.withRetention(retention);
+            options = name == null ? options : options.withName(Bytes.text(name));
+            return theirName == null ? options : options.withTheirName(Bytes.text(theirName));
+        } catch (IllegalArgumentException bad) {
+            throw CommandFailed.usage(String.valueOf(bad.getMessage()));
+        }
+    }
+
+    private static List<Endpoint> endpoints(@Nullable String urls) {
+        return urls == null
+                ? List.of()
+                : Stream.of(Bytes.text(urls).split(",")).map(Endpoint::parse).toList();
+    }
+
+    @Override
+    void change(KvClient client, Text out) {
+        String question = "Replace this site's keys below " + Bytes.quoted(prefix) + " with those of the other site?";
+        if (copy && !yes && !Question.isAgreed(question, console())) {
+            throw new CommandFailed("nothing was changed");
+        }
+        String where = String.join(",", LocalSite.endpointsOf(Bytes.text(with), console()));
+        try (KvClient there = other.open(where, connection, console());
+                Progress unused = Progress.of(console(), "connecting the sites")) {
+            ShareOptions options = options();
+            options = name == null ? localName(client).map(options::withName).orElse(options) : options;
+            options = theirName == null
+                    ? localName(there).map(options::withTheirName).orElse(options)
+                    : options;
+            SharedPrefix share = Sharing.share(Sharing.prefix(prefix), client, there, options);
+            List<String> messages = new ArrayList<>(List.of(Sharing.line(share)));
+            if (merge) {
+                messages.add("Keys that only one site had deleted come back. Keys that differ become conflicts.");
+            }
+            if (share.stage() != Stage.READY
+                    || share.peers().stream().anyMatch(peer -> peer.behind().isEmpty())) {
+                messages.add("Existing keys may still be on their way: \"kv site status" + connection.typed()
+                        + "\" shows the progress.");
+            }
+            SharePrinter.changed(out, output.format, List.of(share), messages);
+        }
+    }
+
+    private Optional<String> localName(KvClient site) {
+        return Sharing.defaultName(site, LocalSite.nameOf(site.endpoints(), console()));
+    }
+}
