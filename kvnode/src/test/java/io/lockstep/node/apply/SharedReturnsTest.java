@@ -9,6 +9,8 @@ import static io.lockstep.proto.share.Join.Keys.OWN;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.lockstep.proto.log.MemberRecord;
+import io.lockstep.proto.share.Share;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -200,5 +202,19 @@ class SharedReturnsTest extends SharingSites {
 
         assertThat(a.shares()).isEmpty();
         assertThat(a.keys()).containsExactly("c/k=v");
+    }
+
+    @Test
+    void memberAlone_forced_isANewOrigin_butNotIfOnlyMoved() throws IOException {
+        connect(a, b);
+        Share before = a.share();
+        MemberRecord member = StateHarness.founders().get(0);
+
+        a.restore(a.backup(), RestoredState.Changes.alone(StateHarness.CLUSTER, member, RestoredState.Cause.MOVED));
+        assertThat(a.share()).isEqualTo(before);
+
+        a.restore(a.backup(), RestoredState.Changes.alone(StateHarness.CLUSTER, member, RestoredState.Cause.FORCED));
+        settle(a, b);
+        assertThat(b.peer(a).getOrigin()).isEqualTo(a.share().getOrigin()).isNotEqualTo(before.getOrigin());
     }
 }

@@ -251,6 +251,12 @@ final class SharingState implements AutoCloseable {
 
     /** Replaces the state with a backup. With a source, the new cluster is a standby. */
     void restore(Path backup, String... source) throws IOException {
+        restore(
+                backup,
+                new RestoredState.Changes(StateHarness.CLUSTER, StateHarness.founders(), 0, false, List.of(source)));
+    }
+
+    void restore(Path backup, RestoredState.Changes changes) throws IOException {
         Path directory = home.resolve("restored-" + ++directories);
         RestoredState.make(
                 directory,
@@ -258,7 +264,7 @@ final class SharingState implements AutoCloseable {
                     Files.deleteIfExists(database);
                     StateHarness.copyOf(backup, database);
                 },
-                new RestoredState.Changes(StateHarness.CLUSTER, StateHarness.founders(), 0, false, List.of(source)));
+                changes);
         harness.close();
         harness = new StateHarness(directory);
     }
