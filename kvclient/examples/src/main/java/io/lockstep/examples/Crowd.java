@@ -73,4 +73,14 @@ final class Crowd {
             throw unforeseen;
         }
     }
+
+    /** @throws CancellationException if the thread is interrupted */
+    static void sleep(long millis) {
+        try {
+            Thread.sleep(millis);
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            throw new CancellationException("interrupted");
+        }
+    }
 }

@@ -21,6 +21,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /**
@@ -37,9 +38,8 @@ public final class Document {
     private static final Duration CATCH_UP = Duration.ofSeconds(20);
     private static final List<String> NAMES = List.of("ann", "bob", "cleo", "dan", "eve", "fay", "gil", "hal");
 
-    private final List<KvClient> clients;
+    private final List<Keyspace> views;
     private final Options options;
-    private final Names names = Names.fresh("document");
     private final Set<String> written = ConcurrentHashMap.newKeySet();
     private final Set<String> perhapsWritten = ConcurrentHashMap.newKeySet();
     private final List<Person> people = new ArrayList<>();
@@ -114,8 +114,9 @@ public final class Document {
         }
     }
 
-    private Document(List<KvClient> clients, Options options) {
-        this.clients = clients;
+    /** @param views views of the document's keys, which are assigned to the editors in turn */
+    Document(List<Keyspace> views, Options options) {
+        this.views = views;
         this.options = options;
     }
 
@@ -126,30 +127,40 @@ public final class Document {
      * @throws ClientException if creating the document or reading it at the end fails
      */
     public static Result run(List<KvClient> clients, Options options) {
-        return new Document(clients, options).run();
+        Names names = Names.fresh("document");
+        List<Keyspace> views = clients.stream()
+                .map(client -> client.keys().withPrefix(names.prefix()))
+                .toList();
+        try {
+            return new Document(views, options).run(Runnable::run);
+        } finally {
+            names.removeAll(clients.get(0));
+        }
     }
 
-    private Result run() {
-        KvClient first = clients.get(0);
-        Keyspace document = first.keys().withPrefix(names.prefix());
+    /** @param stage runs the editing that it is given, and returns when all views show the same document */
+    Result run(Consumer<Runnable> stage) {
+        Keyspace document = views.get(0);
         document.commit(Txn.of(IntStream.range(0, options.paragraphs())
                 .mapToObj(number -> Op.put(paragraph(number), ""))
                 .toArray(Op[]::new)));
         long start = System.nanoTime();
         try {
-            for (int at = 0; at < options.editors(); at++) {
-                KvClient client = clients.get(at % clients.size());
-                people.add(Person.named(NAMES.get(at), client.keys().withPrefix(names.prefix())));
-            }
-            new Crowd()
-                    .add("editor", people.size(), (number, open) -> editAll(people.get(number), open))
-                    .run(options.time());
+            stage.accept(this::runEditors);
             Duration took = Duration.ofNanos(System.nanoTime() - start);
             return compare(document.list("").keyValues(), took);
         } finally {
             people.forEach(person -> person.replica().close());
-            names.removeAll(first);
         }
+    }
+
+    private void runEditors() {
+        for (int at = 0; at < options.editors(); at++) {
+            people.add(Person.named(NAMES.get(at), views.get(at % views.size())));
+        }
+        new Crowd()
+                .add("editor", people.size(), (number, open) -> editAll(people.get(number), open))
+                .run(options.time());
     }
 
     private static String paragraph(int number) {
@@ -213,18 +224,18 @@ public final class Document {
     }
 
     private static List<String> words(KeyValue paragraph) {
-        String text = paragraph.value();
+        return words(paragraph.value());
+    }
+
+    static List<String> words(String text) {
         return text.isEmpty() ? List.of() : List.of(text.split(" "));
     }
 
     private Result compare(List<KeyValue> document, Duration took) {
         Map<String, Integer> counts = new HashMap<>();
         document.forEach(paragraph -> words(paragraph).forEach(word -> counts.merge(word, 1, Integer::sum)));
-        long newest = document.stream().mapToLong(KeyValue::modRevision).max().orElse(0);
-        long different = people.stream()
-                .filter(person -> !person.replica().awaitRevision(newest, CATCH_UP)
-                        || !person.replica().list().equals(document))
-                .count();
+        long different =
+                people.stream().filter(person -> !sees(person, document)).count();
         return new Result(
                 options.way(),
                 people.stream()
@@ -234,7 +245,7 @@ public final class Document {
                                 person.conflicts().sum(),
                                 changes(person.replica().list())))
                         .toList(),
-                document.stream().map(KeyValue::value).toList(),
+                text(document),
                 changes(document),
                 written.stream().filter(word -> !counts.containsKey(word)).count(),
                 counts.values().stream().filter(count -> count > 1).count(),
@@ -245,6 +256,19 @@ public final class Document {
                 failed.sum(),
                 perhapsWritten.size(),
                 took);
+    }
+
+    /** Revisions differ between sites, so the replica is compared with its own site, and that with the document. */
+    private static boolean sees(Person person, List<KeyValue> document) {
+        List<KeyValue> own = person.keys().list("").keyValues();
+        long newest = own.stream().mapToLong(KeyValue::modRevision).max().orElse(0);
+        return person.replica().awaitRevision(newest, CATCH_UP)
+                && person.replica().list().equals(own)
+                && text(own).equals(text(document));
+    }
+
+    private static List<String> text(List<KeyValue> paragraphs) {
+        return paragraphs.stream().map(KeyValue::value).toList();
     }
 
     /** Paragraphs are never deleted, so a paragraph's version counts all of its changes. */

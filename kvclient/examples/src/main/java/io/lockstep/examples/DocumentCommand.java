@@ -6,6 +6,7 @@ import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 @Command(
@@ -16,19 +17,29 @@ import picocli.CommandLine.Option;
             "Examples:",
             "  kv example document",
             "  kv example document --way blind              editors overwrite each other",
+            "  kv example document --way sites              after \"kv up --site b --share carts/\"",
             "  kv example document --editors 8 --paragraphs 1",
             "  kv example document --seconds 60             time for \"kv kill leader\""
         })
 final class DocumentCommand extends Show {
     private static final int SHOWN_WORDS = 12;
 
+    enum Ways {
+        COMPARE,
+        BLIND,
+        SITES
+    }
+
     @Option(
             names = "--way",
             defaultValue = "COMPARE",
             paramLabel = "WAY",
-            description = "compare: write a paragraph only if it is unchanged. blind: always overwrite it. Default:"
-                    + " compare.")
-    Document.Way way = Document.Way.COMPARE;
+            description = "compare: write a paragraph only if it is unchanged. blind: always overwrite it. sites:"
+                    + " compare, at two sites whose link is cut, and merge afterwards. Default: compare.")
+    Ways way = Ways.COMPARE;
+
+    @Mixin
+    SecondSite second = new SecondSite();
 
     @Option(
             names = "--editors",
@@ -47,15 +58,26 @@ final class DocumentCommand extends Show {
 
     @Override
     boolean run(KvClient client, PrintWriter out) {
-        Document.Options options = new Document.Options(way, editors, paragraphs, cluster.time());
+        Document.Way writing = way == Ways.BLIND ? Document.Way.BLIND : Document.Way.COMPARE;
+        Document.Options options = new Document.Options(writing, editors, paragraphs, cluster.time());
+        Document.Result result = way == Ways.SITES ? atTwoSites(client, options, out) : atOneSite(client, options);
+        print(result, out);
+        return way == Ways.BLIND || result.holds();
+    }
+
+    private Document.Result atTwoSites(KvClient client, Document.Options options, PrintWriter out) {
+        try (KvClient other = cluster.connect(cluster.members(second.endpoints))) {
+            return SplitDocument.run(client, other, options, Show.lines(out));
+        }
+    }
+
+    private Document.Result atOneSite(KvClient client, Document.Options options) {
         List<KvClient> clients = new ArrayList<>();
         try {
             for (int member = 0; member < client.endpoints().size(); member++) {
                 clients.add(cluster.connect(member));
             }
-            Document.Result result = Document.run(clients, options);
-            print(result, out);
-            return way == Document.Way.BLIND || result.holds();
+            return Document.run(clients, options);
         } finally {
             clients.forEach(KvClient::close);
         }

@@ -13,13 +13,20 @@ import picocli.CommandLine.Spec;
         synopsisSubcommandLabel = "EXAMPLE",
         description = "Run a small demo program against the running cluster, to see what the consistency levels"
                 + " are for.",
-        subcommands = {ShopCommand.class, BankCommand.class, LeaderboardCommand.class, DocumentCommand.class},
+        subcommands = {
+            ShopCommand.class,
+            BankCommand.class,
+            LeaderboardCommand.class,
+            DocumentCommand.class,
+            CartsCommand.class
+        },
         footer = {
             "",
             "Examples:",
             "  kv example shop",
             "  kv example bank --seconds 20",
             "  kv example document",
+            "  kv example carts",
             "  kv example leaderboard --help"
         })
 public final class ExampleCommand implements Callable<Integer> {

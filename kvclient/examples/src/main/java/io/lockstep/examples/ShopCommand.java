@@ -121,10 +121,8 @@ final class ShopCommand extends Show {
                 Stream.concat(first.endpoints().stream(), others.stream()).toList();
         try (KvClient both = cluster.connect(all);
                 KvClient second = cluster.connect(others)) {
-            TwoSites.Result result = TwoSites.run(new TwoSites.Clients(both, first, second), options(), line -> {
-                out.println(line);
-                out.flush();
-            });
+            TwoSites.Result result =
+                    TwoSites.run(new TwoSites.Clients(both, first, second), options(), Show.lines(out));
             print(result, out);
             return result.holds();
         }

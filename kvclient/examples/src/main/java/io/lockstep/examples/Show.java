@@ -4,6 +4,7 @@ import io.lockstep.client.ClientException;
 import io.lockstep.client.KvClient;
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -40,6 +41,8 @@ abstract class Show implements Callable<Integer> {
                     failed.getMessage() + " (" + failed.endpoint()
                             + "): is the cluster running? \"kv up\" starts one, and --endpoints selects another",
                     FAILED);
+        } catch (SharedKeys.Apart apart) {
+            return complain(String.valueOf(apart.getMessage()), FAILED);
         } catch (IllegalArgumentException wrongOption) {
             return complain(String.valueOf(wrongOption.getMessage()), USAGE);
         } finally {
@@ -50,6 +53,14 @@ abstract class Show implements Callable<Integer> {
     private int complain(String line, int exitCode) {
         spec.commandLine().getErr().println("kv: " + line.replace('\n', ' '));
         return exitCode;
+    }
+
+    /** Returns a printer that flushes each line, so that the user sees the progress. */
+    static Consumer<String> lines(PrintWriter out) {
+        return line -> {
+            out.println(line);
+            out.flush();
+        };
     }
 
     static String verdict(boolean holds, String what) {

@@ -20,7 +20,6 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.UUID;
-import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.LongAdder;
@@ -173,9 +172,9 @@ public final class TwoSites {
                 (stale ? home.stale() : home.bounded()).add(seen.served());
                 seen.first().filter(stock -> number(stock) > 0).ifPresent(stock -> buy(stock, running));
             } catch (ClientException siteDown) {
-                sleep(RETRY_MILLIS);
+                Crowd.sleep(RETRY_MILLIS);
             }
-            sleep(random.nextLong(2 * pauseMillis + 1));
+            Crowd.sleep(random.nextLong(2 * pauseMillis + 1));
         }
     }
 
@@ -198,11 +197,11 @@ public final class TwoSites {
 
     private void operate() {
         long thirdMillis = options.time().toMillis() / 3;
-        sleep(thirdMillis);
+        Crowd.sleep(thirdMillis);
         takeOver(b, a);
-        sleep(thirdMillis);
+        Crowd.sleep(thirdMillis);
         options.loss().ifPresentOrElse(this::loseSiteB, () -> takeOver(a, b));
-        sleep(thirdMillis);
+        Crowd.sleep(thirdMillis);
         closed = true;
     }
 
@@ -274,17 +273,8 @@ public final class TwoSites {
                     throw failure;
                 }
                 onRetry.run();
-                sleep(RETRY_MILLIS);
+                Crowd.sleep(RETRY_MILLIS);
             }
-        }
-    }
-
-    private static void sleep(long millis) {
-        try {
-            Thread.sleep(millis);
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-            throw new CancellationException("interrupted");
         }
     }
 
