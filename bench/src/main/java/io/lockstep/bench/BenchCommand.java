@@ -25,6 +25,7 @@ import picocli.CommandLine.Spec;
             HungDiskCommand.class,
             RestartsCommand.class,
             StandbyCommand.class,
+            SharingCommand.class,
             ProfileCommand.class,
             MicroCommand.class,
             NullServerCommand.class
@@ -38,7 +39,7 @@ public final class BenchCommand implements Runnable {
     public void run() {
         throw new ParameterException(
                 command.commandLine(),
-                "name a benchmark: load, compare, overload, watch, leases, growth, list, upkeep, failover, hung-disk, restarts, standby, profile, micro or null-server");
+                "name a benchmark: load, compare, overload, watch, leases, growth, list, upkeep, failover, hung-disk, restarts, standby, sharing, profile, micro or null-server");
     }
 
     /** Runs the benchmarks without the rest of {@code kv}. The null server's process starts here. */

@@ -35,7 +35,9 @@ public abstract class Caller implements AutoCloseable {
     /** Whether the system serves a linearizable read within a second. */
     public final boolean isServed() {
         CompletableFuture<Boolean> served = new CompletableFuture<>();
-        start(OperationSource.get(0, false), (response, status) -> served.complete(status.isOk()));
+        start(
+                OperationSource.get(LoadSpec.KeySpec.key(0), false),
+                (response, status) -> served.complete(status.isOk()));
         return served.completeOnTimeout(false, ANSWER_MILLIS, TimeUnit.MILLISECONDS)
                 .join();
     }

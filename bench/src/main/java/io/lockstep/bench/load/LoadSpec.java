@@ -37,6 +37,17 @@ public record LoadSpec(
         return new LoadSpec(mix, Math.max(clients, wantedClients), 0, warmupSeconds, seconds, keys, seed);
     }
 
+    /** Returns this load on keys with another prefix. */
+    public LoadSpec below(String prefix) {
+        KeySpec moved = new KeySpec(keys.count(), keys.zipf(), keys.valueBytes(), prefix);
+        return new LoadSpec(mix, clients, ratePerSecond, warmupSeconds, seconds, moved, seed);
+    }
+
+    /** Returns this load with other random keys and values. */
+    public LoadSpec reseeded() {
+        return new LoadSpec(mix, clients, ratePerSecond, warmupSeconds, seconds, keys, seed + 1);
+    }
+
     /** Returns the maximum number of calls in flight. */
     public int mostOutstanding() {
         return ratePerSecond > 0 ? OpenLoop.MAX_OUTSTANDING : clients;
@@ -50,8 +61,8 @@ public record LoadSpec(
         return clients == 1 ? "one client" : clients + " clients";
     }
 
-    /** The number of keys, their distribution, and the size of their values. */
-    public record KeySpec(int count, boolean zipf, int valueBytes) {
+    /** The number of keys, their distribution, the size of their values, and their prefix, which is ASCII. */
+    public record KeySpec(int count, boolean zipf, int valueBytes, String prefix) {
         public static final int MAX_COUNT = 10_000_000;
         public static final int MAX_VALUE_BYTES = 1 << 20;
 
@@ -63,9 +74,19 @@ public record LoadSpec(
             within("value size", valueBytes, 0, MAX_VALUE_BYTES);
         }
 
-        /** Returns the key with this number. All keys have the same length, so they sort by number. */
+        /** Uses the default prefix. */
+        public KeySpec(int count, boolean zipf, int valueBytes) {
+            this(count, zipf, valueBytes, PREFIX);
+        }
+
+        /** Returns the key with this number and the default prefix. */
         public static ByteString key(int number) {
-            byte[] key = (PREFIX + "0".repeat(KEY_DIGITS)).getBytes(StandardCharsets.US_ASCII);
+            return key(PREFIX, number);
+        }
+
+        /** All keys with one prefix have the same length, so they sort by number. */
+        static ByteString key(String prefix, int number) {
+            byte[] key = (prefix + "0".repeat(KEY_DIGITS)).getBytes(StandardCharsets.US_ASCII);
             int rest = number;
             for (int i = key.length - 1; rest > 0; i--) {
                 key[i] = (byte) ('0' + rest % 10);

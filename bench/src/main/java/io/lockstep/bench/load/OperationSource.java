@@ -21,6 +21,7 @@ final class OperationSource {
     private final SplittableRandom random;
     private final KeyPicker keys;
     private final int keyCount;
+    private final String prefix;
     private final List<ByteString> values;
     private final KnownRevisions known;
 
@@ -28,6 +29,7 @@ final class OperationSource {
         this.mix = spec.mix();
         this.random = random;
         this.keyCount = spec.keys().count();
+        this.prefix = spec.keys().prefix();
         this.keys = new KeyPicker(random.split(), keyCount, zipf, !spec.keys().zipf());
         this.values = randomValues(random.split(), spec.keys().valueBytes());
         this.known = known;
@@ -60,12 +62,12 @@ final class OperationSource {
         int number = keys.next();
         return switch (mix) {
             case PUT -> put(number);
-            case GET -> get(number, false);
-            case STALE_GET -> get(number, true);
+            case GET -> get(key(number), false);
+            case STALE_GET -> get(key(number), true);
             case TXN_CAS -> cas(number);
             case RANGE_100 -> range(number, false);
             case STALE_RANGE_100 -> range(number, true);
-            case MIXED -> random.nextInt(2) == 0 ? put(number) : get(number, false);
+            case MIXED -> random.nextInt(2) == 0 ? put(number) : get(key(number), false);
         };
     }
 
@@ -84,30 +86,25 @@ final class OperationSource {
     }
 
     private PutRequest request(int number) {
-        return PutRequest.newBuilder()
-                .setKey(LoadSpec.KeySpec.key(number))
-                .setValue(value())
-                .build();
+        return PutRequest.newBuilder().setKey(key(number)).setValue(value()).build();
     }
 
-    static Operation get(int number, boolean stale) {
-        return new Operation.Range(RangeRequest.newBuilder()
-                .setKey(LoadSpec.KeySpec.key(number))
-                .setSerializable(stale)
-                .build());
+    static Operation get(ByteString key, boolean stale) {
+        return new Operation.Range(
+                RangeRequest.newBuilder().setKey(key).setSerializable(stale).build());
     }
 
     private Operation range(int number, boolean stale) {
         int first = Math.max(0, Math.min(number, keyCount - RANGE_KEYS));
         return new Operation.Range(RangeRequest.newBuilder()
-                .setKey(LoadSpec.KeySpec.key(first))
-                .setRangeEnd(LoadSpec.KeySpec.key(first + RANGE_KEYS))
+                .setKey(key(first))
+                .setRangeEnd(key(first + RANGE_KEYS))
                 .setSerializable(stale)
                 .build());
     }
 
     private Operation cas(int number) {
-        ByteString key = LoadSpec.KeySpec.key(number);
+        ByteString key = key(number);
         TxnRequest.Builder txn = TxnRequest.newBuilder();
         txn.addCompareBuilder()
                 .setKey(key)
@@ -119,6 +116,10 @@ final class OperationSource {
         txn.addFailure(RequestOp.newBuilder()
                 .setRequestRange(RangeRequest.newBuilder().setKey(key).setKeysOnly(true)));
         return new Operation.Cas(txn.build(), number);
+    }
+
+    private ByteString key(int number) {
+        return LoadSpec.KeySpec.key(prefix, number);
     }
 
     private ByteString value() {

@@ -1,0 +1,193 @@
+package io.lockstep.bench;
+
+import io.lockstep.bench.load.LoadFailedException;
+import io.lockstep.bench.load.LoadSpec;
+import io.lockstep.bench.load.Mix;
+import io.lockstep.bench.sharing.CatchUp;
+import io.lockstep.bench.sharing.Lag;
+import io.lockstep.bench.sharing.Link;
+import io.lockstep.bench.sharing.LoadedSite;
+import io.lockstep.bench.sharing.PutCost;
+import io.lockstep.client.ClientException;
+import io.lockstep.harness.cluster.LoopbackCluster;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.CompletionException;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** Starts two sites, and runs the chosen parts, each below a shared prefix of its own. */
+@Command(
+        name = "sharing",
+        description = {
+            "Measure two sites that share a prefix. All members run on this machine.",
+            "",
+            "cost: puts and bytes outside and inside the prefix, next to a third cluster that shares nothing.",
+            "lag: how long a put takes to reach the other site, while both write.",
+            "cut: how long the sites take to converge after their link was cut, while both write the same keys.",
+            "first: how long a first connection takes, while the site that has the keys writes them.",
+            "",
+            "Each part ends by checking that both sites have the same keys, values and conflicts."
+        },
+        mixinStandardHelpOptions = true,
+        sortOptions = false)
+final class SharingCommand extends ClusterCommand {
+    private static final int WARMUP_SECONDS = 2;
+
+    /** The constants are in lower case, as users type them. */
+    enum Part {
+        cost,
+        lag,
+        cut,
+        first
+    }
+
+    @Option(
+            names = "--parts",
+            defaultValue = "cost,lag,cut,first",
+            split = ",",
+            paramLabel = "PART",
+            description = "Parts to run. Default: ${DEFAULT-VALUE}.")
+    List<Part> parts = List.of();
+
+    @Option(
+            names = "--clients",
+            defaultValue = "64",
+            paramLabel = "N",
+            description = "cost: number of puts in flight." + " Default: ${DEFAULT-VALUE}.")
+    int clients;
+
+    @Option(
+            names = "--rounds",
+            defaultValue = "8",
+            paramLabel = "N",
+            description = "cost: number of runs of each kind of put." + " Default: ${DEFAULT-VALUE}.")
+    int rounds;
+
+    @Option(
+            names = "--seconds",
+            defaultValue = "5",
+            paramLabel = "S",
+            description = "cost: duration of each run." + " Default: ${DEFAULT-VALUE}.")
+    int seconds;
+
+    @Option(
+            names = "--rate",
+            defaultValue = "1000",
+            paramLabel = "N",
+            description = "lag, cut and first: puts a second at each site that writes." + " Default: ${DEFAULT-VALUE}.")
+    int rate;
+
+    @Option(
+            names = "--lag-seconds",
+            defaultValue = "60",
+            paramLabel = "S",
+            description = "lag: duration of the run." + " Default: ${DEFAULT-VALUE}.")
+    int lagSeconds;
+
+    @Option(
+            names = "--cut-seconds",
+            defaultValue = "60",
+            paramLabel = "S",
+            description = "cut: time for which the link is cut." + " Default: ${DEFAULT-VALUE}.")
+    int cutSeconds;
+
+    @Option(
+            names = "--first-keys",
+            defaultValue = "1000000",
+            paramLabel = "N",
+            description = "first: number of keys, instead of --keys." + " Default: ${DEFAULT-VALUE}.")
+    int firstKeys;
+
+    @Option(
+            names = "--first-warmup",
+            defaultValue = "45",
+            paramLabel = "S",
+            description = "Duration of each warm-up with puts before the first run; 0 for none."
+                    + " Default: ${DEFAULT-VALUE}.")
+    int firstWarmup;
+
+    @Mixin
+    LoadOptions options = new LoadOptions();
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        within("--clients", clients, 1, LoadSpec.MAX_CLIENTS);
+        within("--rounds", rounds, 1, 100);
+        within("--seconds", seconds, 1, LoadSpec.MAX_SECONDS);
+        within("--rate", rate, 1, LoadSpec.MAX_RATE_PER_SECOND);
+        within("--lag-seconds", lagSeconds, 1, LoadSpec.MAX_SECONDS);
+        within("--cut-seconds", cutSeconds, 1, LoadSpec.MAX_SECONDS);
+        within("--first-keys", firstKeys, 1, LoadSpec.KeySpec.MAX_COUNT);
+        within("--first-warmup", firstWarmup, 0, LoadSpec.MAX_SECONDS);
+        LoadSpec highest = load(Mix.PUT, clients, 0, 0, seconds, options);
+        return measure(first -> {
+            try (LoopbackCluster second = start();
+                    LoadedSite a = new LoadedSite(first, clients);
+                    LoadedSite b = new LoadedSite(second, clients)) {
+                return runParts(a, b, highest);
+            } catch (CompletionException | ClientException failure) {
+                Throwable cause = failure.getCause() instanceof ClientException known ? known : failure;
+                throw new LoadFailedException("a call has failed: " + cause.getMessage());
+            }
+        });
+    }
+
+    private LoopbackCluster start() throws IOException, InterruptedException {
+        return LoopbackCluster.start(servers.system(command), servers.folder());
+    }
+
+    private boolean runParts(LoadedSite a, LoadedSite b, LoadSpec highest) throws IOException, InterruptedException {
+        if (firstWarmup > 0) {
+            say("warming up");
+            new Link(a, b, "warm/").warmUp(highest.lasting(firstWarmup));
+        }
+        long failed = 0;
+        for (Part part : parts.stream().distinct().toList()) {
+            Link link = new Link(a, b, part + "/");
+            switch (part) {
+                case cost -> failed += cost(link, highest);
+                case lag -> lag(link);
+                case cut -> cut(link);
+                case first -> first(link, highest);
+            }
+            say("%s", link.verify());
+        }
+        failed += a.failedPuts() + b.failedPuts();
+        say("%nfailed puts: %,d", failed);
+        return failed == 0;
+    }
+
+    /** Returns how many puts failed at the cluster that shares nothing. */
+    private long cost(Link link, LoadSpec highest) throws IOException, InterruptedException {
+        say("%ncost: %,d keys with values of %,d bytes", options.keys, options.valueBytes);
+        try (LoopbackCluster third = start();
+                LoadedSite alone = new LoadedSite(third, clients)) {
+            PutCost cost = new PutCost(alone, link);
+            say(cost.bytes(highest));
+            if (firstWarmup > 0) {
+                cost.warmUp(highest.lasting(firstWarmup));
+            }
+            say("");
+            say(cost.rates(highest, rounds));
+            return alone.failedPuts();
+        }
+    }
+
+    private void lag(Link link) throws InterruptedException {
+        say("%nlag: %,d puts a second at each site for %,d s", rate, lagSeconds);
+        say(new Lag(link).measure(load(Mix.PUT, 1, rate, WARMUP_SECONDS, lagSeconds, options)));
+    }
+
+    private void cut(Link link) throws InterruptedException {
+        say("%ncut: %,d s, with %,d puts a second at each site on %,d keys", cutSeconds, rate, options.keys);
+        say(new CatchUp(link).afterCut(load(Mix.PUT, 1, rate, 0, cutSeconds, options)));
+    }
+
+    private void first(Link link, LoadSpec highest) throws IOException, InterruptedException {
+        say("%nfirst: %,d keys with values of %,d bytes, and %,d puts a second", firstKeys, options.valueBytes, rate);
+        LoadSpec.KeySpec keys = new LoadSpec.KeySpec(firstKeys, highest.keys().zipf(), options.valueBytes);
+        say(new CatchUp(link).firstConnection(new LoadSpec(Mix.PUT, 1, rate, WARMUP_SECONDS, 1, keys, options.seed)));
+    }
+}

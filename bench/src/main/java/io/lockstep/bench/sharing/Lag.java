@@ -1,0 +1,58 @@
+package io.lockstep.bench.sharing;
+
+import io.lockstep.bench.load.LoadResult;
+import io.lockstep.bench.load.LoadSpec;
+import io.lockstep.text.TextTable;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.TimeUnit;
+import org.HdrHistogram.Histogram;
+
+/** Measures how long a put takes to reach the other site, while each site writes its own keys at a fixed rate. */
+public record Lag(Link link) {
+    private static final int PROBES_PER_SECOND = 50;
+
+    /** Shares the prefix and runs the load at both sites. */
+    public TextTable measure(LoadSpec load) throws InterruptedException {
+        link.share();
+        int count = load.seconds() * PROBES_PER_SECOND;
+        try (Probes ofA = probes(link.a(), link.b(), "from-a/", count);
+                Probes ofB = probes(link.b(), link.a(), "from-b/", count)) {
+            List<LoadResult> puts =
+                    link.runBeside(load.below(link.prefix() + "a/"), load.below(link.prefix() + "b/"), () -> {
+                        long startNanos = System.nanoTime();
+                        for (int number = 0; number < count; number++) {
+                            long dueNanos = startNanos + TimeUnit.SECONDS.toNanos(number) / PROBES_PER_SECOND;
+                            TimeUnit.NANOSECONDS.sleep(dueNanos - System.nanoTime());
+                            ofA.send(number);
+                            ofB.send(number);
+                        }
+                    });
+            TextTable table =
+                    new TextTable("lag", "puts a second", "p99 of puts, ms", "p50 ms", "p99 ms", "longest ms");
+            row(table, "from a to b", puts.get(0), ofA.awaitLags());
+            row(table, "from b to a", puts.get(1), ofB.awaitLags());
+            return table;
+        }
+    }
+
+    private Probes probes(LoadedSite from, LoadedSite to, String name, int count) {
+        String prefix = link.prefix() + name;
+        return new Probes(
+                from.client().keys().withPrefix(prefix), to.client().keys().withPrefix(prefix), count);
+    }
+
+    private static void row(TextTable table, String direction, LoadResult puts, Histogram lagNanos) {
+        table.row(
+                direction,
+                Math.round(puts.perSecond()),
+                millis(puts.latencyMicros().p99() * 1_000),
+                millis((double) lagNanos.getValueAtPercentile(50)),
+                millis((double) lagNanos.getValueAtPercentile(99)),
+                millis((double) lagNanos.getMaxValue()));
+    }
+
+    private static String millis(double nanos) {
+        return String.format(Locale.ROOT, "%,.1f", nanos / 1e6);
+    }
+}
