@@ -140,7 +140,7 @@ public final class Commands {
                     delegated(
                             "example",
                             "io.lockstep.examples.ExampleCommand",
-                            "Runs an example application: shop, bank, leaderboard or document."),
+                            "Runs an example application: shop, bank, leaderboard, document or carts."),
                     delegated(
                             "lab",
                             "io.lockstep.lab.LabCommand",

@@ -88,7 +88,7 @@ public final class Delegate {
     private static @Nullable String ofEnvironment(CommandLine.Model.ArgSpec option, String endpoints, Console console) {
         return switch (option instanceof CommandLine.Model.OptionSpec named ? named.longestName() : "") {
             case "--endpoints" -> endpoints;
-            case "--standby" -> standby(console).orElse(null);
+            case "--standby", "--with" -> standby(console).orElse(null);
             case "--cacert" ->
                 console.environment("LOCKSTEP_CACERT", "ETCDCTL_CACERT").orElse(null);
             case "--cert" ->
