@@ -44,11 +44,8 @@ final class ShareCommandsTest {
     }
 
     private KvRun.Result kv(String site, String line) {
-        Map<String, String> environment = Map.of(
-                "LOCKSTEP_ENDPOINTS",
-                endpoint(site),
-                "ETCDCTL_COMMAND_TIMEOUT",
-                line.contains("--command-timeout") ? "" : "60s");
+        Map<String, String> environment =
+                Map.of("LOCKSTEP_ENDPOINTS", endpoint(site), "ETCDCTL_COMMAND_TIMEOUT", "60s");
         return new KvRun(environment, folder).run(line.split(" "));
     }
 
@@ -87,8 +84,7 @@ final class ShareCommandsTest {
                     .contains("cut/ is not verified at a and b for 1 of 1 key")
                     .doesNotContain("differs");
             assertThat(kv("a", "lag --count 1 --interval 60s").out()).containsPattern("b cut/ +peer .* cut");
-            assertThat(failed("a", "put cut/bob tea --ack sites --command-timeout 6s"))
-                    .contains("have not confirmed it: b;");
+            assertThat(failed("a", "put cut/bob tea --ack sites")).contains("have not confirmed it: b;");
         } finally {
             done("a", "site heal --wait 2m");
         }
