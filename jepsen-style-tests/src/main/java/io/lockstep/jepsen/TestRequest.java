@@ -32,7 +32,8 @@ final class TestRequest {
                 "managed: the Java client's mutex, latch, worker and update are correct on a bad network",
                 "compaction: compacted revisions can't be read, and all others can",
                 "mix: all kinds of reads and writes on the same keys, with watches, leases and locks",
-                "sites: a cluster and its standby behave like one store"
+                "sites: a cluster and its standby behave like one store",
+                "shared: two sites that both write converge, and neither lose nor revive a write"
             })
     String workload = "register";
 
@@ -57,6 +58,7 @@ final class TestRequest {
                 "promotion: the first site is lost, and the standby is promoted (needs -w sites)",
                 "operator: an operator restores the cluster, wipes disks or changes settings",
                 "operator-sites: an operator restores or wipes a site, or aborts a switch (needs -w sites)",
+                "shared: the link between two writing sites fails, or a site fails or is restored (needs -w shared)",
                 "mixed: two faults at the same time"
             })
     String nemesis = "partition,kill";
@@ -71,7 +73,10 @@ final class TestRequest {
     @Nullable
     Long seed;
 
-    @Option(names = "--nodes", paramLabel = "N", description = "The number of nodes: 3 or 5 (default: 3).")
+    @Option(
+            names = "--nodes",
+            paramLabel = "N",
+            description = "The number of nodes: 3 or 5, or 1 at each site with -w shared -n shared (default: 3).")
     int nodes = 3;
 
     @Option(
@@ -108,10 +113,16 @@ final class TestRequest {
         if (!Workloads.worksWith(workload, client)) {
             throw new IllegalArgumentException("--driver: " + workload + " does not work with " + driver);
         }
-        if (nodes != 3 && nodes != 5) {
+        List<FaultKind> faults = FaultKind.parse(nemesis);
+        boolean needsNoMajority = Workloads.shares(workload)
+                && faults.stream().allMatch(fault -> fault.group() == FaultKind.Group.SHARED);
+        if (nodes != 3 && nodes != 5 && !(nodes == 1 && needsNoMajority)) {
             throw new IllegalArgumentException("--nodes must be 3 or 5, not " + nodes);
         }
-        List<FaultKind> faults = FaultKind.parse(nemesis);
+        if (!Workloads.shares(workload) && faults.stream().anyMatch(fault -> fault.group() == FaultKind.Group.SHARED)) {
+            throw new IllegalArgumentException(
+                    "--nemesis: faults of two sites that both write need the workload shared");
+        }
         if (servers.server.equals("etcd")) {
             faults.stream().filter(fault -> !fault.isForAnyServer()).findFirst().ifPresent(fault -> {
                 throw new IllegalArgumentException(
@@ -128,7 +139,8 @@ final class TestRequest {
                     "--nemesis: the workload compaction compacts by itself: leave compact out");
         }
         if (!Workloads.hasSites(workload)
-                && faults.stream().anyMatch(fault -> fault.group().isOfSites())) {
+                && faults.stream()
+                        .anyMatch(fault -> fault.group().isOfSites() && fault.group() != FaultKind.Group.SHARED)) {
             throw new IllegalArgumentException("--nemesis: faults of two sites need the workload sites");
         }
         if (workload.equals("session") && faults.contains(FaultKind.CLUSTER_RESTORED)) {

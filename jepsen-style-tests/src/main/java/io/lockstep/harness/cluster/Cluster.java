@@ -165,6 +165,11 @@ public final class Cluster implements AutoCloseable {
         return Equipment.had(standby, Gear.STANDBY);
     }
 
+    /** Returns whether the second cluster shares prefixes with this one, instead of following it. */
+    public boolean shares() {
+        return spec.gear().contains(Gear.SHARING);
+    }
+
     RunFolder folder() {
         return run;
     }
@@ -229,20 +234,26 @@ public final class Cluster implements AutoCloseable {
         return node <= size() ? health.status(node) : standby().cluster().status(node - size());
     }
 
-    /** Waits until every node knows a leader and the standby follows. Returns an empty string, or the problem. */
+    /** Waits until every node knows a leader and the sites are connected. Returns an empty string, or the problem. */
     public String awaitStart(Duration timeout) {
         String missing = health.awaitReady(timeout);
-        return missing.isEmpty() && standby != null ? standby.follow(timeout) : missing;
+        if (!missing.isEmpty() || standby == null) {
+            return missing;
+        }
+        return shares() ? Sharing.of(this).begin(timeout) : standby.follow(timeout);
     }
 
     /**
-     * Waits until every node acknowledges a write and the standby has caught up. Returns an empty string, or the
+     * Waits until every node acknowledges a write and the sites have caught up. Returns an empty string, or the
      * problem.
      */
     public String awaitService(Duration timeout) {
         String missing = health.awaitWrites(timeout);
         if (!missing.isEmpty() || standby == null) {
             return missing;
+        }
+        if (shares()) {
+            return Sharing.of(this).awaitService(timeout);
         }
         String behind = standby.cluster().health().awaitReads(timeout);
         return behind.isEmpty() ? "" : "standby " + behind;

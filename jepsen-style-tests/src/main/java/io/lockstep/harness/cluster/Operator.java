@@ -1,11 +1,16 @@
 package io.lockstep.harness.cluster;
 
+import io.grpc.Channel;
+import io.grpc.ManagedChannel;
+import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.stub.AbstractStub;
 import io.lockstep.client.ClientException;
 import io.lockstep.client.KvClient;
 import io.lockstep.client.RetryPolicy;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
@@ -28,6 +33,19 @@ public record Operator(String endpoint, Duration timeout) {
             return request.apply(client).join();
         } catch (CompletionException e) {
             throw e.getCause() instanceof ClientException failure ? failure : e;
+        }
+    }
+
+    /** Sends a request with a plain gRPC stub. A failure is a {@code StatusRuntimeException}. */
+    public <S extends AbstractStub<S>, T> T call(Function<Channel, S> newStub, Function<S, T> call) {
+        ManagedChannel channel = NettyChannelBuilder.forTarget(endpoint)
+                .usePlaintext()
+                .disableRetry()
+                .build();
+        try {
+            return call.apply(newStub.apply(channel).withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS));
+        } finally {
+            channel.shutdownNow();
         }
     }
 

@@ -2,15 +2,20 @@ package io.lockstep.harness.cluster;
 
 import io.lockstep.client.ClientException;
 import io.lockstep.harness.network.Cable;
+import io.lockstep.harness.process.Gear;
 import io.lockstep.harness.process.Pause;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Set;
 
-/** A second cluster that follows the first one, revision by revision, and the cable between the two. */
+/**
+ * A second cluster, and the cable between it and the first one. It follows the first one revision by revision, unless
+ * the two {@linkplain Sharing share prefixes}.
+ */
 public final class Standby implements AutoCloseable {
     private static final int NODES = 3;
     private static final String LOGS = "standby";
+    private static final String PEER_LOGS = "b";
     private static final int RETRY_MILLIS = 200;
 
     private final Cluster source;
@@ -26,7 +31,10 @@ public final class Standby implements AutoCloseable {
     /** @param source the cluster to follow; its network must be up */
     static Standby start(Cluster source, Cluster.Spec spec) throws IOException {
         Cluster cluster = Cluster.start(
-                new Cluster.Spec(spec.kind(), NODES, spec.logFolder().resolve(LOGS), Set.of()));
+                spec.gear().contains(Gear.SHARING)
+                        ? new Cluster.Spec(
+                                spec.kind(), spec.nodes(), spec.logFolder().resolve(PEER_LOGS), Set.of(Gear.CLOCKS))
+                        : new Cluster.Spec(spec.kind(), NODES, spec.logFolder().resolve(LOGS), Set.of()));
         try {
             return new Standby(
                     source, cluster, Cable.between(source.folder(), source.size(), cluster.folder(), cluster.size()));

@@ -2,6 +2,7 @@ package io.lockstep.harness.network;
 
 import io.lockstep.harness.process.RunFolder;
 import io.lockstep.harness.process.Shell;
+import io.lockstep.harness.server.ServerKind;
 import java.io.IOException;
 import java.util.List;
 
@@ -64,7 +65,14 @@ public final class Cable {
                 + "    iifname \"v-cl\" oifname \"" + plug + "\" drop\n"
                 + "    iifname \"" + plug + "\" oifname \"v-cl\" drop\n"
                 + "  }\n"
+                + "  chain calls {\n"
+                + "    type filter hook forward priority 1; policy accept;\n"
+                + "  }\n"
                 + "}\n";
+        nft(run, script);
+    }
+
+    private static void nft(RunFolder run, String script) {
         Shell.mustWithInput(script, "nsenter", run.inside("sw"), "nft", "-f", "-");
     }
 
@@ -80,6 +88,22 @@ public final class Cable {
         return passes() ? "packets still pass between the sites" : "";
     }
 
+    /**
+     * Drops the packets that one site sends to the other's client ports. Calls in the opposite direction still work.
+     * Returns an empty string, or a problem if a call gets through.
+     */
+    public String cutOneWay(boolean fromNear) {
+        RunFolder from = fromNear ? near : far;
+        RunFolder to = fromNear ? far : near;
+        int port = ServerKind.Address.CLIENT_PORT;
+        nft(to, "add rule bridge cable calls ip saddr " + from.address(0) + "/24 tcp dport " + port + " drop\n");
+        String connect = "exec 3<>/dev/tcp/" + to.address(1) + "/" + port;
+        return Shell.attempt("nsenter", from.inside("n1"), "timeout", "1", "bash", "-c", connect)
+                        .ok()
+                ? "calls still pass between the sites"
+                : "";
+    }
+
     /** Delays packets by 40 ms in each direction. Returns an empty string, or a problem if no delay is measured. */
     public String slowDown() throws IOException {
         return links.trouble(NUMBER, Links.Trouble.DELAY, 1, far.address(1));
@@ -89,6 +113,7 @@ public final class Cable {
     public String mend() throws IOException {
         set("up");
         links.restore(NUMBER);
+        List.of(near, far).forEach(run -> nft(run, "flush chain bridge cable calls\n"));
         for (int attempt = 0; attempt < MEND_ATTEMPTS; attempt++) {
             if (passes()) {
                 return "";

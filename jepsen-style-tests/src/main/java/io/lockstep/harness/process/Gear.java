@@ -15,5 +15,7 @@ public enum Gear {
     /** Members share the loopback and talk through TCP relays. This works without network namespaces. */
     RELAYS,
     /** A second cluster follows the first one as its standby. */
-    STANDBY
+    STANDBY,
+    /** The second cluster of {@link #STANDBY} does not follow. It accepts writes, and shares prefixes with the first. */
+    SHARING
 }

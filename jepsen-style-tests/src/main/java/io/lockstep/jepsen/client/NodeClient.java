@@ -21,6 +21,7 @@ import io.lockstep.harness.cluster.Cluster;
 import io.lockstep.jepsen.history.Action;
 import io.lockstep.jepsen.history.Answer;
 import io.lockstep.jepsen.history.Version;
+import io.lockstep.proto.share.SharesGrpc;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -36,6 +37,7 @@ public final class NodeClient implements Caller {
 
     private final ManagedChannel channel;
     private final KVGrpc.KVBlockingStub kv;
+    private final SharesGrpc.SharesBlockingStub shares;
     private final MaintenanceGrpc.MaintenanceBlockingStub maintenance;
 
     public NodeClient(String host, int port) {
@@ -45,6 +47,7 @@ public final class NodeClient implements Caller {
                 .maxInboundMessageSize(MAX_ANSWER_BYTES)
                 .build();
         this.kv = KVGrpc.newBlockingStub(channel);
+        this.shares = SharesGrpc.newBlockingStub(channel);
         this.maintenance = MaintenanceGrpc.newBlockingStub(channel);
     }
 
@@ -57,7 +60,8 @@ public final class NodeClient implements Caller {
     public Answer perform(Action action, long deadlineMillis) throws CallException {
         KVGrpc.KVBlockingStub stub = kv.withDeadlineAfter(deadlineMillis, TimeUnit.MILLISECONDS);
         try {
-            return Wire.perform(api(stub), action);
+            return new SharedWire(api(stub), shares.withDeadlineAfter(deadlineMillis, TimeUnit.MILLISECONDS))
+                    .perform(action);
         } catch (StatusRuntimeException e) {
             if (Errors.neverConnected(e.getStatus())) {
                 // Otherwise the next calls would fail untried while gRPC backs off, for up to two minutes.

@@ -163,7 +163,7 @@ final class Wire {
     }
 
     /** Returns the end of the range of keys with this prefix. The prefix's last character must be ASCII. */
-    private static ByteString prefixEnd(String prefix) {
+    static ByteString prefixEnd(String prefix) {
         int last = prefix.length() - 1;
         return bytes(prefix.substring(0, last) + (char) (prefix.charAt(last) + 1));
     }

@@ -1,6 +1,7 @@
 package io.lockstep.jepsen.history;
 
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
@@ -189,6 +190,84 @@ public sealed interface Action {
         @Override
         public boolean mutates() {
             return true;
+        }
+    }
+
+    /**
+     * Puts and deletions of shared keys, at one revision. The answer has the versions that they replaced.
+     *
+     * @param deletes without puts, these keys must be neighbours, because they are deleted as one range
+     * @param awaitsSites whether the write is sent with {@code ack=sites}
+     */
+    record Replace(Map<String, String> puts, List<String> deletes, boolean awaitsSites) implements Action {
+        public Replace {
+            puts = Collections.unmodifiableSortedMap(new TreeMap<>(puts));
+            deletes = deletes.stream().sorted().toList();
+        }
+
+        @Override
+        public String key() {
+            return puts.isEmpty() ? deletes.get(0) : puts.keySet().iterator().next();
+        }
+
+        @Override
+        public String name() {
+            if (awaitsSites) {
+                return "shared-sites";
+            }
+            return puts.isEmpty() ? "shared-delete" : isOnePut() ? "shared-put" : "shared-txn";
+        }
+
+        public boolean isOnePut() {
+            return puts.size() == 1 && deletes.isEmpty();
+        }
+
+        @Override
+        public boolean mutates() {
+            return true;
+        }
+    }
+
+    /** A read of the conflicts of all keys with a prefix. */
+    record ListConflicts(String key) implements Action {
+        @Override
+        public String name() {
+            return "conflicts";
+        }
+    }
+
+    /**
+     * The resolution of a conflict, which succeeds if the key still has exactly these versions.
+     *
+     * @param value null to delete the key
+     */
+    record Resolve(
+            String key, List<Rival> replaces, @Nullable String value) implements Action {
+        public Resolve {
+            replaces = List.copyOf(replaces);
+        }
+
+        @Override
+        public Map<String, String> puts() {
+            return value == null ? Map.of() : Map.of(key, value);
+        }
+
+        @Override
+        public String name() {
+            return "resolve";
+        }
+
+        @Override
+        public boolean mutates() {
+            return true;
+        }
+    }
+
+    /** A question of how far a site is behind its peer in a shared prefix. The answer's staleness is the bound. */
+    record AskLag(String key) implements Action {
+        @Override
+        public String name() {
+            return "lag";
         }
     }
 }

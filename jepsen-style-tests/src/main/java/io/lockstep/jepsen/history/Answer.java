@@ -10,16 +10,22 @@ import java.util.List;
  * @param versions the keys that a read, or the failure branch of a transaction, returned, in order
  * @param stalenessMillis the bound on staleness that the server reports for a read, or {@link #UNPROVEN}
  * @param acknowledged how far a write was replicated
+ * @param rivals the versions of the conflicts that were listed, by key, with each key's visible version first
  */
 public record Answer(
-        long revision, boolean succeeded, List<Version> versions, long stalenessMillis, Acknowledged acknowledged) {
+        long revision,
+        boolean succeeded,
+        List<Version> versions,
+        long stalenessMillis,
+        Acknowledged acknowledged,
+        List<Rival> rivals) {
     public static final long UNPROVEN = -1;
 
     /**
      * How far a write was replicated when it was acknowledged.
      *
      * @param committed false if the write was only accepted: it may be lost, and the revision is not its own
-     * @param missing the ids of the members that have not confirmed the write
+     * @param missing the ids of the members or sites that have not confirmed the write
      */
     public record Acknowledged(boolean committed, List<Long> missing) {
         public static final Acknowledged COMMITTED = new Acknowledged(true, List.of());
@@ -32,6 +38,13 @@ public record Answer(
 
     public Answer {
         versions = List.copyOf(versions);
+        rivals = List.copyOf(rivals);
+    }
+
+    /** Creates an answer that lists no conflicts. */
+    public Answer(
+            long revision, boolean succeeded, List<Version> versions, long stalenessMillis, Acknowledged acknowledged) {
+        this(revision, succeeded, versions, stalenessMillis, acknowledged, List.of());
     }
 
     /** Creates the answer to a read. */

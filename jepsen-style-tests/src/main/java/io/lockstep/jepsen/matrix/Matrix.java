@@ -79,7 +79,7 @@ public final class Matrix {
     /** Gives the operator's actions more time, because they are slow and each must come once. */
     private static int seconds(Group group) {
         return switch (group) {
-            case OPERATOR -> 5 * SOAK_SECONDS;
+            case OPERATOR, SHARED -> 5 * SOAK_SECONDS;
             case OPERATOR_SITES -> 8 * SOAK_SECONDS;
             default -> SOAK_SECONDS;
         };
@@ -92,6 +92,7 @@ public final class Matrix {
     private static boolean makesSense(String workload, Group group) {
         return switch (group) {
             case SITES, PROMOTION, OPERATOR_SITES -> Workloads.hasSites(workload);
+            case SHARED -> Workloads.shares(workload);
             case OPERATOR -> !workload.equals("session"); // a restored cluster refuses older sessions
             case COMPACT -> !workload.equals("compaction");
             case CLOCK_TOO_SLOW -> !Workloads.dependsOnTime(workload);

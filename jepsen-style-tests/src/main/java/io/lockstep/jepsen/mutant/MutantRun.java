@@ -13,6 +13,7 @@ import io.lockstep.jepsen.nemesis.FaultKind;
 import io.lockstep.jepsen.run.Outcomes;
 import io.lockstep.jepsen.run.TestOptions;
 import io.lockstep.jepsen.run.TestRun;
+import io.lockstep.jepsen.workload.Workloads;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -65,7 +66,7 @@ public record MutantRun(Path results) {
                     FaultKind.parse(mutant.faults()),
                     Duration.ofSeconds(mutant.seconds()),
                     seed,
-                    3,
+                    Workloads.shares(mutant.workload()) ? 1 : 3,
                     RATE,
                     Driver.STUBS,
                     server,

@@ -2,6 +2,7 @@ package io.lockstep.jepsen.nemesis;
 
 import io.lockstep.harness.process.Pause;
 import io.lockstep.jepsen.history.Promotion;
+import io.lockstep.jepsen.history.Restore;
 import java.io.IOException;
 import java.util.List;
 
@@ -29,6 +30,11 @@ interface Fault {
 
     /** Returns the promotions of a site that this fault has requested. Call it after {@link #end}. */
     default List<Promotion> promotions() {
+        return List.of();
+    }
+
+    /** Returns the restores of a sharing site that this fault has made. Call it after {@link #end}. */
+    default List<Restore> restores() {
         return List.of();
     }
 

@@ -157,7 +157,19 @@ public enum FaultKind {
     STANDBY_WIPED(Group.OPERATOR_SITES, Aim.OPEN, true, SiteRepairs::standbyWiped),
     SOURCE_WIPED(Group.OPERATOR_SITES, Aim.ALL, false, WipedSource::new),
     SWITCH_ABORTED(Group.OPERATOR_SITES, Aim.OPEN, false, SiteRepairs::switchAborted),
-    PROMOTIONS_IN_A_ROW(Group.OPERATOR_SITES, Aim.OPEN, false, LostSite::inARow);
+    PROMOTIONS_IN_A_ROW(Group.OPERATOR_SITES, Aim.OPEN, false, LostSite::inARow),
+
+    PEERS_APART(Group.SHARED, Aim.OPEN, true, SiteFaults::cut),
+    PEERS_ONE_WAY(Group.SHARED, Aim.OPEN, true, SharedFaults::oneWay),
+    PEERS_SLOW(Group.SHARED, Aim.OPEN, true, SiteFaults::slow),
+    PEER_KILL_LEADER(Group.SHARED, Aim.OPEN, false, SharedFaults.atOneSite(KILL_LEADER)),
+    PEER_KILL_ONE(Group.SHARED, Aim.OPEN, false, SharedFaults.atOneSite(KILL_ONE)),
+    PEER_PAUSE_LEADER(Group.SHARED, Aim.OPEN, false, SharedFaults.atOneSite(PAUSE_LEADER)),
+    PEER_AWAY(Group.SHARED, Aim.OPEN, false, SharedFaults.atOneSite(KILL_ALL)),
+    PEER_COMPACTED(Group.SHARED, Aim.OPEN, true, Together.of(PEERS_APART, SharedFaults.atOneSite(COMPACTION))),
+    PEER_CLOCKS_APART(Group.SHARED, Aim.OPEN, true, Together.of(PEERS_APART, SharedFaults::clocksApart)),
+    PEER_CLOCKS_FAR_APART(Group.SHARED, Aim.OPEN, true, SharedFaults::clocksFarApart),
+    PEER_RESTORED(Group.SHARED, Aim.OPEN, false, RestoredSite::new);
 
     /** The value of {@code --max-clock-drift} for clock faults. A clock that runs at a rate of 0.82 is off by 22 %. */
     public static final int DRIFT_PERCENT = 25;
@@ -201,7 +213,9 @@ public enum FaultKind {
         /** An operator's emergency actions, such as restoring a cluster. */
         OPERATOR,
         /** An operator's emergency actions on one of two sites. */
-        OPERATOR_SITES(Gear.STANDBY);
+        OPERATOR_SITES(Gear.STANDBY),
+        /** Faults of two sites that both write, and of the link between them. */
+        SHARED(Gear.STANDBY, Gear.SHARING, Gear.CLOCKS);
 
         private final List<Gear> gear;
 
@@ -280,6 +294,13 @@ public enum FaultKind {
         return group == Group.CLOCK_TOO_SLOW;
     }
 
+    /** Returns whether this fault shifts wall clocks, or changes the rate of clocks. */
+    public boolean movesClocks() {
+        return group == Group.SHARED
+                ? this == PEER_CLOCKS_APART || this == PEER_CLOCKS_FAR_APART
+                : gear().contains(Gear.CLOCKS);
+    }
+
     /** Returns whether a site is promoted, which loses acknowledged writes. */
     public boolean losesWrites() {
         return group == Group.PROMOTION || this == PROMOTIONS_IN_A_ROW;
@@ -295,6 +316,7 @@ public enum FaultKind {
         return switch (group) {
             case OPERATOR -> 8_000;
             case OPERATOR_SITES -> 14_000;
+            case SHARED -> this == PEER_RESTORED ? 8_000 : 0;
             default -> 0;
         };
     }
@@ -306,7 +328,17 @@ public enum FaultKind {
     /** Returns whether this fault also works with etcd. */
     public boolean isForAnyServer() {
         return switch (group) {
-            case CRASH, DAMAGE, STOPS, WALL, CLOCK, CLOCK_TOO_SLOW, SITES, PROMOTION, OPERATOR, OPERATOR_SITES -> false;
+            case CRASH,
+                    DAMAGE,
+                    STOPS,
+                    WALL,
+                    CLOCK,
+                    CLOCK_TOO_SLOW,
+                    SITES,
+                    PROMOTION,
+                    OPERATOR,
+                    OPERATOR_SITES,
+                    SHARED -> false;
             case DISK -> this == DISK_FULL || this == DISK_FROZEN || this == DISK_READ_ONLY;
             // etcd accepts the second removal too.
             case MEMBERS -> this != MEMBERS_AT_ONCE;

@@ -3,6 +3,7 @@ package io.lockstep.jepsen.nemesis;
 import io.lockstep.harness.cluster.Cluster;
 import io.lockstep.harness.process.Pause;
 import io.lockstep.jepsen.history.Promotion;
+import io.lockstep.jepsen.history.Restore;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -33,6 +34,7 @@ public final class Nemesis {
     private final Consumer<FaultRecord> done;
     private final LongPredicate clientWroteSince;
     private final List<Promotion> promotions = new ArrayList<>();
+    private final List<Restore> restores = new ArrayList<>();
     private boolean hasAwaitedClient;
 
     /**
@@ -64,6 +66,11 @@ public final class Nemesis {
     /** Returns the promotions of a site that the faults have requested so far. */
     public List<Promotion> promotions() {
         return List.copyOf(promotions);
+    }
+
+    /** Returns the restores of a sharing site that the faults have made so far. */
+    public List<Restore> restores() {
+        return List.copyOf(restores);
     }
 
     /** Heals the network, and resumes or starts every node. Returns an empty string, or the problem. */
@@ -103,6 +110,7 @@ public final class Nemesis {
         long ended = System.nanoTime();
         problems += attempt(fault::end); // even after a failed begin(), which may have done half of the fault
         promotions.addAll(fault.promotions());
+        restores.addAll(fault.restores());
         boolean effective = problems.isEmpty();
         String detail = effective ? "nodes " + nodes + fault.detail() : problems;
         return new FaultRecord(step.kind(), nodes, began, ended, awaitRecovery(ended), effective, detail, outage);

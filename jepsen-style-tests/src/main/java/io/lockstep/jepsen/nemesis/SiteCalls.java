@@ -1,7 +1,5 @@
 package io.lockstep.jepsen.nemesis;
 
-import io.grpc.ManagedChannel;
-import io.grpc.netty.NettyChannelBuilder;
 import io.lockstep.harness.cluster.Cluster;
 import io.lockstep.harness.cluster.Operator;
 import io.lockstep.proto.site.LeadSiteRequest;
@@ -11,7 +9,6 @@ import io.lockstep.proto.site.SiteStatusResponse;
 import io.lockstep.proto.site.SitesGrpc;
 import io.lockstep.proto.site.SitesGrpc.SitesBlockingStub;
 import io.lockstep.proto.site.YieldSiteRequest;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
@@ -40,15 +37,6 @@ record SiteCalls(Operator operator) {
     }
 
     private <T> T call(Function<SitesBlockingStub, T> call) {
-        ManagedChannel channel = NettyChannelBuilder.forTarget(operator.endpoint())
-                .usePlaintext()
-                .disableRetry()
-                .build();
-        try {
-            return call.apply(SitesGrpc.newBlockingStub(channel)
-                    .withDeadlineAfter(operator.timeout().toMillis(), TimeUnit.MILLISECONDS));
-        } finally {
-            channel.shutdownNow();
-        }
+        return operator.call(SitesGrpc::newBlockingStub, call);
     }
 }

@@ -24,6 +24,11 @@ final class Together implements Fault {
         return (cluster, nodes, pick) -> new Together(outer.on(cluster, pick), inner.on(cluster, pick), "");
     }
 
+    /** Combines two faults, of which the inner one has no row of its own. */
+    static FaultKind.Chooser of(FaultKind outer, FaultKind.Chooser inner) {
+        return (cluster, nodes, pick) -> new Together(outer.on(cluster, pick), inner.on(cluster, nodes, pick), "");
+    }
+
     /** Combines a random outer fault with a random inner fault. */
     static FaultKind.Chooser anyOf(List<FaultKind> outers, List<FaultKind> inners) {
         return (cluster, nodes, pick) -> {

@@ -11,6 +11,7 @@ import com.google.gson.JsonPrimitive;
 import io.lockstep.harness.cluster.Life;
 import io.lockstep.jepsen.check.EventLog;
 import io.lockstep.jepsen.check.Promotions;
+import io.lockstep.jepsen.check.shared.Ending;
 import io.lockstep.jepsen.history.Ack;
 import io.lockstep.jepsen.history.Action;
 import io.lockstep.jepsen.history.Answer;
@@ -18,6 +19,7 @@ import io.lockstep.jepsen.history.Consistency;
 import io.lockstep.jepsen.history.Operation;
 import io.lockstep.jepsen.history.Outcome;
 import io.lockstep.jepsen.history.Promotion;
+import io.lockstep.jepsen.history.Rival;
 import io.lockstep.jepsen.history.Version;
 import io.lockstep.jepsen.nemesis.FaultKind;
 import io.lockstep.jepsen.nemesis.FaultRecord;
@@ -45,12 +47,14 @@ import org.jspecify.annotations.Nullable;
  * its end. The event log is a separate file, with one change on each line.
  */
 public final class HistoryFile {
-    /** The name of the event log's file. It and the next two files are in the same folder as the history. */
+    /** The name of the event log's file. It and the next three files are in the same folder as the history. */
     public static final String LOG = "log.jsonl";
 
     public static final String PARTICIPANTS = "participants.json.gz";
     public static final String PROMOTIONS = "promotions.json";
+    public static final String ENDING = "ending.json";
 
+    private static final Gson GSON = new Gson();
     private static final String END_OF_LOG = "end";
     private static final String WORKLOAD = "workload";
     private static final String PROCESS_START = "process-start";
@@ -60,15 +64,24 @@ public final class HistoryFile {
     private record Line(long timeNanos, JsonObject json) {}
 
     static void writePromotions(Path file, Promotions promotions) throws IOException {
-        Files.writeString(file, new Gson().toJson(promotions.all()));
+        Files.writeString(file, GSON.toJson(promotions.all()));
     }
 
     /** Reads the promotions of a run. A missing file means that there were none. */
     static Promotions readPromotions(Path file) throws IOException {
         return new Promotions(
-                Files.exists(file)
-                        ? List.of(new Gson().fromJson(Files.readString(file), Promotion[].class))
-                        : List.of());
+                Files.exists(file) ? List.of(GSON.fromJson(Files.readString(file), Promotion[].class)) : List.of());
+    }
+
+    static void writeEnding(Path file, Ending ending) throws IOException {
+        Files.writeString(file, GSON.toJson(ending));
+    }
+
+    static Ending readEnding(Path file) throws IOException {
+        if (!Files.exists(file)) {
+            throw new IOException(file + " is needed to judge sites that share prefixes");
+        }
+        return GSON.fromJson(Files.readString(file), Ending.class);
     }
 
     /** @param lives the processes of each node, by node */
@@ -133,6 +146,8 @@ public final class HistoryFile {
             json.addProperty("at", compact.revision());
         } else if (operation.action() instanceof Action.ReadSince read) {
             json.addProperty("since", read.minRevision());
+        } else if (operation.action() instanceof Action.Replace || operation.action() instanceof Action.Resolve) {
+            json.add("write", GSON.toJsonTree(operation.action()));
         }
         return json;
     }
@@ -176,6 +191,9 @@ public final class HistoryFile {
         json.add("versions", versions);
         if (answer.stalenessMillis() != Answer.UNPROVEN) {
             json.addProperty("staleness", answer.stalenessMillis());
+        }
+        if (!answer.rivals().isEmpty()) {
+            json.add("rivals", GSON.toJsonTree(answer.rivals()));
         }
         if (!answer.acknowledged().committed()) {
             json.addProperty("committed", false);
@@ -364,6 +382,11 @@ public final class HistoryFile {
                                 : json.get("expected").getAsString(),
                         json.get("value").getAsString());
             case "delete" -> new Action.Delete(key);
+            case "shared-put", "shared-delete", "shared-txn", "shared-sites" ->
+                GSON.fromJson(json.get("write"), Action.Replace.class);
+            case "resolve" -> GSON.fromJson(json.get("write"), Action.Resolve.class);
+            case "conflicts" -> new Action.ListConflicts(key);
+            case "lag" -> new Action.AskLag(key);
             default -> throw new IllegalArgumentException("no operation " + f);
         };
     }
@@ -376,7 +399,8 @@ public final class HistoryFile {
                 json.get("succeeded").getAsBoolean(),
                 versions,
                 json.has("staleness") ? json.get("staleness").getAsLong() : Answer.UNPROVEN,
-                acknowledged(json));
+                acknowledged(json),
+                json.has("rivals") ? List.of(GSON.fromJson(json.get("rivals"), Rival[].class)) : List.of());
     }
 
     private static Answer.Acknowledged acknowledged(JsonObject json) {

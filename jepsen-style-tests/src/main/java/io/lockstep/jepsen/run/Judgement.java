@@ -8,6 +8,8 @@ import io.lockstep.jepsen.check.LostChecker;
 import io.lockstep.jepsen.check.Promotions;
 import io.lockstep.jepsen.check.StalenessChecker;
 import io.lockstep.jepsen.check.Verdict;
+import io.lockstep.jepsen.check.shared.Ending;
+import io.lockstep.jepsen.check.shared.SharedChecks;
 import io.lockstep.jepsen.history.Operation;
 import io.lockstep.jepsen.nemesis.FaultKind;
 import io.lockstep.jepsen.participant.Seen;
@@ -46,6 +48,10 @@ public final class Judgement {
         List<Operation> history = HistoryFile.read(file);
         long originNanos =
                 history.stream().mapToLong(Operation::invokedNanos).min().orElse(0);
+        if (Workloads.shares(workload.name())) {
+            Ending ending = HistoryFile.readEnding(file.resolveSibling(HistoryFile.ENDING));
+            return SharedChecks.of(new Evidence(history, originNanos, HistoryFile.readLives(file)), ending);
+        }
         Path log = file.resolveSibling(HistoryFile.LOG);
         Path participants = file.resolveSibling(HistoryFile.PARTICIPANTS);
         Optional<EventLog> changes = Files.exists(log) ? Optional.of(HistoryFile.readLog(log)) : Optional.empty();

@@ -81,7 +81,9 @@ public record TestOptions(
     /** Returns the gear that the faults, the workload and this machine require. */
     Set<Gear> gear() {
         Stream<Gear> ofFaults = faults.stream().flatMap(fault -> fault.gear().stream());
-        Stream<Gear> ofWorkload = Workloads.hasSites(workload) ? Stream.of(Gear.STANDBY) : Stream.empty();
+        Stream<Gear> ofWorkload = Workloads.hasSites(workload)
+                ? Stream.of(Gear.STANDBY)
+                : Workloads.shares(workload) ? FaultKind.PEERS_APART.gear().stream() : Stream.empty();
         Stream<Gear> ofMachine = UserNamespace.isRoot() && !relays ? Stream.empty() : Stream.of(Gear.RELAYS);
         return Stream.of(ofFaults, ofWorkload, ofMachine).flatMap(each -> each).collect(Collectors.toSet());
     }

@@ -1,5 +1,6 @@
 package io.lockstep.jepsen.run;
 
+import io.grpc.StatusRuntimeException;
 import io.lockstep.harness.cluster.Cluster;
 import io.lockstep.harness.cluster.Life;
 import io.lockstep.harness.process.Gear;
@@ -11,9 +12,13 @@ import io.lockstep.jepsen.check.Evidence;
 import io.lockstep.jepsen.check.Promotions;
 import io.lockstep.jepsen.check.StalenessChecker;
 import io.lockstep.jepsen.check.Verdict;
+import io.lockstep.jepsen.check.shared.Ending;
+import io.lockstep.jepsen.check.shared.SharedChecks;
+import io.lockstep.jepsen.client.CallException;
 import io.lockstep.jepsen.history.Operation;
 import io.lockstep.jepsen.history.Outcome;
 import io.lockstep.jepsen.history.Recorder;
+import io.lockstep.jepsen.history.Restore;
 import io.lockstep.jepsen.nemesis.FaultKind;
 import io.lockstep.jepsen.nemesis.FaultRecord;
 import io.lockstep.jepsen.nemesis.Nemesis;
@@ -63,6 +68,12 @@ public final class TestRun {
 
     /** Written by the nemesis thread before it ends, read by this thread afterwards. */
     private Promotions promotions = new Promotions(List.of());
+
+    /** Written and read like {@link #promotions}. */
+    private List<Restore> restores = List.of();
+
+    /** The state in which two sites that share prefixes have ended; empty in other workloads. */
+    private Optional<Ending> ending = Optional.empty();
 
     private TestRun(TestOptions options, Consumer<Cluster> alongside, Consumer<String> progress) {
         this.options = options;
@@ -142,7 +153,7 @@ public final class TestRun {
             }
             long originNanos = System.nanoTime();
             NodeStates states = new NodeStates(cluster);
-            Optional<EventLog> log;
+            Optional<EventLog> log = Optional.empty();
             try (states;
                     Participants participants = Participants.of(options, cluster);
                     Chronicle chronicle = chronicle(cluster)) {
@@ -151,21 +162,39 @@ public final class TestRun {
                 new FinalReads(cluster, workload, recorder, options.seed())
                         .run()
                         .ifPresent(livenessProblems::add);
-                participants.settle();
-                FinalStates members =
-                        new FinalStates(cluster, chronicle.isEmpty() ? Optional.empty() : Optional.of(chronicle));
-                // End the watches before reading the log: a write that timed out can still take effect, and they would
-                // see it.
-                List<Seen> seen = participants.seen(
-                        livenessProblems.isEmpty() ? members.awaitSameRevision() : members.newestRevision());
-                log = read(members);
-                if (log.isPresent()) {
-                    judge(seen, log.get(), leeway(cluster), folder);
+                if (cluster.shares()) {
+                    readSites(cluster);
+                } else {
+                    log = readMembers(cluster, participants, chronicle, folder);
                 }
             }
             results.add(ServerLogs.check(cluster.logs(), cluster.surprises()));
             return new Observed(
                     originNanos, log, states.samples(), Effects.Counters.of(cluster), cluster.lives(), promotions);
+        }
+    }
+
+    /** Checks the members and the participants of one store. Returns the log of all changes, if it could be read. */
+    private Optional<EventLog> readMembers(Cluster cluster, Participants participants, Chronicle chronicle, Path folder)
+            throws IOException {
+        participants.settle();
+        FinalStates members = new FinalStates(cluster, chronicle.isEmpty() ? Optional.empty() : Optional.of(chronicle));
+        // End the watches before reading the log: a write that timed out can still take effect, and they would see it.
+        List<Seen> seen =
+                participants.seen(livenessProblems.isEmpty() ? members.awaitSameRevision() : members.newestRevision());
+        Optional<EventLog> log = read(members);
+        if (log.isPresent()) {
+            judge(seen, log.get(), leeway(cluster), folder);
+        }
+        return log;
+    }
+
+    private void readSites(Cluster cluster) {
+        boolean clocksMoved = faults.stream().anyMatch(fault -> fault.kind().movesClocks());
+        try {
+            ending = Optional.of(new FinalSites(cluster).read(restores, clocksMoved));
+        } catch (CallException | StatusRuntimeException e) {
+            livenessProblems.add("the sites could not be read in the end: " + e.getMessage());
         }
     }
 
@@ -213,6 +242,9 @@ public final class TestRun {
         if (!observed.promotions().all().isEmpty()) {
             HistoryFile.writePromotions(folder.resolve(HistoryFile.PROMOTIONS), observed.promotions());
         }
+        if (ending.isPresent()) {
+            HistoryFile.writeEnding(folder.resolve(HistoryFile.ENDING), ending.get());
+        }
         Files.writeString(folder.resolve("report.txt"), Report.of(outcomes));
         Files.writeString(folder.resolve("report.html"), RunPage.of(outcomes));
     }
@@ -222,6 +254,9 @@ public final class TestRun {
      * empty chronicle.
      */
     private Chronicle chronicle(Cluster cluster) {
+        if (cluster.shares()) {
+            return new Chronicle(List.of(), Cluster.CLIENT_PORT);
+        }
         if (cluster.hasStandby()) {
             List<String> hosts =
                     cluster.nodesOfAllSites().stream().map(cluster::host).toList();
@@ -260,6 +295,7 @@ public final class TestRun {
                 alongside.accept(cluster);
             } finally {
                 promotions = new Promotions(nemesis.promotions());
+                restores = nemesis.restores();
                 time.faultsEnded(System.nanoTime());
             }
         };
@@ -336,7 +372,8 @@ public final class TestRun {
         List<Operation> history = recorder.history();
         Evidence evidence = new Evidence(history, observed.originNanos(), observed.lives());
         results.addAll(Judgement.of(workload, evidence, observed.log(), observed.promotions()));
-        if (!options.staleAsLinearizable()) {
+        ending.ifPresent(sites -> results.addAll(SharedChecks.of(evidence, sites)));
+        if (!options.staleAsLinearizable() && !Workloads.shares(workload.name())) {
             results.add(StalenessChecker.check(
                     observed.promotions().surviving(history),
                     observed.originNanos(),

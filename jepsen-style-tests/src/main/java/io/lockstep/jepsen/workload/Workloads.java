@@ -21,14 +21,19 @@ public final class Workloads {
             MixWorkload.NAME,
             SitesWorkload.NAME,
             BackgroundWorkload.RECIPES,
-            BackgroundWorkload.MANAGED);
+            BackgroundWorkload.MANAGED,
+            SharedWorkload.NAME);
 
     private Workloads() {}
 
     /** Returns whether the workload needs Lockstep's extensions to etcd's API. */
     public static boolean needsExtensions(String name) {
         return switch (name) {
-            case StalenessWorkload.NAME, SessionWorkload.NAME, AckWorkload.NAME, SitesWorkload.NAME -> true;
+            case StalenessWorkload.NAME,
+                    SessionWorkload.NAME,
+                    AckWorkload.NAME,
+                    SitesWorkload.NAME,
+                    SharedWorkload.NAME -> true;
             default -> false;
         };
     }
@@ -38,9 +43,14 @@ public final class Workloads {
         return name.equals(SitesWorkload.NAME);
     }
 
+    /** Returns whether the clients use two sites that both write. */
+    public static boolean shares(String name) {
+        return name.equals(SharedWorkload.NAME);
+    }
+
     /** Returns whether the workload's checks depend on time, and so need clocks within the allowed drift. */
     public static boolean dependsOnTime(String name) {
-        return hasLeases(name) || name.equals(StalenessWorkload.NAME) || hasSites(name);
+        return hasLeases(name) || name.equals(StalenessWorkload.NAME) || hasSites(name) || shares(name);
     }
 
     /** Returns whether the workload uses leases. */
@@ -66,7 +76,7 @@ public final class Workloads {
      */
     public static boolean worksWith(String name, Driver driver) {
         return switch (name) {
-            case SessionWorkload.NAME, SitesWorkload.NAME -> driver == Driver.STUBS;
+            case SessionWorkload.NAME, SitesWorkload.NAME, SharedWorkload.NAME -> driver == Driver.STUBS;
             case StalenessWorkload.NAME, AckWorkload.NAME, CompactionWorkload.NAME -> driver.supportsExtensions();
             default -> true;
         };
@@ -99,6 +109,7 @@ public final class Workloads {
             case CompactionWorkload.NAME -> new CompactionWorkload();
             case MixWorkload.NAME -> new MixWorkload();
             case SitesWorkload.NAME -> new SitesWorkload(threads);
+            case SharedWorkload.NAME -> new SharedWorkload();
             default -> throw new IllegalArgumentException("no workload " + name + ": choose from " + NAMES);
         };
     }

@@ -11,6 +11,7 @@ import io.lockstep.jepsen.history.Answer;
 import io.lockstep.jepsen.history.Consistency;
 import io.lockstep.jepsen.history.Operation;
 import io.lockstep.jepsen.history.Outcome;
+import io.lockstep.jepsen.history.Rival;
 import io.lockstep.jepsen.history.Version;
 import io.lockstep.jepsen.nemesis.FaultKind;
 import io.lockstep.jepsen.nemesis.FaultRecord;
@@ -26,6 +27,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 final class HistoryFileTest {
     private static final Version VERSION = new Version("k \"\u00e9", "v\n", 2, 3, 2);
+
+    private static final List<Rival> RIVALS = List.of(new Rival("k", -1, 2, "a", "v"), new Rival("k", 3, 4, "b", null));
 
     private static final Map<Integer, List<Life>> LIVES =
             Map.of(1, List.of(new Life(5, 300), Life.since(400)), 2, List.of(Life.since(6)));
@@ -51,7 +54,12 @@ final class HistoryFileTest {
                 new Action.CompareAndSet("k", null, "c"),
                 new Action.Transact(
                         Map.of("k", Optional.of("a"), "l", Optional.empty()), Map.of("k", "b", "other", "d")),
-                new Action.Delete("k"));
+                new Action.Delete("k"),
+                new Action.Replace(Map.of("k", "v"), List.of("l"), true),
+                new Action.Replace(Map.of(), List.of("k", "l"), false),
+                new Action.Resolve("k", RIVALS, null),
+                new Action.ListConflicts("k/"),
+                new Action.AskLag("k/"));
         List<Operation> history = new ArrayList<>();
         for (Action action : actions) {
             for (Outcome outcome : Outcome.values()) {
@@ -72,7 +80,8 @@ final class HistoryFileTest {
                                         List.of(VERSION),
                                         index % 3 == 0 ? Answer.UNPROVEN : index,
                                         new Answer.Acknowledged(
-                                                index % 4 != 0, index % 5 == 0 ? List.of(7L) : List.of()))
+                                                index % 4 != 0, index % 5 == 0 ? List.of(7L) : List.of()),
+                                        index % 2 == 0 ? RIVALS : List.of())
                                 : null,
                         ok ? null : "why"));
             }

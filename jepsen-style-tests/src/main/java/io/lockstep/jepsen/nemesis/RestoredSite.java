@@ -1,0 +1,86 @@
+package io.lockstep.jepsen.nemesis;
+
+import io.lockstep.harness.cluster.Backup;
+import io.lockstep.harness.cluster.Cluster;
+import io.lockstep.harness.cluster.SharedPrefix;
+import io.lockstep.harness.cluster.Sharing;
+import io.lockstep.harness.cluster.SharingSite;
+import io.lockstep.harness.network.Cable;
+import io.lockstep.jepsen.history.Restore;
+import io.lockstep.proto.share.Join;
+import java.io.IOException;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A site that shares prefixes is backed up, continues to work, loses its link and dies. It is then restored from the
+ * backup, and must get back the later writes that had reached its peer. Where the peer refuses it, the operator makes
+ * it join as a copy.
+ */
+final class RestoredSite implements Fault {
+    private final Sharing sharing;
+    private final SharingSite site;
+    private final Cable cable;
+    private final long fromNanos = System.nanoTime();
+    private final Set<SharedPrefix> copied = EnumSet.noneOf(SharedPrefix.class);
+    private @Nullable Backup backup;
+    private long droppedVersions;
+    private long toNanos = Long.MAX_VALUE;
+
+    RestoredSite(Cluster cluster, List<Integer> nodes, int pick) {
+        this.sharing = Sharing.of(cluster);
+        this.site = SharedFaults.site(cluster, pick);
+        this.cable = cluster.standby().cable();
+    }
+
+    @Override
+    public String begin() throws IOException {
+        String problems = sharing.awaitExchange(Nemesis.RECOVERY, (refused, prefix) -> {});
+        if (problems.isEmpty()) {
+            backup = Backup.ofRunning(site.cluster(), Aim.leader(site.cluster()));
+        }
+        return problems;
+    }
+
+    @Override
+    public String end() throws IOException {
+        if (backup == null) {
+            return "no backup was made";
+        }
+        Cluster cluster = site.cluster();
+        String problems = cable.cut();
+        droppedVersions = site.status().stream()
+                .mapToLong(status -> status.getShare().getDroppedVersions())
+                .sum();
+        problems += cluster.kill(cluster.nodes()) + cable.mend() + OperatorFaults.restore(cluster, backup, List.of());
+        String behind = sharing.awaitExchange(Nemesis.RECOVERY, this::joinAsCopy);
+        if (behind.isEmpty()) {
+            toNanos = System.nanoTime();
+        }
+        if (copied.contains(SharedPrefix.LASTING)) {
+            cluster.wrong("a restored site was refused, although its peer had forgotten no deletion");
+        }
+        return problems + behind;
+    }
+
+    /** The link stops at both sites, and may still look stopped just after the repair. */
+    private void joinAsCopy(SharingSite stopped, SharedPrefix prefix) {
+        if (stopped.equals(site) && !copied.contains(prefix)) {
+            site.join(prefix, sharing.peerOf(site), Join.Keys.COPY);
+            copied.add(prefix);
+        }
+    }
+
+    @Override
+    public String detail() {
+        return ", site " + site.name() + ", joined as a copy at "
+                + copied.stream().map(SharedPrefix::text).toList();
+    }
+
+    @Override
+    public List<Restore> restores() {
+        return List.of(new Restore(site.name(), fromNanos, toNanos, copied, droppedVersions));
+    }
+}
