@@ -29,7 +29,8 @@ public final class Matrix {
             Cell.of("mix", "away-follower,link-flap", 15, 112),
             Cell.of("set", "damage-log,crash-after-sync", 17, 113),
             Cell.of("lease", "disk-hung", 9, 116),
-            Cell.of("sites", "cable-cut,site-switch", 19, 114));
+            Cell.of("sites", "cable-cut,site-switch", 19, 114),
+            Cell.of("shared", "peers-apart", 8, 117).withNodes(1));
 
     /** The tests for etcd. They show that a correct server passes, and that wrong reads are detected. */
     public static final List<Cell> CONTROLS = List.of(

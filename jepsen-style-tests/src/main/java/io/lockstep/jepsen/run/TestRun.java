@@ -281,8 +281,8 @@ public final class TestRun {
     }
 
     private void work(Cluster cluster, Plan plan, long originNanos) {
-        WorkingTime time =
-                new WorkingTime(recorder, originNanos + options.time().toNanos());
+        WorkingTime time = new WorkingTime(
+                recorder, workload::needsMoreTime, originNanos + options.time().toNanos());
         BooleanSupplier keepGoing = () -> time.continuesAt(System.nanoTime());
         Nemesis nemesis = new Nemesis(
                 cluster,

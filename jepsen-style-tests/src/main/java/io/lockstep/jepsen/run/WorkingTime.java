@@ -2,6 +2,7 @@ package io.lockstep.jepsen.run;
 
 import io.lockstep.jepsen.history.Recorder;
 import java.time.Duration;
+import java.util.function.BooleanSupplier;
 
 /**
  * How long the clients of a run work: for the planned time, and until the faults are over.
@@ -14,13 +15,15 @@ final class WorkingTime {
     static final Duration MAX_OVERTIME = Duration.ofSeconds(20);
 
     private final Recorder recorder;
+    private final BooleanSupplier workloadNeedsMore;
     private final long plannedEndNanos;
 
     private final Object lock = new Object(); // shared by the nemesis and the client threads
     private boolean faultsLeft = true;
     private long overtimeEndNanos;
 
-    WorkingTime(Recorder recorder, long plannedEndNanos) {
+    WorkingTime(Recorder recorder, BooleanSupplier workloadNeedsMore, long plannedEndNanos) {
+        this.workloadNeedsMore = workloadNeedsMore;
         this.recorder = recorder;
         this.plannedEndNanos = plannedEndNanos;
     }
@@ -39,7 +42,8 @@ final class WorkingTime {
                 return true;
             }
             return nowNanos - overtimeEndNanos < 0
-                    && !Statistics.neverSucceeded(recorder.history()).isEmpty();
+                    && (workloadNeedsMore.getAsBoolean()
+                            || !Statistics.neverSucceeded(recorder.history()).isEmpty());
         }
     }
 }

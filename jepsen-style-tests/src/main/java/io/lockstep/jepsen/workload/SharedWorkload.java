@@ -2,6 +2,7 @@ package io.lockstep.jepsen.workload;
 
 import io.lockstep.harness.cluster.SharedPrefix;
 import io.lockstep.jepsen.history.Action;
+import io.lockstep.jepsen.history.Answer;
 import io.lockstep.jepsen.history.Consistency;
 import io.lockstep.jepsen.history.Operation;
 import io.lockstep.jepsen.history.Outcome;
@@ -28,9 +29,12 @@ public final class SharedWorkload implements Workload {
     /** The share of writes with {@code ack=sites}. It is small, because each blocks its thread during a cut. */
     private static final int SITES_PERCENT = 3;
 
-    // Both guarded by this: client threads.
+    // All guarded by this: client threads.
     private final Map<Integer, List<Rival>> listedByThread = new HashMap<>();
     private int values;
+    private boolean sawConflict;
+    private boolean sawBound;
+    private boolean sawConfirmation;
 
     @Override
     public String name() {
@@ -108,9 +112,24 @@ public final class SharedWorkload implements Workload {
 
     @Override
     public synchronized void ended(int thread, Operation operation) {
-        if (operation.outcome() == Outcome.OK && !operation.known().rivals().isEmpty()) {
-            listedByThread.put(thread, operation.known().rivals());
+        if (operation.outcome() != Outcome.OK) {
+            return;
         }
+        Answer answer = operation.known();
+        if (!answer.rivals().isEmpty()) {
+            listedByThread.put(thread, answer.rivals());
+            sawConflict = true;
+        }
+        sawBound |= operation.action() instanceof Action.AskLag && answer.stalenessMillis() != Answer.UNPROVEN;
+        sawConfirmation |= operation.action() instanceof Action.Replace write
+                && write.awaitsSites()
+                && !write.puts().isEmpty()
+                && answer.acknowledged().missing().isEmpty();
+    }
+
+    @Override
+    public synchronized boolean needsMoreTime() {
+        return !(sawConflict && sawBound && sawConfirmation);
     }
 
     @Override

@@ -28,6 +28,11 @@ public interface Workload {
         return false;
     }
 
+    /** Returns whether the clients have yet to see a situation that the checkers need. They then work overtime. */
+    default boolean needsMoreTime() {
+        return false;
+    }
+
     /** Returns reads of everything that was written. They are sent to every node at the end of the run. */
     List<Action> finalReads();
 

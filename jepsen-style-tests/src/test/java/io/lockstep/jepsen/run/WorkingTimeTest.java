@@ -17,7 +17,7 @@ final class WorkingTimeTest {
     private static final Action DELETE = new Action.Delete("k");
 
     private final Recorder recorder = new Recorder();
-    private final WorkingTime time = new WorkingTime(recorder, PLANNED_END);
+    private final WorkingTime time = new WorkingTime(recorder, () -> false, PLANNED_END);
 
     @Test
     void clients_whoseActionsAllSucceeded_stopAtThePlannedTime() {
@@ -67,5 +67,14 @@ final class WorkingTimeTest {
 
     private void fail(Action action) {
         recorder.add(new Operation(recorder.nextIndex(), 0, 1, action, 10, 20, Outcome.FAIL, null, "refused"));
+    }
+
+    @Test
+    void clients_whileTheWorkloadNeedsMore_workOvertime() {
+        WorkingTime wanting = new WorkingTime(new Recorder(), () -> true, 0);
+        wanting.faultsEnded(0);
+
+        assertThat(wanting.continuesAt(1)).isTrue();
+        assertThat(wanting.continuesAt(WorkingTime.MAX_OVERTIME.toNanos())).isFalse();
     }
 }
