@@ -22,6 +22,10 @@ import io.lockstep.jepsen.workload.Workload;
 import io.lockstep.jepsen.workload.Workloads;
 import io.lockstep.node.KvNode;
 import io.lockstep.node.config.NodeConfig;
+import io.lockstep.proto.share.ChangeShareRequest;
+import io.lockstep.proto.share.Join;
+import io.lockstep.proto.share.Peer;
+import io.lockstep.proto.share.SharesGrpc;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.net.URLClassLoader;
@@ -215,9 +219,21 @@ final class MixedVersionsTest {
     /** The first member runs today's version, and another one the release. */
     private void assertNewLevelsAreRefused(Release release) {
         assertThatThrownBy(() -> useNewestLevel(0)).hasMessageContaining(NOT_YET);
+        if (release.featureLevel < 3) {
+            assertThatThrownBy(this::sharePrefix).hasMessageContaining(NOT_YET);
+        }
         if (release.featureLevel < 2) {
             assertThat(refusalOfAnIpv6Member()).hasMessageContaining(NOT_YET);
         }
+    }
+
+    private void sharePrefix() {
+        Peer.Builder peer = Peer.newBuilder().setSite("b").addEndpoints(HOST + ":" + clientPorts.get(1));
+        var unused = SharesGrpc.newBlockingStub(((KvNode) nodes[0]).channel())
+                .change(ChangeShareRequest.newBuilder()
+                        .setPrefix(ByteString.copyFromUtf8("carts/"))
+                        .setJoin(Join.newBuilder().setSite("a").addPeers(peer))
+                        .build());
     }
 
     /** A member refuses any addition as "unhealthy" until it has connected again to the one that was restarted. */

@@ -3,9 +3,9 @@ package io.lockstep.node.rpc;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.proto.share.Share;
-import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -46,7 +46,16 @@ public final class ShareWaits implements AutoCloseable {
     /** Bounds the memory that the waiting calls of one kind hold. */
     static final long MAX_BYTES = Math.min(64L << 20, Runtime.getRuntime().maxMemory() / 32);
 
-    private record Waiter(Wait terms, Executor caller, CompletableFuture<Void> over) {}
+    private static final class Waiter {
+        private final Wait terms;
+        private final Executor caller;
+        private final CompletableFuture<Void> over = new CompletableFuture<>();
+
+        Waiter(Wait terms, Executor caller) {
+            this.terms = terms;
+            this.caller = caller;
+        }
+    }
 
     private final Executor passes;
     private final Supplier<Executor> callerExecutor;
@@ -58,7 +67,7 @@ public final class ShareWaits implements AutoCloseable {
     private final AtomicBoolean passDue = new AtomicBoolean();
 
     /** This object's lock guards the fields below: callers, the passes and the clock thread use them. */
-    private final Map<CompletableFuture<Void>, Waiter> waiters = new HashMap<>();
+    private final Set<Waiter> waiters = new HashSet<>();
 
     private final int[] counts = new int[Kind.values().length];
     private final long[] bytes = new long[Kind.values().length];
@@ -100,7 +109,7 @@ public final class ShareWaits implements AutoCloseable {
      *     calls of this kind are waiting, or with STOPPED
      */
     public CompletableFuture<Void> await(Wait wait) {
-        Waiter waiter = new Waiter(wait, callerExecutor.get(), new CompletableFuture<>());
+        Waiter waiter = new Waiter(wait, callerExecutor.get());
         int kind = wait.kind().ordinal();
         synchronized (this) {
             // A view that is published after this test schedules a pass, which needs the lock and so sees the waiter.
@@ -114,12 +123,12 @@ public final class ShareWaits implements AutoCloseable {
                 writesNotAwaited += wait.kind() == Kind.WRITE ? 1 : 0;
                 return CompletableFuture.failedFuture(new KvException.Failed(KvError.TOO_MANY_REQUESTS));
             }
-            waiters.put(waiter.over(), waiter);
+            waiters.add(waiter);
             counts[kind]++;
             bytes[kind] += wait.heldBytes();
         }
-        var unused = waiter.over().whenComplete((done, cancelled) -> remove(waiter));
-        return waiter.over();
+        var unused = waiter.over.whenComplete((done, cancelled) -> remove(waiter));
+        return waiter.over;
     }
 
     /** Ends the waits whose time is over. The clock thread calls this on every tick. */
@@ -133,18 +142,16 @@ public final class ShareWaits implements AutoCloseable {
             if (waiters.isEmpty()) {
                 return;
             }
-            over = waiters.values().stream()
-                    .filter(waiter -> isOver.test(waiter.terms()))
-                    .toList();
+            over = waiters.stream().filter(waiter -> isOver.test(waiter.terms)).toList();
             over.forEach(this::remove);
         }
-        over.forEach(waiter -> waiter.caller().execute(() -> waiter.over().complete(null)));
+        over.forEach(waiter -> waiter.caller.execute(() -> waiter.over.complete(null)));
     }
 
     private synchronized void remove(Waiter waiter) {
-        if (waiters.remove(waiter.over()) != null) {
-            counts[waiter.terms().kind().ordinal()]--;
-            bytes[waiter.terms().kind().ordinal()] -= waiter.terms().heldBytes();
+        if (waiters.remove(waiter)) {
+            counts[waiter.terms.kind().ordinal()]--;
+            bytes[waiter.terms.kind().ordinal()] -= waiter.terms.heldBytes();
         }
     }
 

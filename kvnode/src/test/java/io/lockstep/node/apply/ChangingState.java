@@ -33,6 +33,11 @@ public final class ChangingState implements AutoCloseable {
         node.run(StateHarness.delete(key));
     }
 
+    /** Applies any command, which must be accepted. */
+    public void run(Command.Builder command) {
+        node.run(FeatureLevel.SUPPORTED, command).requireAccepted();
+    }
+
     public long grant() {
         Command.Builder grant = Command.newBuilder();
         grant.getLeaseGrantBuilder().setID(LEASE).setTTL(60);
