@@ -54,9 +54,7 @@ public record SharedPrefix(
         /** The keys are becoming writes of this site. */
         ADOPTING,
         /** The keys are being replaced with those of a peer. */
-        COPYING,
-        /** The site is removing its records of the keys, because it stops sharing or will copy them. */
-        CLEARING
+        COPYING
     }
 
     /**
@@ -148,7 +146,6 @@ public record SharedPrefix(
                     // A stage from a later release is assumed to have work left.
                     case ADOPTING, UNRECOGNIZED -> Stage.ADOPTING;
                     case COPYING -> Stage.COPYING;
-                    case CLEARING -> Stage.CLEARING;
                 },
                 new Position(share.getOrigin(), share.getSequence()),
                 share.getConflicts(),

@@ -31,7 +31,6 @@ public final class SharePrinter {
             case READY -> "";
             case ADOPTING -> "; still taking in the keys that it had before";
             case COPYING -> "; still copying the keys of a peer";
-            case CLEARING -> "; still removing its records of these keys";
         };
         String first =
                 share.site() + " shares " + share.prefix().toStringUtf8() + " (" + lowerCase(share.rule()) + "): "

@@ -60,7 +60,7 @@ final class LinkCore {
 
     /** Takes note of the newest record. Call this before any other method, whenever the record may have changed. */
     void onRecord(Share newShare, Peer newPeer, long nowNanos) {
-        boolean restarts = newShare.getOrigin() != share.getOrigin() || newShare.getStage() == Share.Stage.CLEARING;
+        boolean restarts = newShare.getOrigin() != share.getOrigin();
         if (restarts) {
             proven = null;
         }
@@ -79,7 +79,7 @@ final class LinkCore {
     }
 
     private boolean isOpen() {
-        return !peer.getCut() && share.getStage() != Share.Stage.CLEARING;
+        return !peer.getCut();
     }
 
     /**

@@ -113,15 +113,14 @@ class LinkCoreTest {
     }
 
     @Test
-    void bound_whenTheSiteDropsItsRows_isLost_andNothingIsPulled() {
+    void bound_whenTheSiteBecomesANewOrigin_isLost() {
         rest();
         assertThat(link().getBehindMillis()).isEqualTo(1_000);
 
-        share.setStage(Share.Stage.CLEARING);
+        share.setOrigin(share.getOrigin() + 1);
         publish();
 
         assertThat(link().hasBehindMillis()).isFalse();
-        assertThat(pull()).isEmpty();
     }
 
     @Test
