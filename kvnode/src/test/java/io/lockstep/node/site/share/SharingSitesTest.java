@@ -252,10 +252,8 @@ class SharingSitesTest {
         b.setCut(true);
 
         try (KvNode node = restore(backup, directory.resolve("data"))) {
-            String url = "http://127.0.0.1:" + node.clientAddresses().get(0).getPort();
-            TestSite restored = b.through(node.channel()).at(List.of(url));
+            TestSite restored = inPlaceOfB(node);
             a.join(ConflictRule.KEEP, Join.Keys.OWN, restored);
-            soon().until(() -> node.isLeader());
             restored.put("new", "3");
 
             Map<String, String> all = Map.of("early", "1", "late", "2", "new", "3");
@@ -263,6 +261,42 @@ class SharingSitesTest {
             a.awaitKeys(all);
             assertThat(a.conflicts()).isEmpty();
         }
+    }
+
+    @Test
+    void restoredSite_thatMissedAForgottenDeletion_isRefusedUntilItJoinsAsACopy(@TempDir Path directory)
+            throws IOException {
+        Join.Builder terms = Join.newBuilder().setRetentionMillis(1_000);
+        a.join(terms, b);
+        b.join(terms, a);
+        a.put("stays", "1");
+        a.put("deleted", "1");
+        b.awaitKeys(Map.of("stays", "1", "deleted", "1"));
+        Path backup = RestorationTest.save(b.channel(), directory.resolve("backup"));
+        a.delete("deleted");
+        soon().until(() -> a.share().getForgotten() > 0);
+        b.setCut(true);
+
+        try (KvNode node = restore(backup, directory.resolve("data"))) {
+            TestSite restored = inPlaceOfB(node);
+            a.join(terms, restored);
+            for (TestSite site : List.of(restored, a)) {
+                site.awaitLink(link -> link.getStopped() && link.getProblem().contains("has missed deletions"));
+            }
+            assertThat(a.keys()).isEqualTo(Map.of("stays", "1"));
+
+            restored.join(terms.setKeys(Join.Keys.COPY), a);
+
+            restored.awaitKeys(Map.of("stays", "1"));
+            a.awaitCaughtUp();
+            assertThat(a.keys()).isEqualTo(Map.of("stays", "1"));
+        }
+    }
+
+    private TestSite inPlaceOfB(KvNode node) {
+        soon().until(node::isLeader);
+        String url = "http://127.0.0.1:" + node.clientAddresses().get(0).getPort();
+        return b.through(node.channel()).at(List.of(url));
     }
 
     private static KvNode restore(Path backup, Path data) throws IOException {

@@ -23,6 +23,7 @@ import io.lockstep.proto.share.Leave;
 import io.lockstep.proto.share.Peer;
 import io.lockstep.proto.share.PeerLink;
 import io.lockstep.proto.share.SetLinks;
+import io.lockstep.proto.share.Share;
 import io.lockstep.proto.share.ShareStatus;
 import io.lockstep.proto.share.ShareStatusRequest;
 import io.lockstep.proto.share.SharesGrpc;
@@ -90,7 +91,11 @@ record TestSite(String name, Channel channel, List<String> endpoints, String pre
 
     /** @param all may include this site */
     void join(ConflictRule rule, Join.Keys keys, TestSite... all) {
-        Join.Builder join = Join.newBuilder().setSite(name).setRule(rule).setKeys(keys);
+        join(Join.newBuilder().setRule(rule).setKeys(keys), all);
+    }
+
+    void join(Join.Builder terms, TestSite... all) {
+        Join.Builder join = terms.clone().setSite(name);
         for (TestSite other : all) {
             if (!other.name.equals(name)) {
                 join.addPeers(Peer.newBuilder().setSite(other.name).addAllEndpoints(other.endpoints));
@@ -152,6 +157,10 @@ record TestSite(String name, Channel channel, List<String> endpoints, String pre
         return shares().status(ShareStatusRequest.getDefaultInstance()).getSharesList().stream()
                 .filter(status -> status.getShare().getPrefix().equals(key("")))
                 .toList();
+    }
+
+    Share share() {
+        return all().get(0).getShare();
     }
 
     /** Returns the link to the site's first peer. */
