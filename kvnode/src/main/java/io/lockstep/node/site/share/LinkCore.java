@@ -46,6 +46,9 @@ final class LinkCore {
     private @Nullable LongSupplier proven;
     private long notBeforeNanos;
 
+    /** Whether the page in {@link #merging} is to be proposed again after the pause. */
+    private boolean repeats;
+
     /** @param ageMillis returns how long ago the request was sent, or a negative number if that can't be proven */
     private record Asked(PullRequest request, long nanos, LongSupplier ageMillis) {}
 
@@ -129,6 +132,10 @@ final class LinkCore {
 
     /** Returns the page to propose now, if any. Its outcome must be reported. */
     Optional<Page> nextMerge(long nowNanos, long wallMillis) {
+        if (repeats && nowNanos - notBeforeNanos >= 0) {
+            repeats = false;
+            return Optional.of(Objects.requireNonNull(merging).page());
+        }
         Fetched next = waiting;
         if (next == null || merging != null) {
             return Optional.empty();
@@ -162,9 +169,14 @@ final class LinkCore {
 
     void onMergeFailed(Trouble trouble, long nowNanos) {
         Asked asked = Objects.requireNonNull(merging).asked();
-        merging = null;
         // If the record has moved, an earlier proposal or an operator has overtaken this page, and nothing is wrong.
-        if (fitsRecord(asked)) {
+        boolean fits = fitsRecord(asked);
+        // An overloaded site admits writes as they come. Fetching the page again would let its clients starve the link.
+        repeats = fits && trouble.kind() == Trouble.Kind.BUSY;
+        if (!repeats) {
+            merging = null;
+        }
+        if (fits) {
             pause(trouble, nowNanos);
         }
     }

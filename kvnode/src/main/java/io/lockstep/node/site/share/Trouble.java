@@ -11,6 +11,8 @@ record Trouble(Kind kind, String text) {
     enum Kind {
         /** A member, a leader or the network is missing. The link recovers without an operator. */
         PASSING(Duration.ofSeconds(1)),
+        /** This site has too many writes waiting, and has not taken the page into its log. */
+        BUSY(Duration.ofMillis(10)),
         /** The peer has refused to answer. Asking again costs it little, so an operator's remedy works soon. */
         REFUSED(Duration.ofSeconds(1)),
         /** The link is stopped too, but each attempt costs a log-in or the transfer of a page. */
@@ -25,6 +27,6 @@ record Trouble(Kind kind, String text) {
 
     /** Whether the link stays down until an operator acts. */
     boolean stops() {
-        return kind != Kind.PASSING;
+        return kind == Kind.REFUSED || kind == Kind.REJECTED;
     }
 }

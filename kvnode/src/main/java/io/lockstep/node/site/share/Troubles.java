@@ -73,6 +73,7 @@ final class Troubles {
             case NO_SPACE ->
                 of(Kind.REJECTED, blocked + "it has the alarm NOSPACE: free space, then run kv alarm disarm");
             case CORRUPT -> of(Kind.REJECTED, blocked + "it has the alarm CORRUPT: see kv alarm list");
+            case TOO_MANY_REQUESTS -> of(Kind.BUSY, blocked + "it is overloaded: send it fewer writes");
             default -> of(Kind.PASSING, blocked + text);
         };
     }

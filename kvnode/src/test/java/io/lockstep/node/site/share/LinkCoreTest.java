@@ -3,6 +3,8 @@ package io.lockstep.node.site.share;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.lockstep.node.error.KvError;
+import io.lockstep.node.error.KvException;
 import io.lockstep.proto.share.Page;
 import io.lockstep.proto.share.Peer;
 import io.lockstep.proto.share.PeerLink;
@@ -161,6 +163,25 @@ class LinkCoreTest {
         assertThat(link().hasBehindMillis()).isFalse();
         millis = 50;
         assertThat(pulledPosition()).isEqualTo(10);
+    }
+
+    @Test
+    void merge_atAnOverloadedSite_isRepeatedSoonWithTheSamePage() {
+        assertThat(pull()).isPresent();
+        Page page = answer(page(10, 20, true)).orElseThrow();
+        for (int attempt = 0; attempt < 5; attempt++) {
+            core.onMergeFailed(
+                    Troubles.ofMerge(peer.build(), new KvException.Failed(KvError.TOO_MANY_REQUESTS)), nanos());
+            assertThat(core.nextMerge(nanos(), millis)).isEmpty();
+            millis += 10;
+            assertThat(pull()).isEmpty();
+            assertThat(core.nextMerge(nanos(), millis)).contains(page);
+        }
+
+        merge(20);
+
+        assertThat(link().getBehindMillis()).isEqualTo(50);
+        assertThat(link().getProblem()).isEmpty();
     }
 
     @Test
