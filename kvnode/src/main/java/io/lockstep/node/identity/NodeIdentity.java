@@ -40,6 +40,7 @@ public record NodeIdentity(long clusterId, long memberId, PeerAddress address, L
     /** Determines this node's identity. May block to ask the members of a running cluster. */
     public static NodeIdentity of(NodeConfig config) throws IOException, RaftStartException {
         Path directory = config.dataDirectory();
+        PeerReach.warning(config).ifPresent(LOG::warn);
         ClusterOfOne alone = new ClusterOfOne(config);
         alone.resume();
         Optional<StoredState> state = StoredState.in(directory.resolve(DataDirectory.STATE));
@@ -60,8 +61,11 @@ public record NodeIdentity(long clusterId, long memberId, PeerAddress address, L
         boolean isAlone = identity.firstMembers.size() == 1
                 && identity.firstMembers.get(0).getMemberId() == identity.memberId;
         if (isAlone && config.initialCluster().size() > 1) {
-            LOG.warn("--initial-cluster is ignored: according to its data directory, this member is a cluster"
-                    + " of one. Others join it after \"kv member add\"");
+            LOG.warn(
+                    "--initial-cluster is ignored: according to its data directory, this member is a cluster of one."
+                            + " Others join it after \"kv member add\". If this node should join another cluster"
+                            + " instead, stop it, move {} away, and start it with --initial-cluster-state existing",
+                    directory);
         }
         return identity;
     }
