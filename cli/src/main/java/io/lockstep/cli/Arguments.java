@@ -57,6 +57,11 @@ record Arguments(List<String> command, List<String> rest) {
         return new Arguments(command, rest);
     }
 
+    /** Whether an option says which cluster to call. */
+    boolean namesCluster() {
+        return rest.stream().anyMatch(word -> word.matches("--(endpoints|site)(=.*)?"));
+    }
+
     /** Drops the connection options, for a command that needs no server. Scripts pass them to every call. */
     Arguments withoutConnection() {
         List<String> kept = new ArrayList<>();

@@ -11,6 +11,7 @@ import io.lockstep.cli.keys.WatchCommand;
 import io.lockstep.cli.output.Text;
 import io.lockstep.cli.usage.Bytes;
 import io.lockstep.cli.usage.CommandFailed;
+import io.lockstep.cli.usage.HelpSections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
@@ -35,6 +36,10 @@ import picocli.CommandLine.Command;
             "  kv help get                            describes one command"
         })
 public final class Kv {
+    /** Separates the commands in the help of a group. */
+    private static final String RULE =
+            "\n--------------------------------------------------------------------------------\n";
+
     Kv() {}
 
     public static void main(String[] arguments) {
@@ -72,11 +77,20 @@ public final class Kv {
             return help(arguments.withoutConnection().rest(), console);
         }
         Commands.Row command = Commands.named(named);
+        if (command.isGroup()
+                && (arguments.rest().contains("--help") || arguments.rest().contains("-h"))) {
+            overview(command, console);
+            return CommandFailed.DONE;
+        }
         if (command.needsServer() && console.shared().isPresent() && Subprocess.isPossible()) {
             return Subprocess.run(words, console, console.shared().get().options());
         }
         if (command.name().equals("version")
                 || (command.isDelegated() && named.get(0).equals("snapshot"))) {
+            if (command.name().equals("snapshot restore") && arguments.namesCluster()) {
+                console.note("kv: --endpoints and --site have no effect here: a restore creates a data directory for a"
+                        + " new cluster, and changes no running one (docs/operate/backups.md)");
+            }
             arguments = arguments.withoutConnection();
         }
         if (command.isDelegated()) {
@@ -134,16 +148,50 @@ public final class Kv {
         }
         Commands.Row command = Commands.named(asked);
         int exitCode = CommandFailed.DONE;
-        for (Commands.Row each : command.isGroup() ? Commands.members(command) : List.of(command)) {
-            if (each.isDelegated()) {
-                console.out().flush();
-                exitCode = delegate(each, List.of("--help"), false, console);
-            } else {
-                Commands.line(each, console).usage(console.out());
-            }
+        if (command.isGroup()) {
+            exitCode = helpOfGroup(command, console);
+        } else if (command.isDelegated()) {
+            exitCode = delegate(command, List.of("--help"), false, console);
+        } else {
+            Commands.line(command, console).usage(console.out());
         }
         console.out().flush();
         return exitCode;
+    }
+
+    /** Prints the help of each command of the group, and the connection options once at the end. */
+    private static int helpOfGroup(Commands.Row group, Console console) {
+        overview(group, console);
+        int exitCode = CommandFailed.DONE;
+        String connection = "";
+        for (Commands.Row each : Commands.members(group)) {
+            console.out().print(RULE + "\n");
+            if (each.isDelegated()) {
+                console.out().flush();
+                exitCode = Math.max(exitCode, delegate(each, List.of("--help"), false, console));
+            } else {
+                CommandLine line = Commands.line(each, console);
+                String options = HelpSections.takeConnection(line);
+                connection = options.isEmpty() ? connection : options;
+                line.usage(console.out());
+            }
+        }
+        console.out().print(connection.isEmpty() ? "" : RULE + connection);
+        return exitCode;
+    }
+
+    private static void overview(Commands.Row group, Console console) {
+        List<Commands.Row> members = Commands.members(group);
+        int width =
+                members.stream().mapToInt(each -> each.name().length()).max().orElse(1);
+        StringBuilder text =
+                new StringBuilder("Usage: kv " + group.name() + " COMMAND [OPTIONS]\n" + group.summary() + ".\n\n");
+        for (Commands.Row each : members) {
+            text.append(String.format("  %-" + width + "s  %s%n", each.name(), Commands.summary(each, console)));
+        }
+        text.append("\n\"kv help ").append(members.get(0).name()).append("\" describes one command.\n");
+        console.out().print(text);
+        console.out().flush();
     }
 
     private static void overview(Console console) {

@@ -219,7 +219,7 @@ final class LocalClusterTest {
         assertThat(kv.run("site", "forget", "c").err()).contains("knows no standby \"c\"");
         assertDone(kv.run("site", "forget", "b"));
 
-        assertThat(kv.run("down").out()).contains("site b: stopped 1 nodes", "site a: stopped 1 nodes");
+        assertThat(kv.run("down").out()).contains("site b: stopped 1 node\n", "site a: stopped 1 node\n");
         assertDone(kv.run("down", "--site", "a", "--wipe"));
         assertThat(folder.resolve(".lockstep/sites/b/node1")).exists();
         assertDone(kv.run("down", "--wipe"));

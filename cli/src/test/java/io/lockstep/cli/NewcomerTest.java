@@ -53,6 +53,9 @@ final class NewcomerTest {
         member delete 1           | did you mean "remove"?
         get a --prefx             | there is no option --prefx, did you mean "--prefix"?
         get a --pasword=secret    | there is no option --pasword, did you mean "--password"?
+        put a b --ttl 10          | "kv lease grant SECONDS"
+        get --prefix              | or "" for all keys
+        del --from-key            | or "" for all keys
         put a -xyz                | write -- before a key or value
         put a b c                 | "c" is one word too many: this command takes KEY [VALUE]
         lease list a              | this command takes only options
@@ -101,6 +104,32 @@ final class NewcomerTest {
                 .containsSubsequence("--prefix", "--consistency", "--write-out", "Examples:", "Connection:", "--cacert")
                 .containsOnlyOnce("--cacert")
                 .doesNotContain("--dial-timeout");
+    }
+
+    @Test
+    void helpOption_ofAGroup_listsItsCommands() {
+        for (Commands.Row group :
+                Commands.all().stream().filter(Commands.Row::isGroup).toList()) {
+            KvRun.Result result = run(group.name() + " --help");
+
+            assertThat(result.exitCode()).as(result.err()).isZero();
+            assertThat(Commands.members(group))
+                    .allSatisfy(command -> assertThat(result.out()).contains("\n  " + command.name() + "  "));
+            assertThat(run(group.name() + " -h")).isEqualTo(result);
+        }
+    }
+
+    @Test
+    void help_ofAGroup_separatesTheCommandsAndHasTheConnectionOptionsOnce() {
+        assertThat(run("help lease").out())
+                .containsSubsequence("---\n\nUsage: kv lease grant", "---\n\nUsage: kv lease revoke", "Connection:")
+                .containsOnlyOnce("--cacert");
+    }
+
+    @Test
+    void restore_withEndpoints_saysThatTheyHaveNoEffect() {
+        assertThat(run("snapshot restore absent.db --endpoints a:1").err()).contains("have no effect");
+        assertThat(run("snapshot restore absent.db").err()).doesNotContain("have no effect");
     }
 
     @Test

@@ -139,7 +139,8 @@ class StoredIdentityTest {
                     .memberOf("moved", nodes.urls("moved", "b", "c"), "token")
                     .clientUrls());
 
-            assertThat(log.warnings()).anyMatch(line -> line.startsWith("--initial-cluster is ignored") && line.contains(" away, "));
+            assertThat(log.warnings())
+                    .anyMatch(line -> line.startsWith("--initial-cluster is ignored") && line.contains(" away, "));
         }
         assertThat(nodes.members("moved"))
                 .singleElement()

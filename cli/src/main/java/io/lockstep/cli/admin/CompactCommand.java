@@ -2,10 +2,12 @@ package io.lockstep.cli.admin;
 
 import io.lockstep.cli.command.ClientCommand;
 import io.lockstep.cli.command.Console;
+import io.lockstep.cli.command.Explain;
 import io.lockstep.cli.command.Progress;
 import io.lockstep.cli.command.Waiting;
 import io.lockstep.cli.output.Text;
 import io.lockstep.cli.usage.CommandFailed;
+import io.lockstep.client.ClientException;
 import io.lockstep.client.KvClient;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -39,7 +41,20 @@ final class CompactCommand extends ClientCommand {
 
     @Override
     public int run(KvClient client, Text out) {
-        Waiting.on(client.maintenance().compact(revision, physical));
+        try {
+            Waiting.on(client.maintenance().compact(revision, physical));
+        } catch (ClientException failed) {
+            if (Explain.isCompacted(failed)) {
+                throw Explain.advised(failed, "the history before revision " + revision + " is already discarded");
+            }
+            if (Explain.isFuture(failed)) {
+                throw Explain.advised(
+                        failed,
+                        "the store has not reached revision " + revision
+                                + ": \"kv endpoint status -w fields\" shows its Revision");
+            }
+            throw failed;
+        }
         out.line("compacted revision " + revision);
         return CommandFailed.DONE;
     }

@@ -51,9 +51,13 @@ abstract sealed class MemberCommand extends ClientCommand {
             description = "Adds a member to the cluster. Start its node afterwards.",
             footer = {
                 "",
-                "Prints the environment variables for the new node. Set them on its machine and run \"kv node\". The"
-                        + " node copies the data from the other members, and becomes a voter once it has caught up. With"
-                        + " --learner it does not vote until you run \"kv member promote\".",
+                "Prints the new node's settings as environment variables, and on standard error a complete \"kv node\""
+                        + " command to run on its machine. With the variables, export them, and also set"
+                        + " --listen-peer-urls and --listen-client-urls, which default to 127.0.0.1.",
+                "",
+                "The member is listed as unstarted until its node has joined. The node copies the data from the other"
+                        + " members, and becomes a voter once it has caught up. With --learner it does not vote until"
+                        + " you run \"kv member promote\".",
                 "",
                 "Examples:",
                 "  kv member add n4 --peer-urls http://10.0.0.4:2380",
@@ -81,8 +85,28 @@ abstract sealed class MemberCommand extends ClientCommand {
         @Override
         public int run(KvClient client, Text out) {
             MemberAddResponse answer = Waiting.on(client.cluster().add(texts(peerUrls), learner));
-            members().added(out, answer, Bytes.text(name), texts(peerUrls));
+            Text added = console().text();
+            members().added(added, answer, Bytes.text(name), texts(peerUrls));
+            print(added);
+            if (output.format == Format.simple) {
+                advise(answer);
+            }
             return CommandFailed.DONE;
+        }
+
+        private void advise(MemberAddResponse answer) {
+            String command;
+            try {
+                command = MemberPrinter.nodeCommand(answer, Bytes.text(name));
+            } catch (IllegalArgumentException notForLockstep) {
+                // etcd accepts peer URLs that no node of Lockstep can use. The member is added all the same.
+                return;
+            }
+            console().note("");
+            console()
+                    .note("Next, start the node on its machine, with an empty data directory"
+                            + (command.contains("https://") ? ", and add the options for its certificates:" : ":"));
+            console().note("  " + command);
         }
     }
 

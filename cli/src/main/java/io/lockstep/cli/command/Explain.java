@@ -1,6 +1,7 @@
 package io.lockstep.cli.command;
 
 import io.grpc.Status;
+import io.lockstep.cli.usage.CommandFailed;
 import io.lockstep.client.ClientException;
 import io.lockstep.client.UnknownOutcome;
 import java.util.List;
@@ -46,6 +47,19 @@ public final class Explain {
         return failed.code() == Status.Code.UNAVAILABLE && !isOfServer(text(failed))
                 ? text(failed) + "; see \"kv endpoint status\", then run the command again"
                 : failure(failed, loggedIn);
+    }
+
+    /** Explains a failure with the command's own advice. */
+    public static CommandFailed advised(ClientException failed, String advice) {
+        return new CommandFailed(text(failed) + "; " + advice);
+    }
+
+    public static boolean isCompacted(ClientException failed) {
+        return text(failed).endsWith("required revision has been compacted");
+    }
+
+    public static boolean isFuture(ClientException failed) {
+        return text(failed).endsWith("required revision is a future revision");
     }
 
     public static boolean isNoSpace(ClientException failed) {
@@ -119,11 +133,29 @@ public final class Explain {
             return "the alarm CORRUPT blocks this: replace the member that \"kv alarm list\" names, then run \"kv alarm"
                     + " disarm\"";
         }
-        if (text.endsWith("required revision has been compacted")) {
+        if (isCompacted(failed)) {
             return "that revision is no longer stored: ask for a newer one with --rev";
         }
-        if (text.endsWith("required revision is a future revision")) {
+        if (isFuture(failed)) {
             return "the store has not reached that revision: ask for an older one with --rev";
+        }
+        return nextStep(text);
+    }
+
+    /** Returns the advice that follows from a server's text alone, or an empty string. */
+    public static String nextStep(String text) {
+        if (text.endsWith("etcdserver: user name is empty")) {
+            return "authentication is on: log in with --user NAME, or set LOCKSTEP_USER";
+        }
+        if (text.endsWith("etcdserver: root user does not exist")) {
+            return "add that user first with \"kv user add root\"";
+        }
+        if (text.endsWith("etcdserver: requested lease not found")) {
+            return "the lease has ended, or never existed: \"kv lease grant SECONDS\" creates one and prints its id,"
+                    + " which is hexadecimal";
+        }
+        if (text.contains("Method not found: etcdserverpb.")) {
+            return "this may be a peer port: give --endpoints the client port, which is 2379 by default";
         }
         return "";
     }

@@ -6,12 +6,14 @@ import io.lockstep.api.RangeRequest.SortTarget;
 import io.lockstep.api.RangeResponse;
 import io.lockstep.cli.command.ClientCommand;
 import io.lockstep.cli.command.Console;
+import io.lockstep.cli.command.Explain;
 import io.lockstep.cli.output.Format;
 import io.lockstep.cli.output.Text;
 import io.lockstep.cli.usage.Bytes;
 import io.lockstep.cli.usage.CommandFailed;
 import io.lockstep.cli.usage.ConsistencyConverter;
 import io.lockstep.cli.usage.RangeOptions;
+import io.lockstep.client.ClientException;
 import io.lockstep.client.Consistency;
 import io.lockstep.client.GetOptions;
 import io.lockstep.client.KvClient;
@@ -125,7 +127,19 @@ final class GetCommand extends ClientCommand {
 
     @Override
     public int run(KvClient client, Text out) {
-        RangeResponse answer = read(client);
+        RangeResponse answer;
+        try {
+            answer = read(client);
+        } catch (ClientException failed) {
+            long atLeast = request().getMinRevision();
+            if (Explain.isFuture(failed) && atLeast > Math.max(0, revision)) {
+                throw Explain.advised(
+                        failed,
+                        "the store has not reached revision " + atLeast
+                                + ": give --consistency a revision that this cluster has returned");
+            }
+            throw failed;
+        }
         if (countOnly && output.format == Format.simple) {
             // etcdctl refuses --count-only in the simple format, and demands -w fields. Here the count is printed.
             out.line(Long.toString(answer.getCount()));

@@ -17,6 +17,7 @@ import io.lockstep.client.UnknownOutcome;
 import io.lockstep.proto.failure.Reason;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -104,7 +105,12 @@ final class ImportKeysCommand extends ClientCommand {
         try (Progress progress = Progress.of(console(), "checking")) {
             checked = CheckedExport.of(reader(input), progress);
         } catch (IllegalArgumentException wrong) {
-            throw stopped(writer, name() + ": " + wrong.getMessage());
+            throw stopped(
+                    writer,
+                    isBackup(input)
+                            ? name() + " is a backup, not a file of \"kv export\": \"kv snapshot restore\" makes a new"
+                                    + " cluster from it (docs/operate/backups.md)"
+                            : name() + ": " + wrong.getMessage());
         }
         try {
             checked.largest().ifPresent(writer::probe);
@@ -118,6 +124,12 @@ final class ImportKeysCommand extends ClientCommand {
                             : explained(refused));
         }
         return checked;
+    }
+
+    /** Recognises a backup of Lockstep by its first line, and a snapshot of etcd by bbolt's magic number. */
+    private static boolean isBackup(InputFile input) throws IOException {
+        String head = new String(input.fromStart().readNBytes(20), StandardCharsets.ISO_8859_1);
+        return head.startsWith("LOCKSTEP BACKUP\n") || head.startsWith("\u00ed\u00da\f\u00ed", 16);
     }
 
     private void write(InputFile input, KeyWriter writer, long total) throws IOException {

@@ -10,6 +10,7 @@ import io.lockstep.cli.command.Waiting;
 import io.lockstep.cli.output.Text;
 import io.lockstep.cli.usage.Bytes;
 import io.lockstep.cli.usage.CommandFailed;
+import io.lockstep.cli.usage.LeaseId;
 import io.lockstep.client.KvClient;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -105,7 +106,7 @@ final class PutCommand extends ClientCommand {
             return 0;
         }
         try {
-            return Long.parseLong(lease, 16);
+            return LeaseId.parse(lease);
         } catch (NumberFormatException bad) {
             throw CommandFailed.usage("--lease " + Bytes.quoted(lease) + " is no lease id: write it in hexadecimal");
         }

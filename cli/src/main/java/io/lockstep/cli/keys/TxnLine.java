@@ -2,6 +2,7 @@ package io.lockstep.cli.keys;
 
 import io.lockstep.api.Compare;
 import io.lockstep.cli.usage.Bytes;
+import io.lockstep.cli.usage.LeaseId;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -84,7 +85,7 @@ final class TxnLine {
 
     private static long number(String text, int radix) {
         try {
-            return Long.parseLong(text, radix);
+            return radix == 16 ? LeaseId.parse(text) : Long.parseLong(text, radix);
         } catch (NumberFormatException bad) {
             throw new IllegalArgumentException(
                     Bytes.quoted(text) + " is no " + (radix == 16 ? "lease id in hexadecimal" : "number"), bad);

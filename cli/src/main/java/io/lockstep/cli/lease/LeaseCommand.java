@@ -9,6 +9,7 @@ import io.lockstep.cli.output.LeasePrinter;
 import io.lockstep.cli.output.Text;
 import io.lockstep.cli.usage.Bytes;
 import io.lockstep.cli.usage.CommandFailed;
+import io.lockstep.cli.usage.LeaseId;
 import io.lockstep.cli.usage.SecondsConverter;
 import io.lockstep.client.KvClient;
 import java.util.concurrent.TimeUnit;
@@ -20,10 +21,9 @@ import picocli.CommandLine.Parameters;
 final class LeaseCommand {
     private LeaseCommand() {}
 
-    /** Parses a lease id as unsigned hexadecimal, so a negative id has sixteen digits. */
     static long id(String text) {
         try {
-            return Long.parseUnsignedLong(text, 16);
+            return LeaseId.parse(text);
         } catch (NumberFormatException bad) {
             throw CommandFailed.usage(Bytes.quoted(text) + " is no lease id: write it in hexadecimal");
         }

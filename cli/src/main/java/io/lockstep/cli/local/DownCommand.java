@@ -57,18 +57,18 @@ final class DownCommand implements Callable<Integer> {
     private void stopOne(LocalSite site) throws IOException {
         int stopped = stop(site);
         if (wipe) {
-            console.say("stopped " + stopped + " nodes; their data is removed");
+            console.say("stopped " + nodes(stopped) + (stopped == 1 ? "; its" : "; their") + " data is removed");
         } else if (stopped == 0) {
             console.say("no node runs; the data is in " + site.directory() + " (" + site.removal() + " removes it)");
         } else {
-            console.say("stopped " + stopped + " nodes; the data stays in " + site.directory() + " ("
+            console.say("stopped " + nodes(stopped) + "; the data stays in " + site.directory() + " ("
                     + site.command("up") + " starts again, " + site.removal() + " removes it)");
         }
     }
 
     private void stopAll(List<LocalSite> sites) throws IOException {
         for (LocalSite site : sites) {
-            console.say("site " + site.name() + ": stopped " + stop(site) + " nodes");
+            console.say("site " + site.name() + ": stopped " + nodes(stop(site)));
         }
         console.say(
                 wipe
@@ -81,6 +81,10 @@ final class DownCommand implements Callable<Integer> {
                                                 .sorted()
                                                 .toList())
                                 + " start again, " + cluster.first(console).command("down --wipe") + " removes all)");
+    }
+
+    private static String nodes(int count) {
+        return count + (count == 1 ? " node" : " nodes");
     }
 
     private int stop(LocalSite site) throws IOException {

@@ -78,7 +78,9 @@ public final class LocalCluster implements AutoCloseable {
             found = Optional.empty(); // it never started, so create it with these ports
         } else if (others) {
             throw new CommandFailed("the cluster in " + directory + " has "
-                    + found.get().size() + " nodes on client ports "
+                    + (found.get().size() == 1
+                            ? "1 node on client port "
+                            : found.get().size() + " nodes on client ports ")
                     + found.get().clientPorts() + ": remove it with " + site.removal()
                     + " to make another");
         }

@@ -118,8 +118,9 @@ final class UpCommand implements Callable<Integer> {
                 }
             }
             console.say("");
-            console.say(local.file().size() + " nodes serve on "
-                    + String.join(", ", local.file().endpoints()) + ".");
+            console.say(
+                    (local.file().size() == 1 ? "1 node serves" : local.file().size() + " nodes serve") + " on "
+                            + String.join(", ", local.file().endpoints()) + ".");
             if (site.isFirst()) {
                 console.say("Next: " + site.typedCall("put greeting hello", console) + "; "
                         + site.typedCall("get greeting", console) + "; " + site.typed("status") + "; "

@@ -3,6 +3,7 @@ package io.lockstep.cli.output;
 import io.lockstep.api.Member;
 import io.lockstep.api.MemberAddResponse;
 import io.lockstep.api.ResponseHeader;
+import io.lockstep.client.Endpoint;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -30,6 +31,28 @@ public record MemberPrinter(Format format) {
                         .toString());
             case fields, table -> throw new NoTable();
         }
+    }
+
+    /**
+     * Returns the command that starts the new member's node. It names the listen URLs, which default to loopback. The
+     * client port is the one below the peer port, as 2379 is below 2380.
+     */
+    public static String nodeCommand(MemberAddResponse answer, String name) {
+        String peerUrl = answer.getMember().getPeerURLs(0);
+        Endpoint peer = Endpoint.parse(peerUrl);
+        boolean tls = answer.getMembersList().stream()
+                .flatMap(member -> member.getClientURLsList().stream())
+                .anyMatch(url -> url.startsWith("https://"));
+        String host = peer.host().contains(":") ? "[" + peer.host() + "]" : peer.host();
+        String clientUrl = (tls ? "https://" : "http://") + host + ":" + (peer.port() - 1);
+        return "kv node --name " + word(name) + " --data-dir " + word(name + ".lockstep")
+                + " --listen-peer-urls " + word(peerUrl) + " --listen-client-urls " + word(clientUrl)
+                + " --initial-cluster-state existing --initial-cluster " + word(cluster(answer, name));
+    }
+
+    /** Quotes the text for a POSIX shell, if it needs that. */
+    private static String word(String text) {
+        return text.matches("[\\w.,:/=-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
     }
 
     private static void variable(Text out, String name, String value) {

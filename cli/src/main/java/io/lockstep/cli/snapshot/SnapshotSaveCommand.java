@@ -2,6 +2,7 @@ package io.lockstep.cli.snapshot;
 
 import io.lockstep.cli.command.ClientCommand;
 import io.lockstep.cli.command.Console;
+import io.lockstep.cli.command.Explain;
 import io.lockstep.cli.command.OutputFile;
 import io.lockstep.cli.command.Progress;
 import io.lockstep.cli.command.Waiting;
@@ -13,7 +14,7 @@ import io.lockstep.client.Endpoint;
 import io.lockstep.client.KvClient;
 import io.lockstep.proto.failure.Reason;
 import java.io.IOException;
-import java.util.Map;
+import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -24,6 +25,8 @@ import picocli.CommandLine.Parameters;
         name = "save",
         description = "Writes a backup of one member's state, with its history, to a file.",
         footer = {
+            "",
+            "With several endpoints, the backup comes from the first that answers.",
             "",
             "Examples:",
             "  kv snapshot save backup.db",
@@ -74,12 +77,9 @@ final class SnapshotSaveCommand extends ClientCommand {
 
     @Override
     public int run(KvClient client, Text out) {
-        Map<String, Endpoint> endpoints = connection.endpoints(console());
-        if (endpoints.size() != 1) {
-            console().note("the first of the " + endpoints.size() + " endpoints is asked");
-        }
-        Endpoint from = endpoints.values().iterator().next();
         OutputFile target = OutputFile.named(Bytes.text(file), console());
+        List<Endpoint> endpoints = List.copyOf(connection.endpoints(console()).values());
+        Endpoint from = endpoints.size() == 1 ? endpoints.get(0) : firstThatAnswers(client, endpoints);
         try (Progress progress = Progress.of(console(), "waiting for " + from + " to make a backup")) {
             target.write(stream -> {
                 Progress.Counted counted = progress.counting(stream);
@@ -97,12 +97,34 @@ final class SnapshotSaveCommand extends ClientCommand {
                     + "; a log-in needs a majority of the members. Without" + " one, " + fromDirectory());
         }
         saved(target, out);
+        if (endpoints.size() > 1) {
+            console().note("the backup is from the member at " + from);
+        }
         if (!hasLeader(client, from)) {
             console()
                     .note("this member knows no leader, so the backup may lack acknowledged writes. For all that it"
                             + " holds, " + fromDirectory());
         }
         return CommandFailed.DONE;
+    }
+
+    /**
+     * Chooses the member before any byte is written, because a pipe can't take back half a backup. If no member
+     * answers, the first is asked anyway, so that its failure is reported.
+     */
+    private Endpoint firstThatAnswers(KvClient client, List<Endpoint> endpoints) {
+        for (Endpoint member : endpoints) {
+            try {
+                Waiting.on(client.maintenance().status(member));
+                return member;
+            } catch (ClientException failed) {
+                if (Explain.isRefusedCaller(failed)) {
+                    return member;
+                }
+                console().note("skipping " + member + ": " + failed.reason());
+            }
+        }
+        return endpoints.get(0);
     }
 
     private static boolean hasLeader(KvClient client, Endpoint member) {
@@ -119,7 +141,9 @@ final class SnapshotSaveCommand extends ClientCommand {
     }
 
     private static CommandFailed notSaved(IOException why) {
-        return new CommandFailed("no backup was saved: " + Reason.of(why));
+        String reason = Reason.of(why);
+        String advice = Explain.nextStep(reason);
+        return new CommandFailed("no backup was saved: " + reason + (advice.isEmpty() ? "" : "; " + advice));
     }
 
     private void saved(OutputFile target, Text out) {

@@ -27,6 +27,12 @@ public final class HelpSections implements IHelpSectionRenderer {
         line.getHelpSectionMap().put(CONNECTION, new HelpSections(true));
     }
 
+    /** Removes the connection options from the command's help, and returns their text, which may be empty. */
+    public static String takeConnection(CommandLine line) {
+        line.getHelpSectionMap().remove(CONNECTION);
+        return new HelpSections(true).render(line.getHelp());
+    }
+
     /** The visible options, in the order of the help. */
     public static List<OptionSpec> options(CommandSpec command) {
         List<OptionSpec> all = new ArrayList<>(own(command));

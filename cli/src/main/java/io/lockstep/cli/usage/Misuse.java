@@ -3,6 +3,8 @@ package io.lockstep.cli.usage;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import picocli.CommandLine.MissingParameterException;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -22,6 +24,9 @@ public final class Misuse {
             String first = unmatched.getUnmatched().get(0);
             return unmatched.isUnknownOption() ? unknown(first.split("=", 2)[0], command) : surplus(first, command);
         }
+        if (error instanceof MissingParameterException missing && lacksOnlyThePrefix(missing)) {
+            return "KEY is missing: give one, or \"\" for all keys";
+        }
         ArgSpec argument = error.getArgSpec();
         String value = error.getValue();
         if (argument != null && value != null && error.getCause() instanceof TypeConversionException why) {
@@ -36,7 +41,21 @@ public final class Misuse {
         return String.valueOf(error.getMessage()).replace('\n', ' ').strip();
     }
 
+    private static boolean lacksOnlyThePrefix(MissingParameterException error) {
+        CommandSpec command = error.getCommandLine().getCommandSpec();
+        return error.getMissing().stream()
+                        .allMatch(missing ->
+                                missing.isPositional() && missing.paramLabel().equals("KEY"))
+                && Stream.of("--prefix", "--from-key")
+                        .map(command::findOption)
+                        .anyMatch(option -> option != null && Boolean.TRUE.equals(option.getValue()));
+    }
+
     private static String unknown(String typed, CommandSpec command) {
+        if (typed.equals("--ttl") && command.findOption("--lease") != null) {
+            return "there is no option --ttl: a key expires with its lease, so run \"kv lease grant SECONDS\", and give"
+                    + " its id to --lease";
+        }
         List<String> options =
                 command.options().stream().map(OptionSpec::longestName).toList();
         String meant = Suggestion.of(typed, options);

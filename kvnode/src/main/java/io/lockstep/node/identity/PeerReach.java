@@ -37,6 +37,7 @@ final class PeerReach {
     private static boolean isLoopback(HostPort url) {
         String host = url.host().split("%", 2)[0];
         return host.equalsIgnoreCase("localhost")
-                || (InetAddresses.isInetAddress(host) && InetAddresses.forString(host).isLoopbackAddress());
+                || (InetAddresses.isInetAddress(host)
+                        && InetAddresses.forString(host).isLoopbackAddress());
     }
 }
