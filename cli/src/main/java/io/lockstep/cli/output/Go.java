@@ -132,7 +132,9 @@ public final class Go {
             unit++;
         }
         double rounded = Math.floor(value * 10 + 0.5) / 10;
-        String format = rounded < 10 ? "%.1f %s" : "%.0f %s";
-        return String.format(Locale.ROOT, format, rounded, SIZES[unit]);
+        // Go's %.0f rounds a half to the even number, and Java's rounds it up.
+        return rounded < 10
+                ? String.format(Locale.ROOT, "%.1f %s", rounded, SIZES[unit])
+                : (long) Math.rint(rounded) + " " + SIZES[unit];
     }
 }
