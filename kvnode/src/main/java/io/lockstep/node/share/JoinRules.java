@@ -96,8 +96,13 @@ public final class JoinRules {
             case MERGE -> merging(share, join);
             case COPY -> dropsRows(share, join) ? copying(share, join) : share.toBuilder();
         };
+        boolean isUnproven = mayHaveMissedDeletions(next);
         for (Peer given : join.getPeersList()) {
-            Peer peer = Peers.find(next, given.getSite()).orElse(joining(given).build());
+            Peer added = joining(given)
+                    .setJoining(!isUnproven)
+                    .setRestored(isUnproven)
+                    .build();
+            Peer peer = Peers.find(next, given.getSite()).orElse(added);
             Peers.put(
                     next,
                     peer.toBuilder()
@@ -110,6 +115,16 @@ public final class JoinRules {
                 "a prefix is shared with at most " + ShareLimits.MAX_PEERS + " other sites: remove one with "
                         + Refusals.unshare(share) + " --peer NAME");
         return next.build();
+    }
+
+    /**
+     * Whether the site was restored, and its peers have not all accepted it since. A peer that its backup does not name
+     * must then judge it as a restored site too, because a newcomer is not asked for deletions.
+     */
+    private static boolean mayHaveMissedDeletions(Share.Builder share) {
+        return share.getPeersCount() == 0
+                ? share.getFormerCount() > 0
+                : share.getPeersList().stream().anyMatch(Peer::getRestored);
     }
 
     /** Whether the Join starts a copy. One that is in progress continues. */
