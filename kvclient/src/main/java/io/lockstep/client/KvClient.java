@@ -133,7 +133,7 @@ public final class KvClient implements AutoCloseable {
     /**
      * Adds a listener for the state of the connection. It gets the current state as soon as that is known, and then
      * each change, on a thread that it may block. An outage is reported only after 3 to 7 s, so an election or the loss
-     * of one member goes unreported. So does closing the client.
+     * of one member goes unreported. Closing the client is not reported either.
      *
      * <p>While there are listeners, the client sends one small read a second, so it also notices an outage while you
      * make no calls.
@@ -143,8 +143,8 @@ public final class KvClient implements AutoCloseable {
     }
 
     /**
-     * Returns the state of the connection. While there is a {@linkplain #onConnectionChange listener}, it is known at
-     * once. Otherwise this blocks to ask the cluster, for up to 6 s if that is down.
+     * Returns the state of the connection. While there is a {@linkplain #onConnectionChange listener}, the state is
+     * known at once. Otherwise this blocks to ask the cluster, for up to 6 s if the cluster is down.
      */
     public ConnectionState connectionState() {
         return Blocking.await(connection::state);

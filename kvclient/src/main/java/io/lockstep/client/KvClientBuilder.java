@@ -77,8 +77,8 @@ public final class KvClientBuilder {
 
     /**
      * Uses your own channels instead of endpoints, one for each member, such as in-process ones. Closing the client
-     * ends its calls, but does not close the channels. They must pass on their call options with the stream tracers, as
-     * gRPC's channels do: the tracers tell the client whether a failed write was ever sent.
+     * ends its calls, but does not close the channels. The channels must honour the stream tracers in the call options,
+     * as gRPC's own channels do: the tracers tell the client whether a failed write was ever sent.
      */
     public KvClientBuilder channels(List<? extends Channel> channels) {
         this.channels = List.copyOf(channels);

@@ -380,7 +380,7 @@ public final class Cluster implements AutoCloseable {
         member(node).leave(sinceNanos);
     }
 
-    /** Records that a node's running process has become a member only now. */
+    /** Records the current time as the moment when a node, whose process was already running, became a member. */
     public void hasJoined(int node) {
         member(node).hasJoined();
     }
@@ -395,14 +395,14 @@ public final class Cluster implements AutoCloseable {
     }
 
     /**
-     * Makes members pause between two steps of a read, for times that the seed decides. Blocks for at least
+     * Makes members pause at chosen points inside a read, for times that the seed decides. Blocks for at least
      * {@code millis}.
      */
     public String stopAtSteps(long millis, long seed) {
         return stepStops.during(millis, seed);
     }
 
-    /** Returns how often members have paused at each step of a read. */
+    /** Returns how often members have paused at each stopping point inside a read. */
     public Map<String, Integer> stepStops() {
         return stepStops.counts();
     }

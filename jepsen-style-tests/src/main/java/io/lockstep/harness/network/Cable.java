@@ -11,7 +11,7 @@ import java.util.List;
  * network.
  */
 public final class Cable {
-    /** The cable is handled like the link of node 0, a number that no real node has. */
+    /** The cable is treated as the link of node 0, a number that no real node has. */
     private static final int NUMBER = 0;
 
     private static final String PLUG = "v-n" + NUMBER;

@@ -4,7 +4,7 @@ package io.lockstep.harness.process;
 public enum Gear {
     /** Each member has its own file system, which can lose power, fill up, freeze or break. */
     DISKS,
-    /** Members can be made to pause between two steps of a read. */
+    /** Members can be made to pause at chosen points inside a read. */
     STEP_STOPS,
     /** The members' clocks can differ from the machine's. */
     CLOCKS,

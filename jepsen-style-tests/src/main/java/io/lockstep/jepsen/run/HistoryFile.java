@@ -315,7 +315,7 @@ public final class HistoryFile {
                 }
             }
         }
-        // The run ended before the operation did.
+        // These operations have no end in the file, because the run ended first.
         open.values().forEach(line -> history.add(operation(line, null)));
         history.sort(Comparator.comparingInt(Operation::index));
         return history;

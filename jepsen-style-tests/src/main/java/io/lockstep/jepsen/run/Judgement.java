@@ -27,7 +27,8 @@ public final class Judgement {
     private Judgement() {}
 
     /**
-     * Runs the workload's checkers, and checks that the revisions explain all answers.
+     * Runs the workload's checkers. Also checks that every answer agrees with the log of all changes at the answer's
+     * revision.
      *
      * @param changes the log of all changes, if it could be read
      * @param promotions the promotions of a standby; the writes that they lost are checked separately

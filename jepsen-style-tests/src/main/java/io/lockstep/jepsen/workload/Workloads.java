@@ -88,7 +88,7 @@ public final class Workloads {
     }
 
     /**
-     * @param threads how many client threads will ask
+     * @param threads the number of client threads
      * @param bounded whether the server and the driver support reads with bounded staleness
      */
     public static Workload create(String name, int threads, boolean bounded) {

@@ -85,7 +85,10 @@ public record CallDial(OptionalLong maxStalenessMillis, long minRevision, Ack ac
         return revision;
     }
 
-    /** Sites that follow each other number their changes alike, so a session may continue at any of them. */
+    /**
+     * Whether a revision of the given cluster is valid here. A site and its standbys have the same revisions, so a
+     * session may continue at any of them.
+     */
     private static boolean hasSameRevisions(long cluster, long clusterId, SiteRecord site) {
         return cluster == clusterId
                 || cluster == site.getSource().getClusterId()

@@ -19,7 +19,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The rows of the API, by the full names of their methods. */
+/** The definitions of all API methods, by their full names. */
 public final class ServiceTable {
     private static final List<ServiceDescriptor> API = List.of(
             KVGrpc.getServiceDescriptor(),
@@ -41,7 +41,7 @@ public final class ServiceTable {
         byName = rpcs.stream().collect(Collectors.toUnmodifiableMap(Rpc::name, Function.identity()));
     }
 
-    /** @throws IllegalStateException unless the rows are exactly the methods of the API's services */
+    /** @throws IllegalStateException unless the table has exactly the methods of the API's services */
     public ServiceTable requireComplete() {
         List<String> methods = API.stream()
                 .flatMap(service -> service.getMethods().stream())
@@ -71,12 +71,12 @@ public final class ServiceTable {
         return API;
     }
 
-    /** Returns the row of a streaming method; null if the method is unknown or unary. */
+    /** Returns the definition of a streaming method; null if the method is unknown or unary. */
     public @Nullable StreamRpc<?, ?> findStream(String fullMethodName) {
         return byName.get(fullMethodName) instanceof StreamRpc<?, ?> stream ? stream : null;
     }
 
-    /** Returns the row of a unary method; null if the method is unknown or streaming. */
+    /** Returns the definition of a unary method; null if the method is unknown or streaming. */
     public @Nullable UnaryRpc<?, ?> find(String fullMethodName) {
         return byName.get(fullMethodName) instanceof UnaryRpc<?, ?> unary ? unary : null;
     }

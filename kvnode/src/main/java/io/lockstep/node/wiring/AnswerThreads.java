@@ -56,7 +56,7 @@ final class AnswerThreads implements AutoCloseable {
         return executor;
     }
 
-    /** An event loop, and the executor that replaces it once it has ended. */
+    /** An event loop, and the executor that runs its tasks once the loop has shut down. */
     private record Loop(Executor loop, Executor successor) implements Executor {
         @Override
         public void execute(Runnable task) {

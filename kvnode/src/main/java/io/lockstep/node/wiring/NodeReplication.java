@@ -155,7 +155,10 @@ final class NodeReplication {
                 leases.renewals()::onTick);
     }
 
-    /** The leader that may expire leases and compact history. A standby has none, because its source does both. */
+    /**
+     * Tells whether this node may expire leases and compact history. Only the leader of a leading site may; a standby
+     * gets both from its source.
+     */
     private Replication.Leadership leadershipOfAllSites() {
         return site.record().getRole() == SiteRecord.Role.LEADS ? link.leadership() : Replication.Leadership.NONE;
     }

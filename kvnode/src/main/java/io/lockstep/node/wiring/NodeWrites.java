@@ -33,14 +33,17 @@ record NodeWrites(long memberId, Proposer proposer, AppliedElsewhere elsewhere, 
         return guarded(command, deadlineNanos, () -> proposer.proposeAccepted(command, deadlineNanos));
     }
 
-    /** Renews leases. Renewals are fenced like writes, because a client that holds a lock relies on the answer. */
+    /**
+     * Renews leases. Like writes, renewals are refused while another site may have taken over, because a client that
+     * holds a lock relies on the answer.
+     */
     CompletableFuture<CommandResult> renew(Command.Builder command, long deadlineNanos) {
         return lead.write(deadlineNanos, () -> proposer.propose(command, deadlineNanos));
     }
 
     /**
-     * A site that may have been replaced holds back only changes of keys, so that an operator can still change sites,
-     * members and users.
+     * While another site may have taken over, only changes of keys are held back. An operator can then still change
+     * sites, members and users.
      */
     private <T> CompletableFuture<T> guarded(
             Command.Builder command, long deadlineNanos, Supplier<CompletableFuture<T>> work) {

@@ -99,7 +99,7 @@ public final class OnceTxn {
         private final Mark mark;
         private final boolean again;
         private final RepeatedTxn steps = new RepeatedTxn(caller);
-        /** Whether an unanswered copy of the transaction may have taken effect. Used only on the event loop. */
+        /** Whether an earlier, unanswered attempt of the transaction may have taken effect. Event loop only. */
         private boolean inDoubt;
 
         private Run(Mark mark, boolean again) {
@@ -131,7 +131,7 @@ public final class OnceTxn {
             return isInDoubt() ? mark.lease().ageNanos() < Marks.TTL.toNanos() : isNeeded.getAsBoolean();
         }
 
-        /** Handles a failed copy. An earlier copy may still have taken effect, so in case of doubt the mark decides. */
+        /** Handles a failed attempt. If an earlier attempt may have taken effect, the marker key is checked. */
         private void rejected(Throwable failure) {
             if (isInDoubt() && failure instanceof DefiniteFailure && !steps.isTransient(failure)) {
                 stopCopies(() -> outcome.completeExceptionally(failure));
@@ -141,9 +141,9 @@ public final class OnceTxn {
         }
 
         /**
-         * Changes the mark, so that no copy of the transaction can take effect any more.
+         * Changes the marker key, so that no attempt of the transaction that is still in flight can take effect.
          *
-         * @param stopped runs if no copy has taken effect
+         * @param stopped runs if no attempt has taken effect
          */
         private void stopCopies(Runnable stopped) {
             Txn stop = Txn.when(mark.isUnchanged())

@@ -53,7 +53,7 @@ public final class Authorization {
         this.access = new CallerAccess(services.logIns());
     }
 
-    /** Returns the same row with the check of its access rule in front of its handler. */
+    /** Returns a copy of the method's definition whose handler first checks the access rule. */
     public Rpc guard(Rpc rpc) {
         return rpc instanceof UnaryRpc<?, ?> unary ? guardUnary(unary) : guardStream((StreamRpc<?, ?>) rpc);
     }
@@ -204,7 +204,7 @@ public final class Authorization {
         try {
             return attempt.get();
         } catch (KvException.Rejected rejected) {
-            // Catching up can't help an anonymous caller.
+            // An anonymous caller stays rejected, however far this member catches up.
             if (!REJECTIONS.contains(rejected.error()) || access.isAnonymous(call)) {
                 throw rejected;
             }

@@ -31,7 +31,7 @@ public final class AckedWrites {
     public record Done(ResponseHeader header, @Nullable Message response) {
         /** Returns the response without its header, or {@code empty} if the write was only accepted. */
         public <M extends Message> M responseOr(M empty) {
-            @SuppressWarnings("unchecked") // Each command has one type of response.
+            @SuppressWarnings("unchecked") // Each command has one response type.
             M typed = response == null ? empty : (M) response;
             return typed;
         }
@@ -70,8 +70,8 @@ public final class AckedWrites {
         if (kind.changesKeys()) {
             SiteRefusal.requireLeading(services.status().site());
         }
-        // The quota is checked before proposing. The apply thread checks only the alarm, so that all members decide
-        // alike.
+        // Check the quota here, before proposing. The apply thread checks only the replicated alarm, so that all
+        // members decide alike.
         long costBytes = kind.costBytes(command);
         if (costBytes > 0 && !services.space().hasRoomFor(costBytes)) {
             return noSpace(call);
@@ -101,7 +101,7 @@ public final class AckedWrites {
 
     private Done done(CommandResult result) {
         if (result.rejection() == KvError.ANSWER_LOST) {
-            // The write was executed, so it must not be reported as rejected.
+            // The write was executed and only its response is missing, so it must not be reported as rejected.
             throw new KvException.Unknown(KvError.ANSWER_LOST);
         }
         result.requireAccepted();

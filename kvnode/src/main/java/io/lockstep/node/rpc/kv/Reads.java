@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
  * <ol>
  *   <li>It waits: a linearizable read for a round of {@link io.lockstep.node.read.ReadGate}, a read with a minimum
  *       revision for that revision. Other reads don't wait.
- *   <li>It takes the newest view. A read that is not linearizable first takes the proof of this node's staleness, and
- *       compares it with its bound.
+ *   <li>It takes the newest view. A read that is not linearizable first asks how stale this node may be, and compares
+ *       that with the requested bound.
  *   <li>It reads from the view: on the current thread if that is cheap, otherwise on the read pool.
  * </ol>
  */
@@ -69,7 +69,7 @@ public final class Reads {
         }
     }
 
-    /** How large an answer one attempt may build. If the answer is larger, the read restarts with a larger extent. */
+    /** How large an answer one attempt at a read may build. A larger answer restarts the read with a higher limit. */
     private enum Extent {
         SHORT,
         IN_SOME_MEMORY,
@@ -81,11 +81,11 @@ public final class Reads {
     /** One attempt at a read. */
     @FunctionalInterface
     private interface Attempt<R> {
-        /** @throws TooLong if the answer exceeds the extent */
+        /** @throws TooLong if the answer exceeds the size limit of this attempt */
         CompletableFuture<R> read(Extent extent);
     }
 
-    /** Signals that an answer exceeds the extent of its attempt. Nothing has been sent yet. */
+    /** Signals that an answer exceeds the size limit of its attempt. Nothing has been sent yet. */
     private static final class TooLong extends RuntimeException {
         private static final long serialVersionUID = 1;
 
@@ -223,7 +223,7 @@ public final class Reads {
     }
 
     private <R> CompletableFuture<R> asItIs(RpcCall call, ReadDial dial, Cost cost, Body<R> body, Extent extent) {
-        // Take the proof before the view, so that a pause in between can only overstate the age.
+        // Take the staleness proof before the view. A pause between the two can then only overstate the view's age.
         Staleness.Proof proof = services.staleness().newest();
         return withView(call, view -> {
             long ageMillis = proof.ageMillis();

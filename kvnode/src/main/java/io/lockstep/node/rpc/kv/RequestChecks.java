@@ -96,8 +96,8 @@ public final class RequestChecks {
     }
 
     /**
-     * Checks the size and the steps of a transaction. A nested one may have only as many operations as its parent
-     * leaves unused.
+     * Checks the size and the operations of a transaction. A nested transaction may have only as many operations as its
+     * parent leaves unused.
      */
     private void txnShape(TxnRequest request, int maxOps, int maxNested) {
         refuseIf(maxNested < 0, KvError.TOO_MANY_OPS);
@@ -124,7 +124,7 @@ public final class RequestChecks {
             case REQUEST_PUT -> put(op.getRequestPut());
             case REQUEST_DELETE_RANGE -> deleteRange(op.getRequestDeleteRange());
             case REQUEST_TXN -> txnShape(op.getRequestTxn(), maxNestedOps, maxNested - 1);
-            // etcd reports an empty step with this unrelated error.
+            // etcd reports an empty operation with this unrelated error.
             case REQUEST_NOT_SET -> throw new KvException.Rejected(KvError.KEY_NOT_FOUND);
         }
     }

@@ -29,14 +29,14 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 
-/** Builds the services of the client port, and collects their rows. */
+/** Builds the services of the client port, and collects the definitions of their methods. */
 public final class ClientApi {
     private ClientApi() {}
 
     /**
      * Returns the whole API, with the check of its access rule in front of each handler.
      *
-     * @param health the caller must also tick it
+     * @param health the health service; the caller must also call its tick method regularly
      */
     public static ServiceTable table(
             NodeServices node, RpcLimits limits, OpenCalls openCalls, Executor readPool, HealthService health) {

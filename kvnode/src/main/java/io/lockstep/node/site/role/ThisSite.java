@@ -36,7 +36,7 @@ import java.util.function.Supplier;
  */
 public record ThisSite(
         ThisSite.Setup setup, Supplier<ReadView> views, Proposing log, Supplier<ScheduledExecutorService> timers) {
-    /** A copy is undone in steps of this many changes, so that other commands can run in between. */
+    /** An unfinished copy is undone this many changes at a time, so that other commands can run in between. */
     private static final int UNDONE_AT_ONCE = 10_000;
 
     private static final long PROPOSAL_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -44,8 +44,8 @@ public record ThisSite(
 
     /**
      * @param lease the setting {@code site-lease}; zero if it is off
-     * @param bootstrapRevision the revision with which this member bootstrapped its cluster; 0 if it has joined, or if
-     *     an older release did that
+     * @param bootstrapRevision the revision at which this member bootstrapped its cluster; 0 if the member joined a
+     *     running cluster, or if an older release bootstrapped the cluster
      */
     public record Setup(long clusterId, Duration lease, long bootstrapRevision, Supplier<ClusterLevel> level) {}
 
@@ -103,7 +103,7 @@ public record ThisSite(
                 .build();
     }
 
-    /** Returns the change that gives a leading site a timeline with an id, if it has none. */
+    /** Returns the change that starts a leading site's first timeline, or gives an id to a timeline without one. */
     SetSite begin() {
         return state().change()
                 .setBegin(freshTimeline().toBuilder().setParentRevision(setup.bootstrapRevision()))

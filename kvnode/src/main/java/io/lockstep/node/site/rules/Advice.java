@@ -12,8 +12,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Words the status line that tells a site's operator what is wrong and what to do. Pure. If it is possible that no site
- * accepts writes, the last command in the line makes one accept them again (invariant T5).
+ * Builds the status line that tells a site's operator what is wrong and what to do. Pure. Whenever all sites may be
+ * refusing writes, the line ends with a command that makes one site accept writes again (invariant T5).
  *
  * @param look the answer of this site's source
  * @param others the answers of the sites in {@link NextSource#candidates}
@@ -64,7 +64,7 @@ public record Advice(SiteState here, SiteAnswer look, List<SiteAnswer> others, l
                 : stalled;
     }
 
-    /** Whether a leading store answers at the source's address, but this site refuses its changes. */
+    /** Whether the store at the source's address leads, but this site refuses that store's changes. */
     public boolean refusesSource() {
         SiteState source = look.site();
         return source != null
@@ -89,8 +89,9 @@ public record Advice(SiteState here, SiteAnswer look, List<SiteAnswer> others, l
     }
 
     /**
-     * Words the choice between the source's data and this site's. This site may be the last good copy, so the advice
-     * ends with keeping it, unless the source has taken over.
+     * Builds the advice for choosing between the source's data and this site's. This site may have the last good copy,
+     * so the advice ends with the command that keeps this site's data. If the source has taken over, the advice is only
+     * to rejoin it.
      */
     private String choice(SiteState source) {
         boolean hasTakenOver = here.relationTo(source).kind() == Relation.Kind.PARTED
