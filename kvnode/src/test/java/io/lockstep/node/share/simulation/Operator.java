@@ -30,7 +30,11 @@ final class Operator {
         if (keys == Join.Keys.COPY) {
             site.knowledge.clear();
         } else if (keys == Join.Keys.MERGE) {
+            // A merge skips the check in both directions, so a restored peer keeps what this site has deleted.
             oracle.mayBringBackKeys(site);
+            peers.stream()
+                    .filter(peer -> peer.shares() && peer.share().getFormerCount() > 0)
+                    .forEach(oracle::mayBringBackKeys);
         }
         if (keys != Join.Keys.OWN || !site.shares()) {
             // A newcomer can't tell that one of its peers has expelled another, and passes that one's old rows on.

@@ -56,7 +56,7 @@ final class Oracle {
     private final Map<Name, Write> byName = new HashMap<>();
     private final Set<String> keysWithForgottenDeletions = new HashSet<>();
     /** The writes that a site had when it came back without the check for forgotten deletions. */
-    private final BitSet mayReturn = new BitSet();
+    private final BitSet unchecked = new BitSet();
 
     Oracle(World world) {
         this.world = world;
@@ -132,7 +132,12 @@ final class Oracle {
     }
 
     void mayBringBackKeys(Site site) {
-        keysWithForgottenDeletions.forEach(key -> mayReturn.or(known(site, key).live()));
+        site.knowledge.values().forEach(known -> unchecked.or(known.live()));
+    }
+
+    /** The deletion may also be forgotten after the join, before the first page of the site that has joined. */
+    private boolean mayReturn(String key, Write write) {
+        return unchecked.get(write.number()) && keysWithForgottenDeletions.contains(key);
     }
 
     /** @param tended whether the last command was one that may drop old versions and forget deletions */
@@ -177,7 +182,7 @@ final class Oracle {
 
     private void requireNothingReplaced(Site site, String key, List<Write> held) {
         for (Write write : held) {
-            if (known(site, key).live().get(write.number()) || mayReturn.get(write.number())) {
+            if (known(site, key).live().get(write.number()) || mayReturn(key, write)) {
                 continue;
             }
             if (!write.isDeletion()) {
@@ -194,7 +199,7 @@ final class Oracle {
         Knowledge known = known(site, key);
         BitSet missing = Knowledge.minus(known.live(), numbers(held.stream()));
         for (Write write : missing.stream().mapToObj(writes::get).toList()) {
-            world.count(excuse(write, held, tended)
+            world.count(excuse(key, write, held, tended)
                     .orElseThrow(() -> violation("S8: " + write + " is lost, and nobody has replaced it", site, key)));
         }
         if (!missing.isEmpty()) {
@@ -207,9 +212,9 @@ final class Oracle {
     }
 
     /** Returns the rule that allows a site to lack a write that nobody has replaced. */
-    private Optional<String> excuse(Write write, List<Write> held, boolean tended) {
+    private Optional<String> excuse(String key, Write write, List<Write> held, boolean tended) {
         boolean isDue = tended && world.nowMillis - write.atMillis() >= World.RETENTION_MILLIS - World.MAX_SKEW_MILLIS;
-        if (mayReturn.get(write.number())) {
+        if (mayReturn(key, write)) {
             return Optional.of("dropped after an unchecked return");
         }
         if (held.isEmpty()) {
