@@ -211,7 +211,7 @@ class ReplicatedStateTest {
             node.run(put("a", "2"));
             assertThatThrownBy(() -> node.state.install(temp.resolve("checkpoint")))
                     .isInstanceOf(ApplyException.class)
-                    .hasMessageContaining("entry 2 is applied");
+                    .hasMessageContaining("has already applied entry 2");
             assertThat(value(node.state, "a")).isEqualTo("2");
             assertThat(node.run(put("a", "3")).revision()).isEqualTo(4);
         }

@@ -91,7 +91,7 @@ class SiteCommandsTest {
         assertThat(site.changes)
                 .extracting(changes -> changes.after() + " to " + changes.to() + ": "
                         + (changes.areOnDisk() ? "on disk" : changes.changes().size()))
-                .containsExactly("1 to 2: 1", "2 to 1002: on disk", "1002 to 1003: 1");
+                .containsExactly("1 to 1: 0", "1 to 2: 1", "2 to 1002: on disk", "1002 to 1003: 1");
     }
 
     @Test
@@ -105,7 +105,7 @@ class SiteCommandsTest {
         assertThat(site.changes)
                 .extracting(changes -> changes.after() + " to " + changes.to() + ": "
                         + (changes.areOnDisk() ? "on disk" : changes.changes().size()))
-                .containsExactly("1 to 2: 1", "2 to 50: on disk", "50 to 51: 1");
+                .containsExactly("1 to 1: 0", "1 to 2: 1", "2 to 50: on disk", "50 to 51: 1");
     }
 
     /** Nobody knows how old the leases of the former source are. */

@@ -197,7 +197,7 @@ class ListenersTest {
     void socketPath_isTakenOverOnlyFromAProcessThatHasEnded() throws Exception {
         Path path = Files.writeString(directory.resolve("s"), "mine");
         NodeConfig config = with("--name=n").clientUrls("unix://" + path).build();
-        assertThatThrownBy(() -> FreePorts.require(config)).hasMessageContaining(path + ": it is a file and no socket");
+        assertThatThrownBy(() -> FreePorts.require(config)).hasMessageContaining(path + ": it is a file and not a socket");
         assertThat(path).hasContent("mine");
 
         Files.delete(path);
@@ -339,7 +339,7 @@ class ListenersTest {
                 "--listen-client-urls=unixs://s | is unixs:// and needs --cert-file",
                 "--client-crl-file=crl | --client-crl-file needs --trusted-ca-file",
                 "--peer-auto-tls=true --peer-cert-allowed-cn=a | --peer-cert-allowed-cn needs --peer-trusted-ca-file",
-                "--auto-tls=true --trusted-ca-file=ca | --trusted-ca-file would protect nothing",
+                "--auto-tls=true --trusted-ca-file=ca | --trusted-ca-file would have no effect",
                 "--tls-min-version=TLS1.3 --tls-max-version=TLS1.2 | is above --tls-max-version",
                 "--peer-client-cert-file=crt | belong together",
                 "--listen-peer-urls=unix://s | is a unix socket, which only serves clients",
