@@ -26,6 +26,8 @@
     <module>kvclient/shaded</module>
     <module>kvclient/spring-boot-starter</module>
     <module>cli</module>
+    <module>cli/charts</module>
+    <module>cli/console</module>
     <module>jepsen-style-tests</module>
     <module>bench</module>
     <module>dist</module>
@@ -92,6 +94,21 @@
         <version>${junit.version}</version>
         <type>pom</type>
         <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>io.lockstep</groupId>
+        <artifactId>lockstep-cli</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.lockstep</groupId>
+        <artifactId>lockstep-charts</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.lockstep</groupId>
+        <artifactId>lockstep-console</artifactId>
+        <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.lockstep</groupId>

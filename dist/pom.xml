@@ -17,7 +17,10 @@
     <dependency>
       <groupId>io.lockstep</groupId>
       <artifactId>lockstep-cli</artifactId>
-      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.lockstep</groupId>
+      <artifactId>lockstep-console</artifactId>
     </dependency>
     <dependency>
       <groupId>io.lockstep</groupId>

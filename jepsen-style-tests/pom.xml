@@ -21,6 +21,10 @@
       <groupId>io.lockstep</groupId>
       <artifactId>lockstep-proto</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.lockstep</groupId>
+      <artifactId>lockstep-charts</artifactId>
+    </dependency>
     <!-- The lab: the shop, and a whole cluster in this process where there can be no hosts. -->
     <dependency>
       <groupId>io.lockstep</groupId>
