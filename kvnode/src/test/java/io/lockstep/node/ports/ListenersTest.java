@@ -197,7 +197,8 @@ class ListenersTest {
     void socketPath_isTakenOverOnlyFromAProcessThatHasEnded() throws Exception {
         Path path = Files.writeString(directory.resolve("s"), "mine");
         NodeConfig config = with("--name=n").clientUrls("unix://" + path).build();
-        assertThatThrownBy(() -> FreePorts.require(config)).hasMessageContaining(path + ": it is a file and not a socket");
+        assertThatThrownBy(() -> FreePorts.require(config))
+                .hasMessageContaining(path + ": it is a file and not a socket");
         assertThat(path).hasContent("mine");
 
         Files.delete(path);
