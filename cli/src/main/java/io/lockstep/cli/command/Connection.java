@@ -150,9 +150,12 @@ public final class Connection {
 
     /** Returns the options that make another command reach the same cluster, each after a space. Omits the password. */
     public String typed() {
-        return typed("--endpoints", endpoints)
-                + typed("--site", site)
-                + typed("--cacert", ca)
+        return typed("--endpoints", endpoints) + typed("--site", site) + typedLogIn();
+    }
+
+    /** As {@link #typed}, but only the certificates and the user. */
+    public String typedLogIn() {
+        return typed("--cacert", ca)
                 + typed("--cert", certificate)
                 + typed("--key", key)
                 + typed("--user", user == null ? null : user.split(":", 2)[0]);
@@ -183,24 +186,28 @@ public final class Connection {
 
     /** @param lasts whether the command waits indefinitely, and so needs keep-alives to detect a dead server */
     KvClient open(Console console, boolean inputIsTaken, boolean lasts) {
-        List<Endpoint> members = new ArrayList<>(endpoints(console).values());
-        etcdctl.warn(console);
-        RetryPolicy retries = RetryPolicy.DEFAULT.withMaxUnreached(2 * members.size());
         try {
-            KvClientBuilder builder = KvClient.builder()
-                    .endpoints(members)
-                    .timeout(timeout(console))
-                    .retries(retries)
-                    // Most commands are too short-lived to benefit from keep-alives or from loading native code.
-                    .keepAlive(lasts ? etcdctl.keepAlive(KEEP_ALIVE) : Duration.ZERO)
-                    .nativeTransport(false)
-                    .callbackExecutor(Runnable::run);
-            tls(console).ifPresent(builder::tls);
-            who(console).ifPresent(who -> builder.credentials(who.name(), who.password(console, inputIsTaken)));
-            return builder.build();
+            return builder(console, inputIsTaken, lasts).build();
         } catch (IllegalArgumentException bad) {
             throw CommandFailed.usage(String.valueOf(bad.getMessage()));
         }
+    }
+
+    /** As {@link #open}, for a command that needs several clients. It asks for a missing password only once. */
+    public KvClientBuilder builder(Console console, boolean inputIsTaken, boolean lasts) {
+        List<Endpoint> members = new ArrayList<>(endpoints(console).values());
+        etcdctl.warn(console);
+        KvClientBuilder builder = KvClient.builder()
+                .endpoints(members)
+                .timeout(timeout(console))
+                .retries(RetryPolicy.DEFAULT.withMaxUnreached(2 * members.size()))
+                // Most commands are too short-lived to benefit from keep-alives or from loading native code.
+                .keepAlive(lasts ? etcdctl.keepAlive(KEEP_ALIVE) : Duration.ZERO)
+                .nativeTransport(false)
+                .callbackExecutor(Runnable::run);
+        tls(console).ifPresent(builder::tls);
+        who(console).ifPresent(who -> builder.credentials(who.name(), who.password(console, inputIsTaken)));
+        return builder;
     }
 
     /** The user to log in as. If no password is given, {@link #password} prompts for it. */
@@ -231,7 +238,8 @@ public final class Connection {
                         : new Who(text.substring(0, colon), Optional.of(text.substring(colon + 1))));
     }
 
-    private Optional<ClientTls> tls(Console console) {
+    /** Returns the TLS files from the options or the environment; empty if the connection is plain. */
+    public Optional<ClientTls> tls(Console console) {
         Optional<String> caFile = file(ca, console, "LOCKSTEP_CACERT", "ETCDCTL_CACERT");
         Optional<String> certificateFile = file(certificate, console, "LOCKSTEP_CERT", "ETCDCTL_CERT");
         Optional<String> keyFile = file(key, console, "LOCKSTEP_KEY", "ETCDCTL_KEY");

@@ -46,6 +46,11 @@ public class OtherLogIn {
 
     /** Connects to these endpoints. */
     public KvClient open(String where, Connection here, Console console) {
+        return connection(where, here).open(console, false);
+    }
+
+    /** Returns the options that reach these endpoints. */
+    public Connection connection(String where, Connection here) {
         Connection there = new Connection();
         there.endpoints = where;
         there.timeout = here.timeout;
@@ -57,6 +62,6 @@ public class OtherLogIn {
         int colon = user == null ? -1 : user.indexOf(':');
         there.user = user == null ? here.user : colon < 0 ? user : user.substring(0, colon);
         there.password = user == null ? here.password : colon < 0 ? null : user.substring(colon + 1);
-        return there.open(console, false);
+        return there;
     }
 }

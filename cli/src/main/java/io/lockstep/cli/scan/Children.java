@@ -1,9 +1,8 @@
-package io.lockstep.cli.keys;
+package io.lockstep.cli.scan;
 
 import com.google.protobuf.ByteString;
 import io.lockstep.api.RangeResponse;
 import io.lockstep.api.mvcc.KeyValue;
-import io.lockstep.cli.scan.KeyPages;
 import io.lockstep.client.KeyRange;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -17,12 +16,12 @@ import java.util.List;
  * page has twice as many keys as the previous page had children. So a flat list is read in long pages, a large subtree
  * costs one short page, and about two keys are read for each child.
  */
-final class Children {
+public final class Children {
     private static final int FIRST_PAGE = 16;
     private static final int LARGEST_PAGE = 4096;
 
     /** @param isPrefix whether the name ends with the separator, and so stands for all keys below it */
-    record Child(ByteString name, boolean isPrefix) {}
+    public record Child(ByteString name, boolean isPrefix) {}
 
     private final int prefixBytes;
     private final String separator;
@@ -32,7 +31,7 @@ final class Children {
     private boolean isComplete;
 
     /** @param separator one char per byte; not empty */
-    Children(ByteString prefix, String separator) {
+    public Children(ByteString prefix, String separator) {
         KeyRange all = KeyRange.prefix(prefix);
         this.prefixBytes = prefix.size();
         this.separator = separator;
@@ -40,21 +39,26 @@ final class Children {
         this.end = all.end();
     }
 
-    boolean isComplete() {
+    /** Continues an earlier listing, whose next {@link #range} began at this key. */
+    public void skipTo(ByteString key) {
+        from = key;
+    }
+
+    public boolean isComplete() {
         return isComplete;
     }
 
     /** Returns the range to read next. */
-    KeyRange range() {
+    public KeyRange range() {
         return KeyRange.between(from, end);
     }
 
-    int limit() {
+    public int limit() {
         return limit;
     }
 
     /** Returns the children in a page that was read from {@link #range}, and advances the range. */
-    List<Child> onPage(RangeResponse page) {
+    public List<Child> onPage(RangeResponse page) {
         List<Child> found = new ArrayList<>();
         for (KeyValue key : page.getKvsList()) {
             Child child = childOf(key.getKey());

@@ -1,4 +1,4 @@
-package io.lockstep.cli.keys;
+package io.lockstep.cli.scan;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
