@@ -13,6 +13,11 @@
   <name>Lockstep console</name>
   <description>The page that "kv console" and "kv tour" serve.</description>
 
+  <properties>
+    <!-- A browser and its clusters keep two cores busy. -->
+    <tests.at.once>1</tests.at.once>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.lockstep</groupId>
@@ -36,8 +41,31 @@
       <artifactId>gson</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.github.java-diff-utils</groupId>
+      <artifactId>java-diff-utils</artifactId>
+      <version>4.18</version>
+    </dependency>
+    <dependency>
+      <groupId>org.seleniumhq.selenium</groupId>
+      <artifactId>selenium-chrome-driver</artifactId>
+      <version>4.53.0</version>
+      <scope>test</scope>
+      <exclusions>
+        <!-- AssertJ brings another version. -->
+        <exclusion>
+          <groupId>net.bytebuddy</groupId>
+          <artifactId>byte-buddy</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.slf4j</groupId>
+      <artifactId>jul-to-slf4j</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
