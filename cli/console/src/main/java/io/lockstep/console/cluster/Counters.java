@@ -1,0 +1,45 @@
+package io.lockstep.console.cluster;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The few metrics of a member that the console shows.
+ *
+ * @param calls the finished calls of the KV service
+ * @param seconds the time that those calls took; 0 at an etcd that does not measure it
+ */
+record Counters(long atNanos, double calls, double seconds, boolean stalled) {
+    private static final String KV = "grpc_service=\"etcdserverpb.KV\"";
+
+    /** A member's work between two readings. A figure is null if it is unknown. */
+    record Load(@Nullable Double callsPerSecond, @Nullable Double latencyMillis, boolean stalled) {
+        static final Load UNKNOWN = new Load(null, null, false);
+    }
+
+    /** Parses Prometheus' text format. */
+    static Counters of(String page, long atNanos) {
+        return new Counters(
+                atNanos,
+                sum(page, "grpc_server_handled_total{", KV),
+                sum(page, "grpc_server_handling_seconds_sum{", KV),
+                sum(page, "lockstep_member_stalled ", "") > 0);
+    }
+
+    private static double sum(String page, String start, String label) {
+        return page.lines()
+                .filter(line -> line.startsWith(start) && line.contains(label))
+                .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1)))
+                .filter(Double::isFinite)
+                .sum();
+    }
+
+    Load since(@Nullable Counters earlier) {
+        if (earlier == null || calls < earlier.calls) { // a restart resets the counters
+            return new Load(null, null, stalled);
+        }
+        double count = calls - earlier.calls;
+        double millis = 1e3 * (seconds - earlier.seconds);
+        return new Load(
+                1e9 * count / (atNanos - earlier.atNanos), count > 0 && millis > 0 ? millis / count : null, stalled);
+    }
+}

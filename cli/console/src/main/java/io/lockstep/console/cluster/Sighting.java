@@ -1,0 +1,85 @@
+package io.lockstep.console.cluster;
+
+import io.lockstep.api.Member;
+import io.lockstep.api.StatusResponse;
+import io.lockstep.client.Endpoint;
+import io.lockstep.client.SharedPrefix;
+import io.lockstep.client.Site;
+import io.lockstep.client.SiteStatus;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the console knows about one endpoint. After a failure, {@code status} and {@code setup} keep the last answer, so
+ * that a dead member stays in the picture.
+ *
+ * @param status the default instance if the endpoint has never answered
+ * @param failure why the last question got no status; empty if it got one
+ */
+record Sighting(
+        Endpoint endpoint, Contact contact, String failure, StatusResponse status, Setup setup, Counters.Load load) {
+
+    /** The outcome of the last question. */
+    enum Contact {
+        /** The first question is in flight. */
+        PENDING,
+        ANSWERS,
+        /** The member runs, but does not accept the console's user. */
+        REFUSES,
+        /** The member runs, but can't log the user in without a majority. */
+        LEADERLESS,
+        SILENT
+    }
+
+    /**
+     * What a member knows about the other members and sites.
+     *
+     * @param site null at a server that has no sites, such as an etcd
+     */
+    record Setup(List<Member> members, @Nullable SiteStatus site, List<SharedPrefix> shares) {
+        static final Setup UNKNOWN = new Setup(List.of(), null, List.of());
+
+        /** Returns the source, the standbys and the peers of this site. */
+        List<Site> neighbours() {
+            List<Site> sites = new ArrayList<>();
+            if (site != null) {
+                site.source().ifPresent(sites::add);
+                sites.addAll(site.standbys());
+            }
+            shares.forEach(share -> share.peers().forEach(peer -> sites.add(peer.site())));
+            return sites;
+        }
+    }
+
+    static Sighting pending(Endpoint endpoint) {
+        return new Sighting(
+                endpoint,
+                Contact.PENDING,
+                "",
+                StatusResponse.getDefaultInstance(),
+                Setup.UNKNOWN,
+                Counters.Load.UNKNOWN);
+    }
+
+    Sighting failed(Contact how, String why) {
+        return new Sighting(endpoint, how, why, status, setup, Counters.Load.UNKNOWN);
+    }
+
+    boolean answers() {
+        return contact == Contact.ANSWERS;
+    }
+
+    /** Whether the member believes that it leads. A partitioned leader does so until it steps down. */
+    boolean leads() {
+        return answers() && status.getLeader() == memberId();
+    }
+
+    long clusterId() {
+        return status.getHeader().getClusterId();
+    }
+
+    long memberId() {
+        return status.getHeader().getMemberId();
+    }
+}
