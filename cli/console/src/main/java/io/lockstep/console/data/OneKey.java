@@ -1,0 +1,168 @@
+package io.lockstep.console.data;
+
+import com.google.common.hash.Hashing;
+import com.google.protobuf.ByteString;
+import io.lockstep.api.RangeResponse;
+import io.lockstep.api.TxnResponse;
+import io.lockstep.api.mvcc.KeyValue;
+import io.lockstep.cli.command.Explain;
+import io.lockstep.cli.command.Waiting;
+import io.lockstep.cli.usage.CommandFailed;
+import io.lockstep.client.ClientException;
+import io.lockstep.client.Compare;
+import io.lockstep.client.KeyRange;
+import io.lockstep.client.KvClient;
+import io.lockstep.client.Op;
+import io.lockstep.client.PutOptions;
+import io.lockstep.client.Txn;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Reads and changes one key. A change takes effect only if the key is still as the person saw it. */
+public final class OneKey {
+    private static final int VERSIONS_ON_A_PAGE = 10;
+
+    private final KvClient client;
+    private final ByteString key;
+
+    /**
+     * @param value null if the key does not exist; its modRevision is 0 then
+     * @param json the value indented; null if it is not JSON
+     * @param lease in hexadecimal; null if the key has none
+     * @param hash the SHA-256 of the value
+     */
+    public record Details(
+            Blob key,
+            @Nullable Blob value,
+            @Nullable String json,
+            long modRevision,
+            long createRevision,
+            long version,
+            @Nullable String lease,
+            String hash) {}
+
+    /**
+     * The version that the person saw. Its revision alone is not enough, because a restored cluster uses revisions again.
+     *
+     * @param revision the modRevision; 0 if the key did not exist
+     */
+    public record Seen(long revision, String hash) {}
+
+    /** @param current the key after the call, whether it was changed or not */
+    public record Outcome(boolean changed, Details current) {}
+
+    /** @param lines how the version differs from the one before; see {@link Difference} */
+    public record Change(long revision, long version, int size, List<String> lines) {}
+
+    /**
+     * @param older the revision at which the following page starts; null at the end
+     * @param compacted whether the history ends because older versions were compacted
+     */
+    public record Versions(List<Change> changes, @Nullable Long older, boolean compacted) {}
+
+    public OneKey(KvClient client, ByteString key) {
+        if (key.isEmpty()) {
+            throw CommandFailed.usage("the key is empty: type a name");
+        }
+        this.client = client;
+        this.key = key;
+    }
+
+    public Details read() {
+        return details(at(0));
+    }
+
+    /** Writes the value. An existing key keeps its lease. */
+    public Outcome save(ByteString value, Seen seen) {
+
+        return change(
+                Op.put(key, value, seen.revision() != 0 ? PutOptions.DEFAULT.keepLease() : PutOptions.DEFAULT), seen);
+    }
+
+    public Outcome delete(Seen seen) {
+        return change(Op.delete(key), seen);
+    }
+
+    private Outcome change(Op change, Seen seen) {
+        KeyValue stored = at(0);
+        if (seen.revision() != 0
+                && stored.getModRevision() == seen.revision()
+                && !hash(stored).equals(seen.hash())) {
+            return new Outcome(false, details(stored));
+        }
+        Txn txn = Txn.when(Compare.modRevision(key).equalTo(seen.revision()))
+                .then(change, Op.get(key))
+                .otherwise(Op.get(key));
+        TxnResponse answer = Waiting.on(client.raw().txn(txn.toRequest()));
+        RangeResponse read = answer.getResponses(answer.getResponsesCount() - 1).getResponseRange();
+        return new Outcome(answer.getSucceeded(), details(first(read)));
+    }
+
+    /**
+     * Returns the versions from this revision back to the key's creation. Each takes one read, whereas a watch would
+     * search the history of all keys.
+     *
+     * @param revision 0 for the newest
+     */
+    public Versions history(long revision) {
+        List<Change> changes = new ArrayList<>();
+        KeyValue version = at(revision);
+        long older = revision;
+        while (version.getVersion() > 0 && changes.size() < VERSIONS_ON_A_PAGE) {
+            older = version.getModRevision() - 1;
+            Optional<KeyValue> before =
+                    version.getVersion() == 1 ? Optional.of(KeyValue.getDefaultInstance()) : unlessCompacted(older);
+            List<String> lines =
+                    Difference.between(before.map(KeyValue::getValue).orElse(ByteString.EMPTY), version.getValue());
+            changes.add(new Change(
+                    version.getModRevision(),
+                    version.getVersion(),
+                    version.getValue().size(),
+                    lines));
+            if (before.isEmpty()) {
+                return new Versions(changes, null, true);
+            }
+            version = before.get();
+        }
+        return new Versions(changes, version.getVersion() > 0 ? older : null, false);
+    }
+
+    private Optional<KeyValue> unlessCompacted(long revision) {
+        try {
+            return Optional.of(at(revision));
+        } catch (ClientException failed) {
+            if (Explain.isCompacted(failed)) {
+                return Optional.empty();
+            }
+            throw failed;
+        }
+    }
+
+    private KeyValue at(long revision) {
+        return first(StaleReads.send(client, StaleReads.of(KeyRange.single(key)).setRevision(revision)));
+    }
+
+    private static KeyValue first(RangeResponse read) {
+        return read.getKvsCount() == 0 ? KeyValue.getDefaultInstance() : read.getKvs(0);
+    }
+
+    private Details details(KeyValue pair) {
+        return new Details(
+                Blob.key(key),
+                pair.getVersion() == 0 ? null : Blob.value(pair.getValue()),
+                JsonLayout.of(pair.getValue()).orElse(null),
+                pair.getModRevision(),
+                pair.getCreateRevision(),
+                pair.getVersion(),
+                pair.getLease() == 0 ? null : Long.toHexString(pair.getLease()),
+                hash(pair));
+    }
+
+    private static String hash(KeyValue pair) {
+        return Hashing.sha256()
+                .hashBytes(pair.getValue().asReadOnlyByteBuffer())
+                .toString();
+    }
+}
