@@ -1,0 +1,39 @@
+package io.lockstep.console.dial;
+
+import io.lockstep.console.data.Blob;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One call and its outcome, as a line of the timeline.
+ *
+ * @param action such as "stale read"
+ * @param failure null if the call succeeded
+ * @param result null if the call failed
+ */
+public record Answer(
+        String member,
+        String action,
+        String key,
+        double timeMillis,
+        double latencyMillis,
+        @Nullable Result result,
+        @Nullable Failure failure,
+        Recipe recipe) {
+
+    /**
+     * @param value null if the key does not exist
+     * @param stalenessMillis the proven bound; null for a write, or if the member has proven none
+     */
+    public record Result(
+            @Nullable Blob value, long revision, @Nullable Double stalenessMillis) {}
+
+    /** @param unknown whether a write may have happened all the same */
+    public record Failure(String reason, boolean unknown) {}
+
+    /** Whether the call succeeded with this value, or with no value for null. */
+    public boolean has(@Nullable String value) {
+        return result != null
+                && Objects.equals(result.value() == null ? null : result.value().text(), value);
+    }
+}

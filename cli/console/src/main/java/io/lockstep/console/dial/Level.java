@@ -1,0 +1,34 @@
+package io.lockstep.console.dial;
+
+import io.lockstep.cli.usage.CommandFailed;
+import io.lockstep.cli.usage.ConsistencyConverter;
+import io.lockstep.client.Consistency;
+import picocli.CommandLine.TypeConversionException;
+
+/** A point of the dial: a consistency, as the page names it, as {@code kv} takes it, and as Java code. */
+public record Level(Consistency consistency, String name, String option, String java) {
+    public static final Level LINEARIZABLE =
+            new Level(Consistency.linearizable(), "linearizable", "linearizable", "linearizable()");
+    public static final Level STALE = new Level(Consistency.stale(), "stale", "stale", "stale()");
+
+    /** Parses a value of {@code --consistency}. */
+    public static Level parse(String option) {
+        Consistency consistency;
+        try {
+            consistency = new ConsistencyConverter().convert(option);
+        } catch (TypeConversionException wrong) {
+            throw CommandFailed.usage("the consistency \"" + option + "\" " + wrong.getMessage());
+        }
+        if (consistency instanceof Consistency.AtMost bound) {
+            return new Level(
+                    consistency,
+                    "bounded",
+                    option,
+                    "atMost(Duration.ofMillis(" + bound.staleness().toMillis() + "L))");
+        }
+        if (consistency instanceof Consistency.AtLeast least) {
+            return new Level(consistency, "revision", option, "atLeast(" + least.revision() + "L)");
+        }
+        return consistency.equals(Consistency.stale()) ? STALE : LINEARIZABLE;
+    }
+}

@@ -1,0 +1,45 @@
+package io.lockstep.console.fault;
+
+import io.lockstep.cli.usage.CommandFailed;
+import io.lockstep.console.cluster.Picture;
+import io.lockstep.console.cluster.Picture.MemberView;
+import io.lockstep.console.cluster.Picture.SiteView;
+import io.lockstep.console.fault.Faults.Action;
+import io.lockstep.console.fault.Faults.Buttons;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Connects the sites and members of a picture with their faults. */
+public record Switchboard(Picture picture, Faults faults) {
+
+    /** Returns the buttons by the id of their site or member. */
+    public Map<String, Buttons> buttons() {
+        Map<String, Buttons> buttons = new HashMap<>();
+        for (SiteView site : picture.sites()) {
+            buttons.put(site.id(), faults.ofSite(addresses(site)));
+            site.members().forEach(member -> buttons.put(member.id(), faults.ofMember(member.address())));
+        }
+        return buttons;
+    }
+
+    /** Applies the action to the site or member with this id, and returns the buttons as they are then. */
+    public Map<String, Buttons> press(Action action, String id) {
+        if (!buttons().getOrDefault(id, Buttons.NONE).offered().contains(action)) {
+            throw new CommandFailed("this fault is not available here: \"kv tour\" starts clusters that have it");
+        }
+        for (SiteView site : picture.sites()) {
+            if (site.id().equals(id)) {
+                faults.applyToSite(action, addresses(site));
+            }
+            site.members().stream()
+                    .filter(member -> member.id().equals(id))
+                    .forEach(member -> faults.applyToMember(action, member.address()));
+        }
+        return buttons();
+    }
+
+    private static List<String> addresses(SiteView site) {
+        return site.members().stream().map(MemberView::address).toList();
+    }
+}

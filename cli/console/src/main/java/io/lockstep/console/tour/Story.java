@@ -1,0 +1,243 @@
+package io.lockstep.console.tour;
+
+import io.lockstep.cli.command.Waiting;
+import io.lockstep.cli.usage.CommandFailed;
+import io.lockstep.client.Keyspace;
+import io.lockstep.console.cluster.Monitor;
+import io.lockstep.console.cluster.Target;
+import io.lockstep.console.dial.Answer;
+import io.lockstep.console.dial.Dial;
+import io.lockstep.console.dial.Level;
+import io.lockstep.console.fault.Faults.Action;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+
+/**
+ * Runs one step of the guided tour. Each step first undoes all faults, so the steps work in any order and after any use
+ * of the buttons. A step fails if the calls did not show what its conclusion says.
+ */
+public final class Story {
+    private static final String PRICE = "prices/tea";
+    private static final String CART = Playground.SHARED + "ada";
+    private static final Duration RETRY_PAUSE = Duration.ofMillis(50);
+
+    /** Long enough for a partitioned member to notice that it has lost the leader. */
+    private static final Duration CUT_TIME = Duration.ofSeconds(2);
+
+    private final Playground playground;
+    private final Monitor monitor;
+    private final TourSite a;
+    private final TourSite b;
+    private final List<Answer> answers = new ArrayList<>();
+
+    /** The steps. The page has their explanations. */
+    public enum Step {
+        COPIES,
+        STALE,
+        REFUSED,
+        FAILOVER,
+        OVERSOLD,
+        TRANSACTION,
+        LOST_SITE,
+        CONFLICT
+    }
+
+    public record Outcome(List<Answer> answers, String conclusion) {}
+
+    /** Site {@code a} with one follower cut off. */
+    private record Split(Target leader, Target alone) {}
+
+    private Story(Playground playground, Monitor monitor) {
+        this.playground = playground;
+        this.monitor = monitor;
+        this.a = playground.a();
+        this.b = playground.b();
+    }
+
+    /** Returns a function that runs steps, one at a time. */
+    public static Function<Step, Outcome> teller(Playground playground, Monitor monitor) {
+        Object turn = new Object();
+        return step -> {
+            synchronized (turn) {
+                return new Story(playground, monitor).run(step);
+            }
+        };
+    }
+
+    private Outcome run(Step step) {
+        playground.heal();
+        for (String address : playground.addresses()) {
+            until(
+                    "the console reaches " + address,
+                    () -> new Dial(monitor.at(address), PRICE).read(Level.STALE).result() != null);
+        }
+        String conclusion = switch (step) {
+            case COPIES -> copies();
+            case STALE -> stale();
+            case REFUSED -> refused();
+            case FAILOVER -> failover();
+            case OVERSOLD -> shop(false);
+            case TRANSACTION -> shop(true);
+            case LOST_SITE -> lostSite();
+            case CONFLICT -> conflict();
+        };
+        return new Outcome(answers, conclusion);
+    }
+
+    private String copies() {
+        int leader = a.awaitLeader();
+        write(member(a, leader), PRICE, "4.00");
+        read(member(a, leader + 1), PRICE, Level.LINEARIZABLE, "4.00");
+        read(member(a, leader + 1), PRICE, Level.STALE, "4.00");
+        return "Both reads returned the new price. While everything works, the two kinds are hard to tell apart.";
+    }
+
+    private String stale() {
+        Split split = splitAfterWriting(PRICE, "4.00");
+        write(split.leader(), PRICE, "5.00");
+        read(split.alone(), PRICE, Level.STALE, "4.00");
+        return split.alone().name()
+                + " answered on its own, but with the old price: 4.00 instead of 5.00. The answer says how old it may be.";
+    }
+
+    private String refused() {
+        Split split = splitAfterWriting(PRICE, "4.00");
+        write(split.leader(), PRICE, "5.00");
+        Answer refusal = new Dial(split.alone(), PRICE).read(Level.LINEARIZABLE);
+        show(refusal, refusal.failure() != null);
+        read(split.leader(), PRICE, Level.LINEARIZABLE, "5.00");
+        return split.alone().name()
+                + " refused instead of giving an old price. The two others are a majority, and have the right one.";
+    }
+
+    private String failover() {
+        int old = a.awaitLeader();
+        write(member(a, old), PRICE, "6.00");
+        long killed = System.nanoTime();
+        a.apply(Action.KILL, old);
+        Target leader = member(a, a.awaitLeader());
+        double seconds = (System.nanoTime() - killed) / 1e9;
+        read(leader, PRICE, Level.LINEARIZABLE, "6.00");
+        write(leader, PRICE, "6.50");
+        return String.format(
+                Locale.ROOT,
+                "%s took over after %.1f s. It has the last write of the old leader, so nothing was lost.",
+                leader.name(),
+                seconds);
+    }
+
+    private String shop(boolean withTransaction) {
+        String stock = Integer.toString(Shop.STOCK);
+        Split split = splitAfterWriting(Shop.KEY, stock);
+        int sold =
+                new Shop(split.alone().client().keys(), split.leader().client().keys()).serve(withTransaction);
+        read(split.alone(), Shop.KEY, Level.STALE, stock);
+        if (withTransaction) {
+            read(split.leader(), Shop.KEY, Level.LINEARIZABLE, "0");
+        }
+        return "The shop had " + stock + " teapots and sold " + sold + ". "
+                + (withTransaction
+                        ? "The stale reads were as wrong as before, but no sale depended on them."
+                        : "Every customer was shown the old stock of " + stock + ".");
+    }
+
+    private String lostSite() {
+        Target atA = member(a, a.awaitLeader());
+        Target atB = member(b, b.awaitLeader());
+        String cart = Playground.SHARED + "bob";
+        write(atB, cart, "bread");
+        until(
+                "site a has the cart",
+                () -> new Dial(atA, cart).read(Level.LINEARIZABLE).has("bread"));
+        cutLink();
+        write(atB, cart, "bread, jam");
+        playground.apply(Action.KILL, b);
+        read(atA, cart, Level.LINEARIZABLE, "bread");
+        return "Site a keeps working, and has the bread. The jam had not been copied yet: it is lost unless site b returns.";
+    }
+
+    private String conflict() {
+        Target atA = member(a, a.awaitLeader());
+        Target atB = member(b, b.awaitLeader());
+        Keyspace keys = a.client().keys();
+        keys.conflict(CART).ifPresent(keys::resolveByDeleting);
+        until(
+                "an earlier conflict has ended",
+                () -> b.client().keys().conflict(CART).isEmpty());
+        cutLink();
+        write(atA, CART, "milk");
+        write(atB, CART, "tea");
+        playground.heal();
+        until(
+                "both sites have the conflict",
+                () -> keys.conflict(CART).isPresent()
+                        && b.client().keys().conflict(CART).isPresent());
+        read(atA, CART, Level.LINEARIZABLE, "tea");
+        return "Both sites now show the newer write, tea. The milk is not lost: it is kept as a conflict for you to resolve.";
+    }
+
+    private void cutLink() {
+        playground.apply(Action.CUT, b);
+        sleep(CUT_TIME);
+    }
+
+    private Split splitAfterWriting(String key, String value) {
+        int leader = a.awaitLeader();
+        Split split = new Split(member(a, leader), member(a, leader + 1));
+        split.leader().client().keys().put(key, value);
+        until(
+                "every member has " + key,
+                () -> new Dial(split.alone(), key).read(Level.LINEARIZABLE).has(value));
+        a.apply(Action.CUT, (leader + 1) % TourSite.MEMBERS);
+        sleep(CUT_TIME);
+        return split;
+    }
+
+    private Target member(TourSite site, int number) {
+        return monitor.at(site.addresses().get(number % TourSite.MEMBERS));
+    }
+
+    private void write(Target member, String key, String value) {
+        Answer answer = new Dial(member, key).write(value);
+        show(answer, answer.has(value));
+    }
+
+    private void read(Target member, String key, Level level, String expected) {
+        Answer answer = new Dial(member, key).read(level);
+        show(answer, answer.has(expected));
+    }
+
+    private void show(Answer answer, boolean asExpected) {
+        if (!asExpected) {
+            throw new CommandFailed("the " + answer.action() + " at " + answer.member()
+                    + (answer.failure() == null
+                            ? " had another result than planned"
+                            : " failed with \"" + answer.failure().reason() + "\"")
+                    + ". A button or a busy machine may have disturbed the step: run it again");
+        }
+        answers.add(answer);
+    }
+
+    static void until(String what, BooleanSupplier condition) {
+        long deadline = System.nanoTime() + TourSite.TIMEOUT.toNanos();
+        while (!condition.getAsBoolean()) {
+            if (System.nanoTime() - deadline > 0) {
+                throw new CommandFailed(
+                        "waited " + TourSite.TIMEOUT.toSeconds() + " s in vain until " + what + ": try again");
+            }
+            sleep(RETRY_PAUSE);
+        }
+    }
+
+    private static void sleep(Duration time) {
+        try {
+            Thread.sleep(time.toMillis());
+        } catch (InterruptedException ended) {
+            throw Waiting.interrupted();
+        }
+    }
+}

@@ -1,0 +1,8 @@
+/**
+ * The throwaway sites of {@code kv tour}, which run in its own process, and the steps of the guided tour. Any thread may
+ * call, and is blocked.
+ */
+@NullMarked
+package io.lockstep.console.tour;
+
+import org.jspecify.annotations.NullMarked;
