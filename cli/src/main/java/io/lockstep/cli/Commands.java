@@ -59,6 +59,16 @@ public final class Commands {
                     command("kill", "local.KillCommand"),
                     command("start", "local.StartCommand")),
             topic(
+                    "In the browser",
+                    delegated(
+                            "console",
+                            "io.lockstep.console.ConsoleCommand",
+                            "Shows the cluster and its keys in the browser."),
+                    delegated(
+                            "tour",
+                            "io.lockstep.console.TourCommand",
+                            "Starts throwaway clusters to break and heal in the browser, with a guided tour.")),
+            topic(
                     "Operating a cluster",
                     delegated(
                             "node",

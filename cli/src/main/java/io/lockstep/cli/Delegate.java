@@ -42,6 +42,7 @@ public final class Delegate {
             }
             case "snapshot status" -> backup(command, "status", words, console);
             case "snapshot restore" -> backup(command, "restore", words, console);
+            case "console", "tour" -> line(command, console).execute(arguments.toArray(String[]::new));
             case "example" -> example(command, words, console);
             default -> line(command, console).execute(words);
         };
@@ -117,6 +118,9 @@ public final class Delegate {
     }
 
     public static CommandLine line(Commands.Row command, Console console) {
+        if (command.type().startsWith("io.lockstep.console.") && isHere(command)) {
+            return Commands.line(command, console); // these commands are built like those of this module
+        }
         try {
             Object delegate =
                     Class.forName(command.type()).getDeclaredConstructor().newInstance();

@@ -94,7 +94,9 @@ final class LocalClusterTest {
     void cluster_upWriteKillStartDownUpWipe_keepsWhatWasWritten() throws IOException {
         KvRun.Result first = up();
         assertDone(first);
-        assertThat(first.out()).contains("node1 starts", "node3 serves", "Next: kv put");
+        assertThat(first.out())
+                .contains("node1 starts", "node3 serves", "Next: kv put")
+                .endsWith("See it in the browser: kv console\n");
         assertThat(kv.run("status").err()).as("a new cluster has no upgrade").doesNotContain("feature level");
 
         KvRun.Result second = up();

@@ -38,6 +38,8 @@ final class ReferenceTest {
             "node", "[settings](../operate/settings.md)",
             "snapshot status", "[backups](../operate/backups.md)",
             "snapshot restore", "[backups](../operate/backups.md)",
+            "console", "[the console](console.md)",
+            "tour", "[the console](console.md#the-tour)",
             "lab", "[the lab](lab.md)",
             "bench", "[performance](../operate/performance.md)",
             "jepsen", "[fault tests](../internals/fault-tests.md)");

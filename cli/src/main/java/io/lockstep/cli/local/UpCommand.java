@@ -128,6 +128,7 @@ final class UpCommand implements Callable<Integer> {
             } else {
                 connect(site);
             }
+            console.say("See it in the browser: " + site.typed("console"));
         }
         return CommandFailed.DONE;
     }

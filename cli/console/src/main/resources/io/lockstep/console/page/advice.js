@@ -1,0 +1,81 @@
+// What to do about each kind of problem. The class Problems names these entries, and the manual has the whole procedures.
+
+/** @type {Record<string, {title: string, steps: {text: string, command?: string}[], manual: string}>} */
+export const ADVICE = {
+  member: {
+    title: 'A member does not answer',
+    steps: [
+      { text: 'Nothing is lost, and the site works as long as a majority runs. Check whether only this machine fails to reach the member.', command: 'kv endpoint status -w table' },
+      { text: "Read the member's log, and start it again. It catches up by itself." },
+      { text: 'If its disk is lost, replace the member. Never put an older copy of its data in place.' },
+    ],
+    manual: 'docs/operate/recovery.md#a-member-is-down',
+  },
+  majority: {
+    title: 'There is no leader',
+    steps: [
+      { text: 'An election takes a few seconds. If it takes longer, more than half of the voters must run and reach each other again.', command: 'kv endpoint status -w table' },
+      { text: 'Start the missing members, or repair the network between their peer ports. That loses nothing. Stale reads work meanwhile.' },
+      { text: 'Only if their disks are gone for good, let one member continue alone, as the manual shows.' },
+    ],
+    manual: 'docs/operate/recovery.md#the-majority-is-lost',
+  },
+  partition: {
+    title: 'A member has no contact with the leader',
+    steps: [
+      { text: 'This is normal for a few seconds after a start or an election. The other members keep serving.' },
+      { text: "If it lasts, check that the members reach each other's peer addresses, and look for refused certificates in its log.", command: 'kv member list -w table' },
+    ],
+    manual: 'docs/operate/recovery.md#a-member-is-down',
+  },
+  site: {
+    title: 'No member of a site answers',
+    steps: [
+      { text: 'The site may be sound, and only unreachable from here. Check the addresses and the certificates.', command: 'kv endpoint health' },
+      { text: 'If the members are down, start them. Nothing is lost while a majority of their disks is intact.' },
+      { text: 'If the site is gone, promote its standby, or restore a backup. Sites that share a prefix with it continue by themselves.' },
+    ],
+    manual: 'docs/operate/recovery.md#a-site-is-lost',
+  },
+  link: {
+    title: 'The sites are out of step',
+    steps: [
+      { text: 'Ask the site what is wrong. The line "problem" names the command that ends it.', command: 'kv site status' },
+      { text: 'After an outage, the sites catch up by themselves. A link that somebody has cut stays down until "kv site heal" at that site.' },
+    ],
+    manual: 'docs/operate/sites.md',
+  },
+  slow: {
+    title: 'A member is slow or stalled',
+    steps: [
+      { text: 'See whether it is catching up.', command: 'kv lag' },
+      { text: 'If it is not, check its CPU and its disk with "dmesg" and "iostat -x 1". It takes part again once they recover.' },
+    ],
+    manual: 'docs/operate/recovery.md#a-disk-hangs',
+  },
+  space: {
+    title: 'Space is short',
+    steps: [
+      { text: 'Delete the keys that you can spare. Then drop the history, which cannot be undone.', command: 'kv compact REVISION --physical --command-timeout 10m' },
+      { text: 'Release the space on disk.', command: 'kv defrag --command-timeout 10m' },
+      { text: 'Allow writes again. If the alarm returns, raise --quota-backend-bytes or enlarge the disk.', command: 'kv alarm disarm' },
+    ],
+    manual: 'docs/operate/recovery.md#a-disk-is-full',
+  },
+  corrupt: {
+    title: "The members' data differs",
+    steps: [
+      { text: 'Find the member that differs from the majority.', command: 'kv alarm list' },
+      { text: 'Stop it, move its data away, and replace it. Only then allow writes again.', command: 'kv alarm disarm' },
+    ],
+    manual: 'docs/operate/recovery.md#a-member-is-corrupt',
+  },
+  login: {
+    title: 'A member refuses the console',
+    steps: [
+      { text: 'If authentication was turned on or the password has changed, start the console again with --user NAME.' },
+      { text: 'If another site has other users or certificates, add --other-user and --other-cacert.' },
+    ],
+    manual: 'docs/operate/security.md',
+  },
+};

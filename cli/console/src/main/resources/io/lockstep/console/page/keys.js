@@ -1,0 +1,110 @@
+// The view Keys: folders and search on one side, the chosen key on the other. Prefixes and keys are in Base64.
+import { call, useRepeated, useResult } from './api.js';
+import { Key } from './key.js';
+import { address, Card, counted, Notice, Pending, submitted, toBase64, toText, typed, usePages } from './parts.js';
+import { html, useRef, useState } from './preact.js';
+
+const MAX_MATCHES = 100;
+const BASE64 = /^([A-Za-z0-9+/]{4})*([A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?$/;
+
+/** @typedef {{site: string, prefix: string, key: string}} Place */
+
+/**
+ * A link to a key, next to the other keys of its folder.
+ * @param {{site: Site, name: Bytes}} props
+ */
+export function KeyLink({ site, name }) {
+  const prefix = btoa(atob(name.base64).replace(/[^/]*$/, ''));
+  return html`<a class="key" href=${address('keys', { site: site.id, prefix, key: name.base64 })}>${name.text}</a>`;
+}
+
+/** @param {{place: Place}} props */
+function Crumbs({ place: { site, prefix } }) {
+  const parts = atob(prefix).match(/[^/]*\/|[^/]+/g) ?? [];
+  return html`
+    <nav class="crumbs" aria-label="Folders">
+      <a href=${address('keys', { site })}>All keys</a>
+      ${parts.map((part, i) => html`<a href=${address('keys', { site, prefix: btoa(parts.slice(0, i + 1).join('')) })}>${toText(part)}</a>`)}
+    </nav>`;
+}
+
+/** @param {{place: Place, entries: Listing['entries']}} props */
+const Entries = ({ place, entries }) => html`
+  <ul class="entries">
+    ${entries.map(({ key, name, folder }) => html`
+      <li key=${key}>
+        <a class=${folder ? 'folder' : ''} aria-current=${!folder && key === place.key}
+            href=${address('keys', folder ? { site: place.site, prefix: key } : { ...place, key })}>${name}</a>
+      </li>`)}
+  </ul>`;
+
+/** @param {{place: Place}} props */
+function Folder({ place }) {
+  const pages = usePages('');
+  const listing = useResult('list', { site: place.site, prefix: place.prefix, from: pages.from }, 2000);
+  return html`
+    <${Pending} of=${listing} />
+    ${listing.result && html`
+      <${Entries} place=${place} entries=${listing.result.entries} />
+      <p class="muted">${counted(listing.result.keys, 'key')} ${pages.from ? 'from this page on' : place.prefix ? 'with this prefix' : 'in all'}</p>`}
+    ${pages.buttons(listing.result?.next)}`;
+}
+
+/** @param {{place: Place, text: string}} props */
+function Matches({ place, text }) {
+  const pages = usePages('');
+  const [found, setFound] = useState(/** @type {Listing} */ ({ entries: [], keys: 0, next: '' }));
+  const isBusy = (/** @type {Listing} */ sum) => sum.next !== undefined && sum.entries.length < MAX_MATCHES;
+  const error = useRepeated(pages.from, Infinity, async (isCurrent) => {
+    /** @type {Listing} */
+    let sum = { entries: [], keys: 0, next: pages.from };
+    while (isCurrent()) {
+      setFound(sum);
+      if (!isBusy(sum)) return;
+      const more = await call('search', { site: place.site, prefix: place.prefix, text, from: sum.next });
+      sum = { entries: [...sum.entries, ...more.entries], keys: sum.keys + more.keys, next: more.next };
+    }
+  });
+  return html`
+    <${Notice} text=${error} />
+    <${Entries} place=${place} entries=${found.entries} />
+    <p class="muted" role="status">${isBusy(found) ? 'Searching… ' : ''}${found.entries.length} found in ${counted(found.keys, 'key')}</p>
+    ${pages.buttons(isBusy(found) ? undefined : found.next)}`;
+}
+
+/** @param {{place: Place, readOnly: boolean}} props */
+function Browser({ place, readOnly }) {
+  const [name, setName] = useState(toText(atob(place.prefix)));
+  const [text, setText] = useState('');
+  const [wanted, setWanted] = useState('');
+  const delay = useRef(0);
+  const search = (/** @type {string} */ next) => {
+    setText(next);
+    clearTimeout(delay.current);
+    delay.current = setTimeout(() => setWanted(next), 300);
+  };
+  const create = !readOnly && html`<a class="button" href=${address('keys', { ...place, key: '', new: '1' })}>New key</a>`;
+  return html`
+    <section class="card">
+      <header><${Crumbs} place=${place} />${create}</header>
+      <form class="row" onSubmit=${submitted(() => location.assign(address('keys', { site: place.site, prefix: toBase64(name) })))}>
+        <input aria-label="Prefix" placeholder="Go to a prefix" value=${name} onInput=${typed(setName)} />
+        <button>Go</button>
+      </form>
+      <input type="search" aria-label="Search" placeholder="Search the names of these keys" value=${text} onInput=${typed(search)} />
+      ${wanted ? html`<${Matches} key=${wanted} place=${place} text=${wanted} />` : html`<${Folder} place=${place} />`}
+    </section>`;
+}
+
+/** @param {{view: View}} props */
+export function Keys({ view }) {
+  const [prefix, key] = ['prefix', 'key'].map((name) => BASE64.exec(view.params.get(name) ?? '')?.[0] ?? '');
+  const place = { site: view.site.id, prefix, key };
+  return html`
+    <div class="split">
+      <${Browser} key="in ${prefix}" place=${place} readOnly=${view.readOnly} />
+      ${key || view.params.has('new')
+        ? html`<${Key} key="of ${key}" place=${place} readOnly=${view.readOnly} />`
+        : html`<${Card}><p class="empty">Select a key to see its value and its history.</p><//>`}
+    </div>`;
+}

@@ -1,0 +1,142 @@
+// The picture of the sites, their members and their links, with the buttons that cause faults.
+import { call, useAction } from './api.js';
+import { Badge, bound, counted, Notice } from './parts.js';
+import { html, useState } from './preact.js';
+
+/** More members than this don't fit into a ring, and are shown in rows. */
+const MAX_RING = 9;
+
+/** @type {Record<State, {text: string, tone: string, sign: string}>} */
+export const STATES = {
+  LEADER: { text: 'Leader', tone: 'lead', sign: '★' },
+  FOLLOWER: { text: 'Follower', tone: 'good', sign: '✓' },
+  LEARNER: { text: 'Learner', tone: 'good', sign: '✓' },
+  NO_LEADER: { text: 'No leader', tone: 'warn', sign: '!' },
+  REFUSES: { text: 'No access', tone: 'warn', sign: '?' },
+  SILENT: { text: 'No answer', tone: 'bad', sign: '✕' },
+  PENDING: { text: 'Connecting', tone: '', sign: '…' },
+};
+
+/** @type {Record<Action, {button: string, state: string}>} */
+const ACTIONS = {
+  KILL: { button: 'Kill', state: 'killed' },
+  PAUSE: { button: 'Pause', state: 'paused' },
+  SLOW: { button: 'Slow down', state: 'slowed' },
+  CUT: { button: 'Cut off', state: 'cut off' },
+  HEAL: { button: 'Heal', state: '' },
+};
+
+/**
+ * Returns a member's place in the ring, in percent.
+ * @param {number} index
+ * @param {number} count
+ */
+function place(index, count) {
+  if (count <= 2) return { x: (100 * (index + 0.5)) / count, y: 50 };
+  const angle = (2 * Math.PI * index) / count;
+  const depth = 1 - Math.cos((2 * Math.PI * Math.floor(count / 2)) / count);
+  return { x: 50 + 38 * Math.sin(angle), y: (100 * (1 - Math.cos(angle))) / depth };
+}
+
+/** @param {{members: Member[], buttons: View['buttons']}} props */
+function Wires({ members, buttons }) {
+  const leader = members.findIndex((member) => member.state === 'LEADER');
+  if (leader < 0) return null;
+  const from = place(leader, members.length);
+  const isHit = (/** @type {Member} */ member) => (buttons[member.id]?.active ?? 'SLOW') !== 'SLOW';
+  return html`
+    <svg aria-hidden="true">
+      ${members.map((member, i) => {
+        const to = place(i, members.length);
+        const isUp = STATES[member.state].tone === 'good' && !isHit(member) && !isHit(members[leader]);
+        return i !== leader && html`<line class=${isUp ? 'up' : 'down'} x1="${from.x}%" y1="${from.y}%" x2="${to.x}%" y2="${to.y}%" />`;
+      })}
+    </svg>`;
+}
+
+/** @param {{member: Member, at: {x: number, y: number}, buttons?: Buttons, chosen: boolean, choose: () => void}} props */
+function MemberNode({ member, at, buttons, chosen, choose }) {
+  const state = STATES[member.state];
+  const control = buttons?.offered.length ? { 'aria-pressed': chosen, onClick: choose } : null;
+  return html`
+    <${control ? 'button' : 'div'} class="node ${state.tone} ${at.y < 25 ? 'above' : ''}" data-state=${member.state}
+        style=${{ left: `${at.x}%`, top: `${at.y}%` }} title="${member.name} at ${member.address}" ...${control}>
+      <span class="disc" aria-hidden="true">${state.sign}</span>
+      <span class="caption"><b>${member.name}</b><span>${state.text}</span></span>
+      ${buttons?.active && html`<span class="fault">${ACTIONS[buttons.active].state}</span>`}
+    <//>`;
+}
+
+/** @param {{site: Site, member?: Member, view: View}} props */
+function FaultButtons({ site, member, view }) {
+  const action = useAction();
+  const { id } = member ?? site;
+  const { offered = [], active = undefined } = view.buttons[id] ?? {};
+  const hint = member ? '' : offered.length ? 'or select a member' : 'Select a member to kill or restart it.';
+  return html`
+    <div class="row faults" role="group" aria-label="Faults of site ${site.name}">
+      <span class="subject">
+        ${offered.length > 0 && html`<b>${member ? member.name : 'Whole site'} </b>`}
+        <span class="muted">${action.busy ? 'working…' : hint}</span>
+      </span>
+      ${offered.filter((each) => view.tour || each !== 'HEAL' || member?.state === 'SILENT').map((each) => html`
+        <button aria-pressed=${each === active} aria-disabled=${action.busy} onClick=${() => action.run(() => call('fault', { action: each, id }))}>
+          ${each === 'HEAL' && !view.tour ? 'Restart' : ACTIONS[each].button}
+        </button>`)}
+    </div>
+    <${Notice} text=${action.error} />`;
+}
+
+/** @param {{site: Site, picture: Picture}} props */
+function Role({ site, picture }) {
+  if (!site.hasLeader) {
+    const state = ['NO_LEADER', 'REFUSES', 'PENDING'].find((each) => site.members.some((member) => member.state === each));
+    const { text, tone } = STATES[/** @type {State} */ (state ?? 'SILENT')];
+    return html`<${Badge} tone=${tone && 'bad'}>${text}<//>`;
+  }
+  if (site.role === 'SUPERSEDED') return html`<${Badge} tone="bad">Superseded<//>`;
+  if (picture.problems.some((each) => each.site === site.id && each.critical)) return html`<${Badge} tone="bad">Needs attention<//>`;
+  return html`<${Badge} tone="good">${site.role === 'FOLLOWS' ? 'Standby' : 'Accepts writes'}<//>`;
+}
+
+/** @param {{site: Site, view: View}} props */
+function SiteCard({ site, view }) {
+  const [chosen, setChosen] = useState('');
+  const { members } = site;
+  const shape = members.length > MAX_RING ? 'rows' : members.length > 4 ? 'large' : members.length > 2 ? '' : 'flat';
+  return html`
+    <section class="card site" aria-label="Site ${site.name}">
+      <header>
+        <h2>Site ${site.name} <span class="muted">${counted(members.length, 'member')}</span></h2>
+        <${Role} site=${site} picture=${view.picture} />
+      </header>
+      <div class="ring ${shape}">
+        ${shape !== 'rows' && html`<${Wires} members=${members} buttons=${view.buttons} />`}
+        ${members.map((member, i) => html`
+          <${MemberNode} key=${member.id} member=${member} at=${place(i, members.length)} buttons=${view.buttons[member.id]}
+              chosen=${member.id === chosen} choose=${() => setChosen(member.id === chosen ? '' : member.id)} />`)}
+      </div>
+      ${members.some((member) => view.buttons[member.id]?.offered.length) &&
+        html`<${FaultButtons} site=${site} member=${members.find((member) => member.id === chosen)} view=${view} />`}
+    </section>`;
+}
+
+/** @param {{links: Link[]}} props */
+const Links = ({ links }) => html`
+  <ul class="links" aria-label="Links between sites">
+    ${links.map((link) => html`
+      <li class=${link.trouble ? 'down' : 'up'} title=${link.trouble}>
+        <span><b>${link.from} → ${link.to} </b><code>${link.prefix ?? 'all keys'}</code></span>
+        <span>${link.trouble ? '✕ link down' : link.behindMillis === undefined ? 'catching up' : `≤ ${bound(link.behindMillis)} behind`}</span>
+      </li>`)}
+  </ul>`;
+
+/** @param {{view: View}} props */
+export function Sites({ view }) {
+  const { sites, links } = view.picture;
+  return html`
+    <div class="sites ${sites.length === 2 && links.length > 0 ? 'pair' : ''}">
+      ${sites.map((site) => html`<${SiteCard} key=${site.id} site=${site} view=${view} />`)}
+      ${links.length > 0 && html`<${Links} key="links" links=${links} />`}
+    </div>`;
+}

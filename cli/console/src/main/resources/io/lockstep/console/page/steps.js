@@ -1,0 +1,81 @@
+// The texts of the guided tour. The class Story runs the steps.
+
+/** @type {{title: string, texts: string[], run?: string, button?: string, lesson?: string}[]} */
+export const STEPS = [
+  {
+    title: 'Two ways to keep copies',
+    texts: [
+      'Lockstep keeps your data on several machines, called members. Each circle in the picture is a real one, and they form two sites. There are two ways to use such copies:',
+    ],
+  },
+  {
+    title: 'Two kinds of read',
+    texts: [
+      'A shop stores its prices at site a. The leader (★) confirms a write once a majority has it: two of the three members.',
+      'A linearizable read is synchronisation: the member first checks with a majority that it has missed nothing. A stale read is replication: the member just looks at its own copy.',
+    ],
+    run: 'COPIES',
+    button: 'Write a price, and read it both ways',
+    lesson: 'The stale read saves a round trip between machines: little on one computer, but 100 ms between continents.',
+  },
+  {
+    title: 'A stale read in a minority',
+    texts: ['Now the network fails. One member is cut off from the other two, but its customers still reach it. Meanwhile, the price rises from 4.00 to 5.00.'],
+    run: 'STALE',
+    button: 'Cut one off, and ask it for the price',
+    lesson: 'A stale read gives you an answer even now. The cost is that it may be old: watch the staleness of that member climb in the chart.',
+  },
+  {
+    title: 'A linearizable read is refused',
+    texts: ['The network fails in the same way. This time the customer insists on the current price, with a linearizable read.'],
+    run: 'REFUSED',
+    button: 'Ask for the current price',
+    lesson: 'A linearizable read is never old. The cost is that you may get no answer. A member that is cut off cannot offer both.',
+  },
+  {
+    title: 'The leader dies',
+    texts: ['All writes go through the leader. If it dies, the others notice the silence and elect a new one. That is a failover.'],
+    run: 'FAILOVER',
+    button: 'Write, and kill the leader',
+    lesson: 'Writes are always synchronised within a site. They pause for the election, but a confirmed write survives.',
+  },
+  {
+    title: 'A shop oversells',
+    texts: ['Eight customers want one of three teapots. The shop checks the stock with a stale read, at a member that is cut off. If it sees any left, it sells one, and writes the new stock to the leader.'],
+    run: 'OVERSOLD',
+    button: 'Open the shop',
+    lesson: 'Stale reads are fine for showing things, but not for deciding.',
+  },
+  {
+    title: 'A transaction does not',
+    texts: ['The shop keeps its stale reads, but sells with a transaction: "lower the stock only if it still is what I saw". The majority checks and writes in one step. If the check fails, the shop learns the true stock and tries again.'],
+    run: 'TRANSACTION',
+    button: 'Open the shop again',
+    lesson: 'Combine the two: browse with replication, and decide with synchronisation.',
+  },
+  {
+    title: 'A site is lost',
+    texts: [
+      'Sites are far apart, so they only replicate: each confirms a change to a shopping cart on its own, and the other copies it later.',
+      'Bob puts bread into his cart at site b. The link fails, he adds jam, and then all of site b goes down.',
+    ],
+    run: 'LOST_SITE',
+    button: 'Lose site b',
+    lesson: 'Replication keeps the other site open, but can lose the last writes. A write that must survive can wait for all sites.',
+  },
+  {
+    title: 'Two sites disagree',
+    texts: ["Site b comes back, and the link fails once more. Ada's cart is set to milk at site a, and to tea at site b. Both sites accept that. Then the link heals."],
+    run: 'CONFLICT',
+    button: 'Write at both sites',
+    lesson: 'If every site may always write, conflicts are the cost. A rule, a program or you can resolve them: try it now.',
+  },
+  {
+    title: 'Your choice, for each read',
+    texts: [
+      'Synchronise where a wrong answer is worse than none. Replicate where no answer is worse than an old one.',
+      'Two more kinds of read lie in between. A bounded read is stale only up to a limit that you set. A read at a revision includes a write that you name.',
+      'These clusters are yours to break. Use the buttons in the picture, and try every kind of read on the dial.',
+    ],
+  },
+];

@@ -1,0 +1,60 @@
+// The records of the Java side, which documents their fields. A long arrives as a string, and a null field is absent.
+
+type State = 'LEADER' | 'FOLLOWER' | 'LEARNER' | 'NO_LEADER' | 'REFUSES' | 'SILENT' | 'PENDING';
+type Action = 'KILL' | 'PAUSE' | 'SLOW' | 'CUT' | 'HEAL';
+type Figures = {
+  version: string; term: string; lag: number; stalenessMillis?: number; callsPerSecond?: number; latencyMillis?: number;
+  sizeBytes: number; quotaBytes: number;
+};
+type Member = { id: string; name: string; address: string; state: State; figures?: Figures };
+type Site = {
+  id: string; name: string; role?: 'LEADS' | 'FOLLOWS' | 'SUPERSEDED'; hasLeader: boolean; revision: string; conflicts: number;
+  options: string; members: Member[];
+};
+type Link = { from: string; to: string; prefix?: string; trouble: string; behindMillis?: number };
+type Problem = { site: string; critical: boolean; text: string; advice: string };
+type Picture = { sites: Site[]; links: Link[]; problems: Problem[] };
+type Moment = { number: number; time: number; picture: Picture };
+type Buttons = { offered: Action[]; active?: Action };
+type Update = { readOnly: boolean; tour: boolean; moments: Moment[]; buttons: Record<string, Buttons | undefined> };
+
+type Bytes = { base64: string; text: string; size: number; plain: boolean };
+type Listing = { entries: { key: string; name: string; folder: boolean }[]; next?: string; keys: number };
+type Details = {
+  key: Bytes; value?: Bytes; json?: string; modRevision: string; createRevision: string; version: string; lease?: string; hash: string;
+};
+type Lease = { id: string; remainingSeconds: number; grantedSeconds: number; keyCount: number; keys: Bytes[] };
+type HeldLock = { name: Bytes; holders: { lease: string; kind: string; value: Bytes; sinceRevision: string }[]; waiting: number };
+type Change = { revision: string; key: Bytes; value?: Bytes };
+type Conflict = { key: Bytes; versions: string; sides: { site: string; timeMillis: number; value?: Bytes; json?: string }[] };
+
+type Answer = {
+  member: string; action: string; key: string; timeMillis: number; latencyMillis: number;
+  result?: { value?: Bytes; revision: string; stalenessMillis?: number };
+  failure?: { reason: string; unknown: boolean };
+  recipe: { command: string; java: string };
+};
+type Second = { level: string; sent: number; answered: number; latencyMillis?: number; stalenessMillis?: number };
+
+/** The result of each call of the class Calls. */
+type Results = {
+  update: Update;
+  list: Listing;
+  search: Listing;
+  key: Details;
+  history: { changes: { revision: string; version: string; size: number; lines: string[] }[]; older?: string; compacted: boolean };
+  leases: { total: number; next?: number; leases: Lease[]; locks: HeldLock[] };
+  watch: { events: Change[]; count: number; next: string; gap: boolean };
+  conflicts: { prefixes: string[]; conflicts: Conflict[]; next?: string };
+  read: Answer;
+  load: Second[];
+  write: Answer;
+  save: { changed: boolean; current: Details };
+  delete: { changed: boolean; current: Details };
+  resolve: boolean;
+  fault: Update['buttons'];
+  step: { answers: Answer[]; conclusion: string };
+};
+
+/** What every view gets: the moments so far, the newest picture, the chosen site and the parameters of the address. */
+type View = Update & { picture: Picture; site: Site; params: URLSearchParams };
