@@ -1,0 +1,181 @@
+package io.lockstep.console;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.abort;
+
+import com.sun.security.auth.module.UnixSystem;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.awaitility.core.ThrowingRunnable;
+import org.openqa.selenium.By;
+import org.openqa.selenium.Keys;
+import org.openqa.selenium.OutputType;
+import org.openqa.selenium.WebDriverException;
+import org.openqa.selenium.chrome.ChromeDriver;
+import org.openqa.selenium.chrome.ChromeDriverService;
+import org.openqa.selenium.chrome.ChromeOptions;
+import org.openqa.selenium.interactions.Actions;
+import org.openqa.selenium.logging.LogEntry;
+
+/** A headless Chromium from the PATH. It finds controls by the words that a person sees, and waits until they are there. */
+final class Chromium implements AutoCloseable {
+    private static final int WIDE = 1_600;
+    private static final int NARROW = 400;
+    private static final int HEIGHT = 800;
+    private static final int MAX_TABS = 100;
+
+    final ChromeDriver driver;
+
+    Chromium() {
+        ChromeOptions options = new ChromeOptions().setBinary(program("chromium"));
+        options.addArguments(
+                "--headless",
+                "--disable-gpu",
+                "--disable-quic",
+                "--no-first-run",
+                "--disable-background-networking",
+                "--disable-component-update",
+                "--disable-sync",
+                "--hide-scrollbars",
+                "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1");
+        if (new UnixSystem().getUid() == 0) {
+            options.addArguments("--no-sandbox"); // Chromium refuses to run as root otherwise
+        }
+        driver = new ChromeDriver(
+                new ChromeDriverService.Builder()
+                        .usingDriverExecutable(program("chromedriver"))
+                        .build(),
+                options);
+        resize(WIDE, HEIGHT);
+    }
+
+    private static File program(String name) {
+        return Stream.of(System.getenv("PATH").split(File.pathSeparator))
+                .map(folder -> new File(folder, name))
+                .filter(File::canExecute)
+                .findFirst()
+                .orElseGet(() -> abort("there is no " + name + " on the PATH (Debian: chromium-driver)"));
+    }
+
+    Chromium open(String link) {
+        driver.get("about:blank");
+        driver.get(link);
+        return this;
+    }
+
+    /** Repeats the action until the page is ready for it. */
+    Chromium eventually(ThrowingRunnable action) {
+        await().atMost(RunningConsole.TIMEOUT)
+                .pollInSameThread()
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofMillis(200))
+                .ignoreExceptionsInstanceOf(WebDriverException.class)
+                .untilAsserted(action);
+        return this;
+    }
+
+    /** Returns the visible text of all matching elements, on one line. */
+    String text(String selector) {
+        return String.valueOf(driver.executeScript(
+                        "return [...document.querySelectorAll(arguments[0])].map(e => e.innerText).join(' ')",
+                        selector))
+                .replaceAll("\\s+", " ");
+    }
+
+    Chromium sees(String... texts) {
+        return seesIn("body", texts);
+    }
+
+    Chromium seesIn(String selector, String... texts) {
+        return eventually(() -> assertThat(text(selector)).contains(texts));
+    }
+
+    Chromium counts(String selector, int count) {
+        return eventually(() -> assertThat(driver.findElements(By.cssSelector(selector)))
+                .as(selector)
+                .hasSize(count));
+    }
+
+    Chromium click(String words) {
+        return click(By.xpath(
+                "//*[self::a or self::button or self::b][not(@aria-disabled='true')][text()[normalize-space()=\""
+                        + words + "\"] or normalize-space()=\"" + words + "\"]"));
+    }
+
+    Chromium click(By element) {
+        return eventually(() -> {
+            // The driver would leave an element under the page's sticky header.
+            driver.executeScript("arguments[0].scrollIntoView({block: 'center'})", driver.findElement(element));
+            driver.findElement(element).click();
+        });
+    }
+
+    Chromium type(String label, String text) {
+        By field = By.xpath("//*[self::input or self::textarea][@aria-label=\"" + label
+                + "\" or parent::label[starts-with(normalize-space(), \"" + label + "\")]]");
+        return eventually(() -> driver.findElement(field).sendKeys(Keys.chord(Keys.CONTROL, "a"), text));
+    }
+
+    /** Reaches the control with the tab key, and presses Enter. */
+    Chromium press(String words) {
+        sees(words);
+        for (int tabs = 0; !text(":focus").equals(words); tabs++) {
+            assertThat(tabs).as("tabs to reach " + words).isLessThan(MAX_TABS);
+            new Actions(driver).sendKeys(Keys.TAB).perform();
+        }
+        new Actions(driver).sendKeys(Keys.ENTER).perform();
+        return this;
+    }
+
+    /** Saves the page into target/screenshots, light and dark, narrow and wide. It must never scroll sideways. */
+    Chromium photograph(String name) throws IOException {
+        Path folder = Files.createDirectories(Path.of("target/screenshots"));
+        for (int width : List.of(NARROW, WIDE)) {
+            resize(width, HEIGHT);
+            eventually(() -> assertThat(measure("scrollWidth"))
+                    .as("the width of " + name)
+                    .isLessThanOrEqualTo(width));
+            resize(width, measure("scrollHeight"));
+            for (String scheme : List.of("dark", "light")) {
+                driver.executeCdpCommand(
+                        "Emulation.setEmulatedMedia",
+                        Map.of("features", List.of(Map.of("name", "prefers-color-scheme", "value", scheme))));
+                driver.executeAsyncScript("requestAnimationFrame(() => requestAnimationFrame(arguments[0]))");
+                Files.write(
+                        folder.resolve(name + "-" + width + "-" + scheme + ".png"),
+                        driver.getScreenshotAs(OutputType.BYTES));
+            }
+        }
+        resize(WIDE, HEIGHT);
+        return this;
+    }
+
+    private int measure(String property) {
+        return ((Number) driver.executeScript("return document.documentElement." + property)).intValue();
+    }
+
+    private void resize(int width, int height) {
+        driver.executeCdpCommand(
+                "Emulation.setDeviceMetricsOverride",
+                Map.of("width", width, "height", height, "deviceScaleFactor", 1, "mobile", false));
+    }
+
+    /** Fails if a script has thrown an exception, or has broken the content security policy. */
+    @Override
+    public void close() {
+        try {
+            assertThat(driver.manage().logs().get("browser").getAll())
+                    .extracting(LogEntry::getMessage)
+                    .noneMatch(line -> line.contains("Uncaught") || line.contains("Content Security Policy"));
+        } finally {
+            driver.quit();
+        }
+    }
+}

@@ -1,0 +1,186 @@
+package io.lockstep.console;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lockstep.cli.command.ClusterFile;
+import io.lockstep.cli.command.LocalSite;
+import io.lockstep.node.KvNode;
+import io.lockstep.node.config.NodeConfig;
+import io.lockstep.node.config.TlsFiles;
+import io.lockstep.node.embedded.EmbeddedCluster;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@Tag("cluster")
+@Tag("full")
+final class ClusterInBrowserTest {
+    @TempDir
+    Path folder;
+
+    private void kv(String line) {
+        RunningConsole.Ended ended = RunningConsole.kv(folder, line);
+        assertThat(ended.exitCode()).as(ended.output()).isZero();
+    }
+
+    @Test
+    void majority_isLostAndComesBack_andThePageStaysUseful() throws IOException {
+        try (Chromium page = new Chromium();
+                EmbeddedCluster cluster = EmbeddedCluster.start(3);
+                RunningConsole console = new RunningConsole(folder, "console --endpoints " + cluster.endpoint(0))) {
+            kv("put greeting hello --ack all --command-timeout 30s --endpoints " + cluster.endpoint(2));
+            page.open(console.link()).sees("Healthy").counts(".node", 3).counts(".site button", 0);
+
+            cluster.kill(0); // the only member that the user named
+            cluster.pause(1);
+            page.sees("Voters that answer: 1 of 3", "n1 does not answer", "n2 does not answer")
+                    .photograph("outage");
+            page.click("What to do").sees("There is no leader", "kv endpoint status -w table --endpoints 127.0.0.1:");
+            page.click("Data")
+                    .sees("You see one member's copy, which may be up to")
+                    .click("greeting")
+                    .seesIn(".value", "hello");
+            page.click("Edit").type("Value", "back").click("Save").sees("nothing was changed");
+
+            cluster.recover();
+            page.sees("Healthy").click("Save").sees("Version 2");
+        }
+    }
+
+    @Test
+    void authAndTls_workAsForEveryCommand_andPermissionsHold() {
+        kv("certs");
+        Path certs = folder.resolve("certs");
+        NodeConfig config = NodeConfig.embedded(folder.resolve("data"))
+                .clientUrls("https://127.0.0.1:0")
+                .clientTls(new TlsFiles(
+                        certs.resolve("server.crt"), certs.resolve("server.key"), Optional.of(certs.resolve("ca.crt"))))
+                .build();
+        try (Chromium page = new Chromium();
+                KvNode node = KvNode.start(config)) {
+            String at =
+                    " --endpoints 127.0.0.1:" + node.clientAddresses().get(0).getPort()
+                            + " --cacert certs/ca.crt --cert certs/client.crt --key certs/client.key --command-timeout 30s";
+            Stream.of(
+                            "put app/name shop",
+                            "user add root:top",
+                            "user add reader:sesame",
+                            "role add app",
+                            "role grant-permission app read app/ --prefix",
+                            "user grant-role reader app",
+                            "auth enable")
+                    .forEach(line -> kv(line + at));
+
+            assertThat(RunningConsole.kv(folder, "console --user reader:wrong" + at)
+                            .output())
+                    .contains("authentication failed");
+            try (RunningConsole console = new RunningConsole(folder, "console --user reader:sesame" + at)) {
+                page.open(console.link()).sees("Healthy").seesIn("[data-label=Calls]", "/s");
+                page.click("Data")
+                        .sees("permission denied: choose a prefix")
+                        .type("Prefix", "app/")
+                        .click("Go")
+                        .click("name")
+                        .seesIn(".value", "shop");
+                page.click("Edit").click("Save").sees("permission denied").click("Cancel");
+                page.click("Dial")
+                        .type("Key", "app/name")
+                        .click("Read")
+                        .sees("= shop", "--cacert certs/ca.crt", "--user reader");
+
+                assertThat(page.text("body") + console.update()).doesNotContain("sesame");
+            }
+        }
+    }
+
+    @Test
+    void sevenMembersAndAStandby_areFoundFromOneEndpoint() throws IOException {
+        List<KvNode> nodes = new ArrayList<>();
+        try (Chromium page = new Chromium();
+                EmbeddedCluster standby = EmbeddedCluster.start(3)) {
+            List<Integer> ports = startSeven(nodes);
+            String first = "127.0.0.1:" + ports.get(0);
+            page.eventually(() -> kv("put greeting hello --endpoints " + first));
+            page.eventually(() -> kv("site follow " + first + " --endpoints " + standby.endpoint(0)));
+            nameSite("paris", ports);
+            nameSite(
+                    "tokyo",
+                    standby.endpoints().stream()
+                            .map(url -> URI.create(url).getPort())
+                            .toList());
+
+            try (RunningConsole console = new RunningConsole(folder, "console --read-only --endpoints " + first)) {
+                page.open(console.link())
+                        .sees("Healthy", "7 members", "Standby", "paris → tokyo all keys", "Read-only")
+                        .counts("line.up", 6 + 2);
+                KvNode victim = nodes.stream()
+                        .skip(1)
+                        .filter(node -> !node.isLeader())
+                        .findFirst()
+                        .orElseThrow();
+                victim.faults().cutOff(nodes.stream().map(KvNode::memberId).collect(Collectors.toSet()));
+                page.eventually(() -> {
+                    kv("put greeting again --endpoints " + first);
+                    assertThat(page.text("[data-label=Staleness]")).containsPattern("≤ ([2-9]\\d|\\d{3})(\\.\\d)? s");
+                });
+                page.sees("has no contact with the leader")
+                        .counts("line.down", 1)
+                        .seesIn("[data-label=Latency]", "s")
+                        .photograph("cluster");
+            }
+        } finally {
+            nodes.forEach(node -> node.faults().crash());
+        }
+    }
+
+    private void nameSite(String name, List<Integer> clientPorts) throws IOException {
+        new ClusterFile(name, clientPorts)
+                .write(Files.createDirectories(new LocalSite(folder.resolve(ClusterFile.FOLDER), name).directory()));
+    }
+
+    /** Returns the client ports. An embedded cluster has at most five members. */
+    private List<Integer> startSeven(List<KvNode> nodes) {
+        // These ports are below those of embedded clusters, and below those that the kernel assigns.
+        List<Integer> ports = new Random()
+                .ints(15_000, 20_000)
+                .distinct()
+                .filter(ClusterInBrowserTest::isFree)
+                .limit(14)
+                .boxed()
+                .toList();
+        Map<String, String> peers = new LinkedHashMap<>();
+        IntStream.range(0, 7).forEach(n -> peers.put("n" + (n + 1), "http://127.0.0.1:" + ports.get(7 + n)));
+        for (String name : peers.keySet()) {
+            nodes.add(KvNode.start(NodeConfig.embedded(folder.resolve(name))
+                    .memberOf(name, peers, "seven")
+                    .clientUrls("http://127.0.0.1:" + ports.get(nodes.size()))
+                    .timing(Duration.ofMillis(200), Duration.ofSeconds(2))
+                    .build()));
+        }
+        return ports.subList(0, 7);
+    }
+
+    private static boolean isFree(int port) {
+        try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
+            return socket.isBound();
+        } catch (IOException taken) {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,258 @@
+package io.lockstep.console;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.Gson;
+import com.google.protobuf.ByteString;
+import io.lockstep.client.GetOptions;
+import io.lockstep.client.Keyspace;
+import io.lockstep.client.KvClient;
+import io.lockstep.client.Lease;
+import io.lockstep.client.Op;
+import io.lockstep.client.PutOptions;
+import io.lockstep.client.Txn;
+import io.lockstep.node.embedded.EmbeddedCluster;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.openqa.selenium.WindowType;
+
+@Tag("cluster")
+@Tag("full")
+final class DataInBrowserTest {
+    private static final String VALUE = ".value:not(.diff)";
+
+    @TempDir
+    static Path folder;
+
+    private static EmbeddedCluster cluster;
+    private static KvClient client;
+    private static Keyspace keys;
+    private static RunningConsole console;
+    private static Chromium page;
+
+    @BeforeAll
+    static void start() {
+        page = new Chromium();
+        cluster = EmbeddedCluster.start(1);
+        client = KvClient.builder()
+                .endpoints(cluster.endpoints())
+                .timeout(RunningConsole.TIMEOUT)
+                .build();
+        keys = client.keys();
+        console = new RunningConsole(folder, "console --endpoints " + cluster.endpoint(0));
+    }
+
+    @AfterAll
+    static void stop() {
+        if (page != null) {
+            console.close();
+            client.close();
+            cluster.close();
+            page.close();
+        }
+    }
+
+    private static Chromium data() {
+        return page.open(console.link()).sees("Healthy").click("Data");
+    }
+
+    @Test
+    void json_isIndented_andItsHistoryShowsTheDifferences() throws IOException {
+        keys.put("config/flags/gift-wrap", "on");
+        keys.put("config/limits", "100");
+        keys.put("config/shop", "{\"id\":12345678901234567890,\"currency\":\"EUR\",\"open\":false}");
+        keys.put("config/shop", "{\"id\":12345678901234567890,\"currency\":\"EUR\",\"open\":true}");
+
+        data().click("config/").sees("3 keys with this prefix", "flags/").click("shop");
+
+        page.seesIn(VALUE, "\"id\": 12345678901234567890")
+                .seesIn(".removed", "\"open\": false")
+                .counts(".removed", 1)
+                .photograph("keys");
+    }
+
+    @Test
+    void markup_inKeysAndValues_staysText() {
+        String markup = "</pre><img src=x onerror=alert(1)>";
+        data().click("Watch").sees("Watching all keys");
+        keys.put("<script>", markup);
+
+        page.seesIn("table", "<script>", markup)
+                .counts("main :is(img, script)", 0)
+                .click("<script>");
+        page.seesIn("h2", "<script>")
+                .seesIn(VALUE, markup)
+                .seesIn(".diff", markup)
+                .seesIn(".entries", "<script>")
+                .counts("main :is(img, script)", 0);
+    }
+
+    @Test
+    void binaryKeyAndValue_areEscaped_andAnEditKeepsTheBytesAndTheLease() {
+        ByteString key = ByteString.fromHex("62696e2fff00");
+        ByteString value = ByteString.fromHex("00fe0d0a41");
+        try (Lease lease = keys.openLease(Duration.ofMinutes(5))) {
+            keys.put(key, value, PutOptions.DEFAULT.lease(lease));
+
+            data().click("bin/")
+                    .click("\\xff\\x00")
+                    .seesIn(VALUE, "\\x00\\xfe\\x0d\\x0aA")
+                    .click("Edit")
+                    .click("Save")
+                    .sees("Version 2");
+
+            assertThat(keys.read(key, GetOptions.DEFAULT).first().orElseThrow())
+                    .extracting("valueBytes", "lease")
+                    .containsExactly(value, lease.id());
+        }
+    }
+
+    @Test
+    void valueOfOneMegabyte_isShownInPieces_andSavedWhole() {
+        String value = ("é" + "x".repeat(97) + "\n").repeat(10_000);
+        keys.put("large", value);
+
+        data().click("large")
+                .sees("The first 20,000 of 990,000")
+                .click("Show more")
+                .sees("The first 80,000");
+        page.click("Edit").click("Save").sees("Version 2", "the value is the same");
+
+        assertThat(keys.get("large")).contains(value);
+    }
+
+    @Test
+    void millionKeysBelowOnePrefix_areListedAndSearchedInPages() {
+        for (int first = 0; first < 1_000_000; first += 125) {
+            keys.commit(Txn.of(IntStream.range(first, first + 125)
+                    .mapToObj(n -> Op.put("many/" + (1_000_000 + n), ""))
+                    .toArray(Op[]::new)));
+        }
+
+        data().click("many/").sees("1,000,000 keys with this prefix").counts(".entries li", 100);
+        page.click("Next").sees("1000100", "999,900 keys from this page on").counts(".entries li", 100);
+        page.type("Search", "1999999")
+                .sees("1 found in 1,000,000 keys")
+                .click("1999999")
+                .seesIn("h2", "many/1999999");
+    }
+
+    @Test
+    void twoPeople_editOneKey_andNeitherOverwritesTheOtherUnseen() throws IOException {
+        keys.put("motd", "first");
+        data().click("motd").click("Edit").type("Value", "mine");
+        String mine = page.driver.getWindowHandle();
+
+        page.driver.switchTo().newWindow(WindowType.WINDOW);
+        data().click("motd").click("Edit").type("Value", "theirs").click("Save").sees("Version 2");
+        page.driver.close();
+        page.driver.switchTo().window(mine);
+
+        page.sees("Version 2")
+                .click("Save")
+                .sees("Somebody else has changed this key")
+                .seesIn(VALUE, "theirs")
+                .photograph("edit");
+        assertThat(keys.get("motd")).contains("theirs");
+        page.click("Replace it with my text").sees("Version 3");
+        assertThat(keys.get("motd")).contains("mine");
+    }
+
+    @Test
+    void newKey_isCreated_andDeletedOnlyAsItWasSeen() {
+        data().click("New key")
+                .type("Key", "fresh")
+                .type("Value", "one")
+                .click("Save")
+                .sees("Version 1")
+                .click("Delete")
+                .sees("Delete version 1");
+        keys.put("fresh", "two");
+
+        page.click("Delete it").sees("it was not deleted").click("Cancel").seesIn(VALUE, "two");
+        page.click("Delete").click("Delete it").sees("This key does not exist");
+
+        assertThat(keys.get("fresh")).isEmpty();
+    }
+
+    @Test
+    void leases_countDown_andLocksNameTheirHolders() throws IOException {
+        try (Lease first = keys.openLease(Duration.ofMinutes(10));
+                Lease second = keys.openLease(Duration.ofMinutes(10))) {
+            keys.campaign("jobs/mailer", "worker-1", first, RunningConsole.TIMEOUT);
+            keys.put("jobs/mailer/" + Long.toString(second.id(), 16), "worker-2", PutOptions.DEFAULT.lease(second));
+            keys.readLock("jobs/report", first, RunningConsole.TIMEOUT);
+            keys.readLock("jobs/report", second, RunningConsole.TIMEOUT);
+
+            data().click("Leases and locks")
+                    .sees("jobs/mailer worker-1 lease " + Long.toHexString(first.id()), "s of 600 s");
+
+            assertThat(page.text("[data-label=Waiting]")).isEqualTo("1 0");
+            String left = page.text("[data-label='Time left']");
+            page.eventually(() ->
+                            assertThat(page.text("[data-label='Time left']")).isNotEqualTo(left))
+                    .photograph("leases");
+        }
+    }
+
+    @Test
+    void watch_missesNothingDuringAPause_andSaysIfItWasCompacted() throws IOException {
+        data().click("Watch")
+                .type("Prefix", "orders/")
+                .click("Watch prefix")
+                .sees("Watching orders/")
+                .click("Pause")
+                .sees("Paused");
+        keys.put("orders/1", "teapot");
+        keys.put("elsewhere", "unseen");
+        keys.delete("orders/1");
+        page.click("Continue")
+                .sees("2 changes", "put orders/1 teapot", "delete orders/1")
+                .photograph("watch")
+                .click("Pause")
+                .sees("Paused");
+
+        keys.put("orders/2", "missed");
+        client.maintenance()
+                .compact(keys.put("orders/2", "kept").revision().orElseThrow(), false)
+                .join();
+
+        page.click("Continue")
+                .sees("Some changes are missing", "orders/2 kept")
+                .click("orders/2")
+                .sees("Older versions were compacted");
+    }
+
+    @Test
+    void page_withoutTheToken_showsNothingOfTheCluster() {
+        page.open(console.link()).sees("Healthy").driver.executeScript("localStorage.clear()");
+
+        page.open(console.origin()).sees("open the whole link that kv printed").counts(".site", 0);
+    }
+
+    @Test
+    void pageOfAnotherOrigin_cannotWrite_evenWithTheToken() {
+        String body = new Gson()
+                .toJson(Map.of("member", console.site().members().get(0).address(), "key", "forged", "value", "x"));
+        String script = "const [url, token, body, done] = arguments;"
+                + " fetch(url, {method: 'POST', headers: {Authorization: 'Bearer ' + token}, body}).then(r => done('' + r.status), () => done('refused'))";
+        Supplier<Object> write =
+                () -> page.driver.executeAsyncScript(script, console.origin() + "/api/write", console.token(), body);
+
+        page.open(cluster.endpoint(0) + "/version");
+        assertThat(write.get()).isEqualTo("refused");
+        assertThat(keys.get("forged")).isEmpty();
+
+        page.open(console.link());
+        assertThat(write.get()).isEqualTo("200");
+    }
+}

@@ -1,0 +1,112 @@
+package io.lockstep.console;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@Tag("cluster")
+@Tag("full")
+final class TourInBrowserTest {
+    @TempDir
+    static Path folder;
+
+    private static RunningConsole tour;
+    private static Chromium page;
+
+    @BeforeAll
+    static void start() {
+        page = new Chromium();
+        // The tour must ignore the variables that belong to the user's real cluster.
+        tour = new RunningConsole(
+                folder, "tour", Map.of("LOCKSTEP_ENDPOINTS", "no endpoint", "LOCKSTEP_CACERT", "missing.crt"));
+    }
+
+    @AfterAll
+    static void stop() {
+        try (RunningConsole unusedTour = tour;
+                Chromium unusedPage = page) {
+            assertThat(folder).isEmptyDirectory();
+        }
+    }
+
+    /** Follows the page's advice once if a busy machine disturbs the step. */
+    private static Chromium step(String button) {
+        page.press(button).counts(".step :is(.lesson, .notice)", 1);
+        return page.text(".step .notice").isEmpty() ? page : page.press(button);
+    }
+
+    @Test
+    void tour_byKeyboard_runsFromBeginningToEnd() throws IOException {
+        page.open(tour.link())
+                .sees("Replication", "Synchronisation", "Healthy")
+                .photograph("tour-start")
+                .press("Start the tour");
+        step("Write a price, and read it both ways")
+                .sees("Both reads returned the new price", "Up to date")
+                .press("Next");
+        step("Cut one off, and ask it for the price")
+                .seesIn(".timeline li:last-child", "= 4.00", "s old")
+                .seesIn(".node.warn", "No leader", "cut off")
+                .photograph("tour-stale")
+                .press("Next");
+        step("Ask for the current price")
+                .seesIn(".timeline", "Refused", "no leader")
+                .press("Next");
+        step("Write, and kill the leader")
+                .sees("took over after")
+                .seesIn(".node.bad", "killed")
+                .press("Next");
+        step("Open the shop").sees("had 3 teapots and sold 8").press("Next");
+        step("Open the shop again").sees("had 3 teapots and sold 3").press("Next");
+        step("Lose site b")
+                .sees("The jam had not been copied", "link down")
+                .counts(".node.bad", 3)
+                .press("Next");
+        step("Write at both sites")
+                .seesIn(".sides", "Site b Visible", "tea", "Site a Hidden", "milk")
+                .photograph("tour-conflict");
+        page.press("Keep the value of a")
+                .sees("carts/ada is resolved", "No open conflicts")
+                .press("Next");
+        page.sees("What to choose for what", "Healthy").photograph("tour-end");
+
+        page.press("Data")
+                .press("Site b")
+                .seesIn("[aria-current=true]", "Site b")
+                .press("carts/")
+                .press("ada")
+                .seesIn(".value:not(.diff)", "milk");
+    }
+
+    @Test
+    void buttons_breakAndHealMembersAndSites_andTheDialShowsIt() throws IOException {
+        page.open(tour.link()).click("Dial").sees("Healthy").click("Start a steady load");
+        String availability = ".charts .card:first-child .chart-legend";
+        page.seesIn(availability, "linearizable 100", "bounded 100", "revision 100", "stale 100");
+
+        page.click("n1").click("Cut off").seesIn(".node.warn", "n1", "cut off");
+        page.seesIn(availability, "linearizable 0", "bounded 0", "stale 100");
+        page.click("Read").seesIn(".timeline", "Refused", "kv get clock --consistency linearizable");
+        page.click("stale")
+                .click("Read")
+                .seesIn(".timeline", "s old", "client.keys().read(\"clock\", Consistency.stale());")
+                .photograph("dial");
+
+        page.click("Stop the load").click("Pause").seesIn(".node.bad", "n1", "paused");
+        page.click("Slow down").seesIn(".node:is(.good, .lead)", "slowed");
+        page.click("Kill").seesIn(".node.bad", "n1", "killed").click("Heal").sees("Healthy");
+        page.click("n1")
+                .click("Cut off")
+                .counts(".links .down", 2)
+                .click("Heal")
+                .counts(".links .up", 2)
+                .sees("Healthy");
+    }
+}
