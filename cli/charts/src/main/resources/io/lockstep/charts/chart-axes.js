@@ -3,6 +3,9 @@
 import { format, formatTime } from './chart-format.js';
 import { token } from './chart-plot.js';
 
+/** @typedef {{title: string, unit: string, log: boolean, range?: [number, number], names: string[]}} Axis */
+
+const DECIMAL_STEPS = Array.from({ length: 24 }, (_, i) => [1, 2, 5].map((m) => Number(`${m}e${i - 8}`))).flat();
 const TIME_STEPS = [1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 900, 1800, 3600, 7200, 21600, 86400, 604800];
 const BYTE_STEPS = Array.from({ length: 50 }, (_, power) => 2 ** power);
 const CHARACTER_WIDTH = 6.6;
@@ -64,18 +67,62 @@ export function timeAxis(clock) {
 /**
  * @param {string} unit
  * @param {boolean} [log]
+ * @param {() => (number | null)[]} [values] if some are drawn at the lower end but are less, its label says so
  * @returns {uPlot.Axis}
  */
-export function valueAxis(unit, log) {
+export function valueAxis(unit, log, values = () => []) {
   return {
     ...axis(),
     space: 26,
     // Most labels fit the least width, so that charts above each other line up.
     size: (_plot, labels) => Math.max(58, ...(labels ?? []).map((label) => label.length * CHARACTER_WIDTH + 10)),
-    values: (_plot, ticks) => ticks.map((tick) => format(tick, unit)),
-    ...(unit === 'B' && { incrs: BYTE_STEPS }),
+    values: (_plot, ticks) => {
+      const floored = log && values().some((value) => value != null && value < ticks[0]);
+      return ticks.map((tick, i) => (floored && i === 0 ? '≤ ' : '') + format(tick, unit));
+    },
+    incrs: unit === 'B' ? BYTE_STEPS : DECIMAL_STEPS,
     ...(log && { splits: decades, filter: (_plot, ticks) => ticks }),
   };
+}
+
+/**
+ * @param {string[]} names of the positions 0, 1, 2 and so on
+ * @returns {uPlot.Axis}
+ */
+export function namedAxis(names) {
+  return {
+    ...valueAxis(''),
+    stroke: token('text'),
+    grid: { show: false },
+    splits: () => [...names.keys()],
+    values: () => names,
+  };
+}
+
+/**
+ * @param {Axis} axis
+ * @param {() => number[]} [values] as for {@link valueAxis}
+ * @returns {uPlot.Axis}
+ */
+export function bottomAxis({ unit, log, names }, values) {
+  if (unit === 's') return timeAxis();
+  return { ...(names.length > 0 ? namedAxis(names) : valueAxis(unit, log, values)), size: 24, space: 64 };
+}
+
+/**
+ * @param {Axis} axis
+ * @returns {uPlot.Axis}
+ */
+export function title({ title }) {
+  return { label: title, labelSize: 18, labelFont: `12px ${token('font')}` };
+}
+
+/**
+ * @param {Axis} axis
+ * @param {number[]} values
+ */
+export function rangeOf({ range, log }, values) {
+  return range && !log ? range : extent(range ?? values, log);
 }
 
 /**

@@ -1,6 +1,6 @@
 // Bands and marks: what happened at the times that a chart shows.
 /** @import uPlot from './uplot.js' */
-import { token } from './chart-plot.js';
+import { annotate, token } from './chart-plot.js';
 
 /** @typedef {{from: number, to: number, label: string}} Band a mark is a band that ends where it starts */
 
@@ -10,7 +10,7 @@ import { token } from './chart-plot.js';
  * @param {Band[]} bands
  */
 export function drawBands(plot, bands) {
-  const { ctx, bbox } = plot;
+  const { bbox } = plot;
   const end = bbox.left + bbox.width;
   const visible = bands
     .map(({ from, to, label }) => ({
@@ -20,18 +20,15 @@ export function drawBands(plot, bands) {
     }))
     .filter(({ left, right }) => left <= right)
     .sort((a, b) => a.left - b.left);
-  ctx.save();
-  ctx.font = `${11 * devicePixelRatio}px ${token('font')}`;
-  ctx.textAlign = 'left';
-  ctx.textBaseline = 'bottom';
-  visible.forEach(({ left, right, label }, i) => {
-    ctx.fillStyle = token(left === right ? 'muted' : 'band');
-    ctx.fillRect(left, bbox.top, Math.max(right - left, devicePixelRatio), bbox.height);
-    ctx.fillStyle = token('muted');
-    const space = (visible[i + 1]?.left ?? ctx.canvas.width) - left - 4 * devicePixelRatio;
-    ctx.fillText(shortened(ctx, label, space), left, bbox.top - 3 * devicePixelRatio);
+  annotate(plot, (ctx) => {
+    visible.forEach(({ left, right, label }, i) => {
+      ctx.fillStyle = token(left === right ? 'muted' : 'band');
+      ctx.fillRect(left, bbox.top, Math.max(right - left, devicePixelRatio), bbox.height);
+      ctx.fillStyle = token('muted');
+      const space = (visible[i + 1]?.left ?? ctx.canvas.width) - left - 4 * devicePixelRatio;
+      ctx.fillText(shortened(ctx, label, space), left, bbox.top - 3 * devicePixelRatio);
+    });
   });
-  ctx.restore();
 }
 
 /**

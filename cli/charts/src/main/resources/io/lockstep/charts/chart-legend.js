@@ -7,10 +7,11 @@ const SVG = 'http://www.w3.org/2000/svg';
 /**
  * Returns a short piece of a series' line.
  * @param {Look} look
+ * @param {string} [shape] an SVG path to draw instead of a straight line
  */
-export function lineSample({ colour, dash }) {
+export function lineSample({ colour, dash }, shape = 'M0 5H26') {
   const path = document.createElementNS(SVG, 'path');
-  path.setAttribute('d', 'M0 5H26');
+  path.setAttribute('d', shape);
   path.style.stroke = `var(--${colour})`;
   path.style.strokeDasharray = dash.join(' ');
   const sample = document.createElementNS(SVG, 'svg');

@@ -53,6 +53,21 @@ export function line({ colour, dash }) {
   return { stroke: token(colour), width: 1.75, dash: dash.map((length) => length * devicePixelRatio) };
 }
 
+/**
+ * Draws on a plot's canvas in the style of labels. uPlot caches the state of the context, so it is restored.
+ * @param {uPlot} plot
+ * @param {(ctx: CanvasRenderingContext2D) => void} draw
+ */
+export function annotate({ ctx }, draw) {
+  ctx.save();
+  ctx.font = `${11 * devicePixelRatio}px ${token('font')}`;
+  ctx.textAlign = 'left';
+  ctx.textBaseline = 'bottom';
+  ctx.fillStyle = ctx.strokeStyle = token('muted');
+  draw(ctx);
+  ctx.restore();
+}
+
 /** A uPlot that is as wide as its element, and is rebuilt when the colour scheme changes. */
 export class Plot {
   element = create('div', 'chart-plot');

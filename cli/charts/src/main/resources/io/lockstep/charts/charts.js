@@ -16,6 +16,8 @@ export { format };
  * @property {string} unit see {@link format}
  * @property {boolean} [clock] whether x is Unix time
  * @property {[number, number]} [range] of x; by default that of the data
+ * @property {[number, number]} [valueRange] by default it fits the values
+ * @property {boolean} [finished] whether this is a past run, whose last values the legend leaves out
  * @property {boolean} [log] whether the axis of values is logarithmic
  * @property {number} [height] in pixels, without the legend
  * @property {{from: number, to: number, label: string}[]} [bands] shaded periods
@@ -58,8 +60,10 @@ class TimeChart {
   update(spec) {
     this.#spec = spec;
     const labels = spec.series.map(({ label }) => label);
+    // uPlot would clip what is below the range, so it is drawn at the lower end.
+    const floor = spec.valueRange?.[0] ?? -Infinity;
     const columns = spec.series.map(({ values }) =>
-      spec.x.map((_, i) => (Number.isFinite(values[i]) ? values[i] : null)),
+      spec.x.map((_, i) => (Number.isFinite(values[i]) ? Math.max(floor, Number(values[i])) : null)),
     );
     this.#plot.element.setAttribute('aria-label', spec.label);
     this.#empty.textContent = columns.flat().some((value) => value != null) ? '' : 'No data';
@@ -102,21 +106,15 @@ class TimeChart {
   /** @returns {Omit<uPlot.Options, 'width'>} */
   #options() {
     const { series, unit, clock, log, height = 180 } = this.#spec;
+    const values = () => this.#spec.series.flatMap((each) => each.values);
     return {
       height,
       padding: [18, clock ? 26 : 16, 0, 0],
       scales: {
         x: scale(() => this.#period()),
-        y: scale(
-          () =>
-            extent(
-              this.#spec.series.flatMap(({ values }) => values),
-              log,
-            ),
-          log,
-        ),
+        y: scale(() => this.#spec.valueRange ?? extent(values(), log), log),
       },
-      axes: [timeAxis(clock), valueAxis(unit, log)],
+      axes: [timeAxis(clock), valueAxis(unit, log, values)],
       series: [{}, ...series.map(({ label }) => this.#line(label))],
       cursor: { y: false, drag: { x: false, y: false }, points: { size: 7 } },
       hooks: {
@@ -155,8 +153,9 @@ class TimeChart {
 
   /** @param {number | null | undefined} hovered the index of the x under the pointer */
   #showValues(hovered) {
-    const { x, series, unit } = this.#spec;
-    this.#legend.setValues(series.map(({ values }) => format(values[hovered ?? x.length - 1], unit)));
+    const { x, series, unit, finished } = this.#spec;
+    const index = hovered ?? (finished ? null : x.length - 1);
+    this.#legend.setValues(series.map(({ values }) => (index == null ? '' : format(values[index], unit))));
     this.#hovered.textContent = hovered != null && hovered in x ? this.#moment(hovered) : '';
   }
 
