@@ -33,6 +33,10 @@
     <!-- Provides the charts, and the harness that starts servers. -->
     <dependency>
       <groupId>io.lockstep</groupId>
+      <artifactId>lockstep-charts</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.lockstep</groupId>
       <artifactId>lockstep-jepsen</artifactId>
     </dependency>
     <dependency>

@@ -6,18 +6,16 @@ import io.lockstep.bench.compare.Comparison.Pair;
 import io.lockstep.bench.compare.Spread;
 import io.lockstep.bench.load.LoadResult;
 import io.lockstep.bench.load.LoadSpec;
-import io.lockstep.lab.chart.CurveChart;
-import io.lockstep.lab.chart.CurveChart.Axis;
-import io.lockstep.lab.chart.CurveChart.Curve;
-import io.lockstep.lab.chart.Mark;
-import io.lockstep.lab.chart.Page;
-import io.lockstep.lab.chart.Point;
-import io.lockstep.lab.chart.Scale;
-import io.lockstep.lab.chart.Style;
+import io.lockstep.charts.Axis;
+import io.lockstep.charts.Chart;
+import io.lockstep.charts.Page;
+import io.lockstep.charts.Page.Term;
+import io.lockstep.charts.Point;
+import io.lockstep.charts.PointChart;
+import io.lockstep.charts.Series;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +23,26 @@ import org.jspecify.annotations.Nullable;
 /** Renders a comparison as a self-contained HTML page. The charts show medians over all pairs. */
 final class ComparePage {
     private static final List<String> PERCENTILES = List.of("p50", "p95", "p99", "p99.9", "max");
-    private static final double LOWEST_MILLIS = 0.1;
+    private static final List<ToDoubleFunction<LoadResult.Latency>> PERCENTILE_MICROS = List.of(
+            LoadResult.Latency::p50,
+            LoadResult.Latency::p95,
+            LoadResult.Latency::p99,
+            LoadResult.Latency::p999,
+            LoadResult.Latency::max);
+    private static final List<Term> TERMS = List.of(
+            new Term(
+                    "pair",
+                    "One run of a load on each system, one right after the other. The charts show medians over all pairs."),
+            new Term(
+                    "ratio",
+                    "The first system's figure divided by the second's. The first is better with a throughput above 1 and a p99 below 1."),
+            new Term("clients", "The number of calls in flight."),
+            new Term("throughput", "Successful calls a second."),
+            new Term("p50, p99", "The time within which 50 % or 99 % of the successful calls were answered."),
+            new Term(
+                    "null server",
+                    "A server that answers from memory, and so shows the highest rate that this machine allows."),
+            new Term("-", "Not measured, or a system answered no call in one of the runs."));
 
     private final List<Pair> pairs;
     private final Comparison.@Nullable Run ceiling;
@@ -45,11 +62,18 @@ final class ComparePage {
         String subject = pairs.get(0).subject().system();
         String peer = pairs.get(0).peer().system();
         Page page = new Page(subject + " and " + peer);
-        page.headline(subject + " beside " + peer);
-        page.paragraph("Three members each, in turn, on one machine: " + machine.cores() + " cores, " + machine.system()
+        page.headline(subject + " compared with " + peer);
+        page.paragraph("The systems ran in turn on one machine: " + machine.cores() + " cores, " + machine.system()
                 + ", " + machine.java() + ", " + machine.date()
-                + ". Only ratios within one run mean something; absolute figures do not travel.");
-        page.table(subject + " / " + peer + ", over " + pairs.size() + " pairs", rows(ratios));
+                + ". Compare the ratios only: absolute figures depend on the machine.");
+        for (Side side : sides()) {
+            if (side.failed() > 0) {
+                page.notice(side.failed() + " calls to " + side.label()
+                        + " failed. The figures count only successful calls.");
+            }
+        }
+        page.table("Ratios of " + subject + " / " + peer + ", over " + pairs.size() + " pairs", rows(ratios));
+        page.terms(TERMS);
         List<Measured> loads = pairs.get(0).subject().measured();
         for (String mix :
                 loads.stream().map(each -> each.load().mix()).distinct().toList()) {
@@ -62,45 +86,62 @@ final class ComparePage {
             page.section(mix, "");
             if (loads.get(ofMix.get(0)).load().ratePerSecond() == 0) {
                 page.figure(
-                        "Throughput and latency",
-                        throughput(mix, ofMix),
+                        throughput(ofMix),
                         "Each point is a number of clients. Further right and further down is better.");
             }
             for (int load : ofMix) {
                 LoadResult result = loads.get(load).load();
                 page.figure(
-                        "Latency, " + LoadSpec.pace(result.clients(), result.ratePerSecond()),
-                        percentiles(mix + "-" + result.clients(), load),
+                        percentiles("Latency, " + LoadSpec.pace(result.clients(), result.ratePerSecond()), load),
                         "How long the slower calls took.");
             }
         }
         return page.end();
     }
 
-    private static List<List<String>> rows(List<CompareTable.Ratio> ratios) {
+    private List<List<String>> rows(List<CompareTable.Ratio> ratios) {
         List<List<String>> rows = new ArrayList<>();
         rows.add(
                 List.of("load", "clients", "throughput: least", "median", "greatest", "p99: median", "of null server"));
-        for (CompareTable.Ratio ratio : ratios) {
+        for (int load = 0; load < ratios.size(); load++) {
+            CompareTable.Ratio ratio = ratios.get(load);
+            boolean measured =
+                    side(Pair::subject).answered(load) && side(Pair::peer).answered(load);
             Double ofCeiling = ratio.medianOfCeiling();
             rows.add(List.of(
                     ratio.mix(),
                     LoadTable.clients(ratio.clients(), ratio.ratePerSecond()),
-                    number(ratio.throughput().least()),
-                    number(ratio.throughput().median()),
-                    number(ratio.throughput().greatest()),
-                    number(ratio.p99().median()),
+                    number(measured, ratio.throughput().least()),
+                    number(measured, ratio.throughput().median()),
+                    number(measured, ratio.throughput().greatest()),
+                    number(measured, ratio.p99().median()),
                     ofCeiling == null ? "-" : String.format(Locale.ROOT, "%.0f %%", ofCeiling * 100)));
         }
         return rows;
     }
 
-    private static String number(double value) {
-        return String.format(Locale.ROOT, "%.2f", value);
+    private static String number(boolean measured, double value) {
+        return measured ? String.format(Locale.ROOT, "%.2f", value) : "-";
     }
 
     /** The runs of one system. Each run contains all loads. */
-    private record Side(String id, String label, Style style, List<Comparison.Run> runs) {
+    private record Side(String label, List<Comparison.Run> runs) {
+        long failed() {
+            return runs.stream()
+                    .flatMap(run -> run.measured().stream())
+                    .mapToLong(each -> each.load().failed())
+                    .sum();
+        }
+
+        /** Whether each run of a load had a successful call. A run without one reports latencies of 0. */
+        boolean answered(int load) {
+            return runs.stream().allMatch(run -> run.measured().get(load).load().operations() > 0);
+        }
+
+        double millis(int load, ToDoubleFunction<LoadResult.Latency> micros) {
+            return median(load, result -> micros.applyAsDouble(result.latencyMicros()) / 1e3);
+        }
+
         double median(int load, ToDoubleFunction<LoadResult> figure) {
             return Spread.of(runs.stream()
                             .map(run -> figure.applyAsDouble(
@@ -111,76 +152,52 @@ final class ComparePage {
     }
 
     private List<Side> sides() {
-        List<Side> sides = new ArrayList<>();
-        sides.add(side("subject", Pair::subject, Style.line(Style.BLUE, 2, "")));
-        sides.add(side("peer", Pair::peer, Style.line(Style.VERMILLION, 2, "6 3")));
+        List<Side> sides = new ArrayList<>(List.of(side(Pair::subject), side(Pair::peer)));
         if (ceiling != null) {
-            sides.add(new Side("ceiling", "null server", Style.line(Style.GREY, 1.4, "2 3"), List.of(ceiling)));
+            sides.add(new Side("null server", List.of(ceiling)));
         }
         return sides;
     }
 
-    private Side side(String id, Function<Pair, Comparison.Run> which, Style style) {
+    private Side side(Function<Pair, Comparison.Run> which) {
         List<Comparison.Run> runs = pairs.stream().map(which).toList();
-        return new Side(id, runs.get(0).system(), style, runs);
+        return new Side(runs.get(0).system(), runs);
     }
 
-    private String throughput(String mix, List<Integer> loads) {
-        List<Curve> curves = new ArrayList<>();
-        TreeSet<Double> perSecond = new TreeSet<>();
-        TreeSet<Double> millis = new TreeSet<>();
+    private Chart throughput(List<Integer> loads) {
+        List<Series> curves = new ArrayList<>();
         for (Side side : sides()) {
             List<Point> points = new ArrayList<>();
             List<String> notes = new ArrayList<>();
-            for (int load : loads) {
-                Point point = new Point(
-                        side.median(load, LoadResult::perSecond),
-                        side.median(load, result -> result.latencyMicros().p99() / 1e3));
-                perSecond.add(point.x());
-                millis.add(point.y());
-                points.add(point);
+            for (int load : loads.stream().filter(side::answered).toList()) {
+                points.add(new Point(
+                        side.median(load, LoadResult::perSecond), side.millis(load, LoadResult.Latency::p99)));
                 notes.add("" + side.runs().get(0).measured().get(load).load().clients());
             }
-            curves.add(new Curve(new Mark.Line(side.id(), side.label(), side.style(), points, 0), notes));
+            curves.add(new Series(side.label(), points, notes));
         }
-        return new CurveChart(
-                        mix + "-throughput",
-                        mix + ": throughput and p99 by number of clients",
-                        new Axis("calls a second", Scale.linear(perSecond.last(), 8, Scale::plain)),
-                        new Axis("p99", Scale.millis(LOWEST_MILLIS, millis.last())),
-                        curves)
-                .svg();
+        return new PointChart(
+                "Throughput and latency",
+                PointChart.Lines.CURVES,
+                Axis.linear("/s").titled("throughput"),
+                Axis.logMillis().titled("p99"),
+                curves);
     }
 
-    private String percentiles(String id, int load) {
-        List<Curve> curves = new ArrayList<>();
-        TreeSet<Double> millis = new TreeSet<>();
+    private Chart percentiles(String label, int load) {
+        List<Series> curves = new ArrayList<>();
         for (Side side : sides()) {
             List<Point> points = new ArrayList<>();
-            List<ToDoubleFunction<LoadResult.Latency>> figures = List.of(
-                    LoadResult.Latency::p50,
-                    LoadResult.Latency::p95,
-                    LoadResult.Latency::p99,
-                    LoadResult.Latency::p999,
-                    LoadResult.Latency::max);
-            for (int i = 0; i < figures.size(); i++) {
-                ToDoubleFunction<LoadResult.Latency> figure = figures.get(i);
-                Point point =
-                        new Point(i, side.median(load, result -> figure.applyAsDouble(result.latencyMicros()) / 1e3));
-                millis.add(point.y());
-                points.add(point);
+            if (side.answered(load)) {
+                PERCENTILE_MICROS.forEach(micros -> points.add(new Point(points.size(), side.millis(load, micros))));
             }
-            curves.add(new Curve(new Mark.Line(side.id(), side.label(), side.style(), points, 0), List.of()));
+            curves.add(new Series(side.label(), points));
         }
-        List<Double> ticks = List.of(0.0, 1.0, 2.0, 3.0, 4.0);
-        return new CurveChart(
-                        id + "-latency",
-                        id + ": latency by percentile",
-                        new Axis(
-                                "share of calls that were faster",
-                                new Scale(0, 4, false, ticks, tick -> PERCENTILES.get((int) tick))),
-                        new Axis("latency", Scale.millis(LOWEST_MILLIS, millis.last())),
-                        curves)
-                .svg();
+        return new PointChart(
+                label,
+                PointChart.Lines.CURVES,
+                Axis.named(PERCENTILES).titled("percentile"),
+                Axis.logMillis().titled("latency"),
+                curves);
     }
 }

@@ -33,12 +33,12 @@ class CompareCommandTest {
         Path page = folder.resolve("page.html");
         compareTwoNullServers(page, "--clients=1,4");
         String html = Files.readString(page);
-        assertThat(html).contains("data-chart=\"get-throughput\"", "data-chart=\"get-1-latency\"", "get-4-latency");
         assertThat(html)
                 .contains(
-                        "data-series=\"subject\" data-points=\"2\"",
-                        "data-series=\"peer\" data-points=\"5\"",
-                        "data-series=\"ceiling\" data-points=\"5\"");
+                        "Throughput and latency",
+                        "Latency, 4 clients",
+                        "\"label\":\"null server\",\"points\":[{",
+                        "\"notes\":[\"1\",\"4\"]");
     }
 
     @Test
@@ -48,7 +48,7 @@ class CompareCommandTest {
         assertThat(out.toString()).containsPattern("get +at 200/s +(19|20)\\d +(19|20)\\d ");
         assertThat(Files.readString(page))
                 .contains("Latency, 200 calls a second")
-                .doesNotContain("get-throughput");
+                .doesNotContain("Throughput and latency");
     }
 
     @Test
