@@ -1,11 +1,12 @@
 package io.lockstep.jepsen.run;
 
+import io.lockstep.charts.Page;
+import io.lockstep.charts.Page.Term;
 import io.lockstep.jepsen.check.CheckResult;
 import io.lockstep.jepsen.check.Verdict;
 import io.lockstep.jepsen.history.Operation;
 import io.lockstep.jepsen.history.Outcome;
 import io.lockstep.jepsen.nemesis.FaultRecord;
-import io.lockstep.lab.chart.Page;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -15,6 +16,26 @@ import java.util.Map;
 /** The report of a run, as a self-contained HTML page. */
 final class RunPage {
     private static final int PROBLEMS_SHOWN = 8;
+    private static final List<Term> TERMS = List.of(
+            new Term("checker", "A program that searches the recorded run for violations of one guarantee."),
+            new Term("verdict", "Valid: no violation was found. Invalid: one was. Unknown: the run proves too little."),
+            new Term(
+                    "node, process",
+                    "A node (n1, n2, …) is a server. A process is a client that sends one operation at a time."),
+            new Term("failed", "The operation certainly had no effect."),
+            new Term("outcome unknown", "The operation may or may not have taken effect, as after a timeout."),
+            new Term("proven effect", "The test verified both that the fault happened and that it was undone."),
+            new Term("recovery", "The time from the end of a fault until every node has acknowledged a write."),
+            new Term(
+                    "term",
+                    "The number of an election. Two nodes may claim to lead at once, but never in the same term of one cluster."),
+            new Term(
+                    "linearizable",
+                    "Each operation seems to happen at one instant between its request and its answer."),
+            new Term("staleness", "The age of the oldest acknowledged write that an answer misses."),
+            new Term(
+                    "median, p99",
+                    "Half of the answered operations took at most the median, and 99 % at most the p99."));
 
     private final Outcomes outcomes;
     private final RunCharts charts;
@@ -34,6 +55,7 @@ final class RunPage {
         head();
         objections();
         course();
+        page.terms(TERMS);
         tables();
         return page.end();
     }
@@ -44,21 +66,36 @@ final class RunPage {
                 + outcomes.verdict().name().toLowerCase(Locale.ROOT));
         page.paragraph(
                 switch (outcomes.verdict()) {
-                    case VALID -> "Every answer that the clients got is consistent with the store's guarantees.";
-                    case INVALID -> "The store broke one of its guarantees. The details are below.";
+                    case VALID -> "The checkers found no violation. Their table below says what each one checked.";
+                    case INVALID -> "A checker found a violation. The details are below.";
                     case UNKNOWN -> "This run is inconclusive. The reasons are below.";
                 });
+        noticeOfSelfTest();
         List<FaultRecord> faults = outcomes.faults();
         long effective = faults.stream().filter(FaultRecord::effective).count();
         page.tiles(List.of(
-                new Page.Tile(
-                        count(outcomes.history().size()),
-                        "operations in " + outcomes.options().time().toSeconds() + " s"),
+                new Page.Tile(count(outcomes.history().size()), "operations in " + measuredSeconds() + " s"),
                 new Page.Tile(share(Outcome.OK), "of them answered"),
                 new Page.Tile(share(Outcome.UNKNOWN), "with an unknown outcome"),
                 new Page.Tile(effective + " of " + faults.size(), "faults with a proven effect"),
-                new Page.Tile(slowestRecovery(faults), "was the slowest recovery")));
+                slowestRecovery(faults)));
         page.verbatim(outcomes.options().command());
+    }
+
+    private void noticeOfSelfTest() {
+        if (outcomes.options().staleAsLinearizable()) {
+            page.notice(
+                    "This run tests the checkers: stale reads were judged as linearizable, which the store does not promise.");
+        }
+    }
+
+    /** Faults and recoveries can make a run much longer than planned. */
+    private long measuredSeconds() {
+        long last = outcomes.history().stream()
+                .mapToLong(Operation::invokedNanos)
+                .max()
+                .orElse(outcomes.originNanos());
+        return Math.round((last - outcomes.originNanos()) / 1e9);
     }
 
     private static String count(long count) {
@@ -73,14 +110,16 @@ final class RunPage {
         return history.isEmpty() ? "–" : String.format(Locale.ROOT, "%.1f %%", 100.0 * found / history.size());
     }
 
-    private static String slowestRecovery(List<FaultRecord> faults) {
+    private static Page.Tile slowestRecovery(List<FaultRecord> faults) {
         if (faults.stream().anyMatch(fault -> fault.recoveryMillis() < 0)) {
-            return "none";
+            return new Page.Tile("no recovery", "within the time limit, at least once");
         }
-        return faults.stream().mapToLong(FaultRecord::recoveryMillis).max().stream()
-                .mapToObj(millis -> String.format(Locale.ROOT, "%.1f s", millis / 1e3))
-                .findFirst()
-                .orElse("–");
+        String slowest =
+                faults.stream().filter(FaultRecord::effective).mapToLong(FaultRecord::recoveryMillis).max().stream()
+                        .mapToObj(millis -> String.format(Locale.ROOT, "%.1f s", millis / 1e3))
+                        .findFirst()
+                        .orElse("–");
+        return new Page.Tile(slowest, "slowest recovery");
     }
 
     /** Lists the problems, worst first, with a chart of the first one that can be drawn. */
@@ -93,8 +132,9 @@ final class RunPage {
         }
         bad.sort((one, other) -> other.verdict().compareTo(one.verdict()));
         page.section("What is wrong", "");
-        charts.objection(bad)
-                .ifPresent(objection -> page.figure("The first problem", objection.svg(), objection.caption()));
+        new ProblemChart(outcomes)
+                .objection(bad)
+                .ifPresent(objection -> page.figure(objection.chart(), objection.caption()));
         for (CheckResult result : bad) {
             page.paragraph(result.checker() + ": " + result.verdict() + ", " + result.summary());
             result.problems().stream().limit(PROBLEMS_SHOWN).forEach(page::verbatim);
@@ -106,22 +146,26 @@ final class RunPage {
     }
 
     private void course() {
-        page.section("What happened", "The shaded areas show when each fault was in effect.");
+        page.section(
+                "What happened",
+                outcomes.faults().stream().anyMatch(FaultRecord::effective)
+                        ? "The shaded areas are the faults with a proven effect."
+                        : "No fault had a proven effect.");
         page.figure(
                 "Operations and latency",
                 charts.clients(),
                 "Answered and failed operations by the time they were sent, and the latency of the answered ones.");
         page.figure(
                 "State of the nodes",
-                charts.nodes(),
+                charts.states(),
                 "The role and the term that each node reported, polled four times a second. A node counts as down"
                         + " until its first answer. A partitioned node still answers clients.");
         charts.staleness()
-                .ifPresent(svg -> page.figure(
-                        "Staleness of reads",
-                        svg,
+                .ifPresent(chart -> page.figure(
+                        chart,
                         "The stalest answer in each half second: the member's bound (proven), and what"
-                                + " the clients measured (true). The true line must never be above the proven one."));
+                                + " the clients measured (true). The true line must not be above the proven one"
+                                + " while the clocks stay within --max-clock-drift."));
     }
 
     private void tables() {
@@ -143,9 +187,10 @@ final class RunPage {
         page.table("Operations", actions);
         Map<String, String> faults = new LinkedHashMap<>();
         for (FaultRecord fault : outcomes.faults()) {
-            faults.put(
+            faults.merge(
                     String.format(Locale.ROOT, "%.1f s", (fault.beganNanos() - outcomes.originNanos()) / 1e9),
-                    fault.kind().label() + ", " + fault.detail() + (fault.effective() ? "" : ", WITHOUT EFFECT"));
+                    fault.kind().label() + ", " + fault.detail() + (fault.effective() ? "" : ", EFFECT NOT PROVEN"),
+                    (first, second) -> first + "; " + second);
         }
         if (!faults.isEmpty()) {
             page.facts("Faults", faults);
