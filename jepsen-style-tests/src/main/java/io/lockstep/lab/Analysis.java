@@ -1,10 +1,10 @@
 package io.lockstep.lab;
 
 import io.lockstep.api.ReadPath;
+import io.lockstep.charts.Band;
+import io.lockstep.charts.Point;
 import io.lockstep.jepsen.check.Quantiles;
 import io.lockstep.jepsen.check.TrueStaleness;
-import io.lockstep.lab.chart.Band;
-import io.lockstep.lab.chart.Point;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -25,6 +25,9 @@ final class Analysis {
     private static final long AFTERMATH_NANOS = Duration.ofSeconds(2).toNanos();
 
     private static final int BINS = 60;
+
+    /** Latencies have wider bins, because a percentile needs more samples than a count. */
+    static final int BINS_PER_LATENCY = 2;
 
     private final Evidence evidence;
     private final List<Sample> samples;
@@ -71,6 +74,7 @@ final class Analysis {
                 evidence.faults().stream().map(this::band).toList(),
                 evidence.faults(),
                 fault(Fault.Kind.PARTITION).map(Fault::node).orElse(0),
+                share(samples.stream().filter(sample -> !hit(sample)).toList()),
                 Setting.reads().stream().map(this::reads).toList(),
                 Setting.writes().stream().map(this::writes).toList(),
                 answers,
@@ -125,7 +129,10 @@ final class Analysis {
                 proven.stream()
                         .map(sample -> new Point(trueMillis(sample), sample.provenMillis()))
                         .max(Comparator.comparingDouble(Point::x)),
-                new Quantiles(proven.stream().filter(sample -> !hit(sample)).mapToDouble(Sample::provenMillis)).at(0.5),
+                at(
+                        0.5,
+                        new Quantiles(
+                                proven.stream().filter(sample -> !hit(sample)).mapToDouble(Sample::provenMillis))),
                 (int) answered.stream().filter(this::isBroken).count());
     }
 
@@ -193,7 +200,11 @@ final class Analysis {
     private static LabRun.Quantiles quantiles(List<Sample> answered, Predicate<Sample> which) {
         Quantiles millis =
                 latencies(answered.stream().filter(Sample::inTime).filter(which).toList());
-        return new LabRun.Quantiles(millis.count(), millis.at(0.5), millis.at(0.99));
+        return new LabRun.Quantiles(millis.count(), at(0.5, millis), at(0.99, millis));
+    }
+
+    private static double at(double share, Quantiles values) {
+        return values.count() == 0 ? Double.NaN : values.at(share);
     }
 
     private static Quantiles latencies(List<Sample> some) {
@@ -201,7 +212,7 @@ final class Analysis {
     }
 
     private static double max(List<Sample> some, ToDoubleFunction<Sample> value) {
-        return some.stream().mapToDouble(value).max().orElse(0);
+        return some.stream().mapToDouble(value).max().orElse(Double.NaN);
     }
 
     /** Groups samples into bins by the time at which they were sent. */
@@ -235,8 +246,8 @@ final class Analysis {
     private LabRun.Latency latency(Setting setting) {
         List<Sample> answered = of(setting).stream().filter(Sample::inTime).toList();
         return new LabRun.Latency(
-                series(answered, 2, bin -> latencies(bin).at(0.5)),
-                series(answered, 2, bin -> latencies(bin).at(0.99)));
+                series(answered, BINS_PER_LATENCY, bin -> latencies(bin).at(0.5)),
+                series(answered, BINS_PER_LATENCY, bin -> latencies(bin).at(0.99)));
     }
 
     private LabRun.Staleness staleness(int node) {

@@ -56,13 +56,13 @@ final class Experiment {
         Evidence evidence;
         try (Traffic traffic = Traffic.start(stage, seed)) {
             warmUp(traffic);
-            progress.phase("the workload runs on a healthy cluster");
+            progress.phase("the workload runs without a fault");
             long originNanos = System.nanoTime();
             Faults faults = new Faults(stage, plan, progress, originNanos);
             try {
                 faults.run(seed);
             } catch (IOException | RuntimeException e) {
-                circumstances.missing("the faults after the " + faults.done().size() + " that are shown", e);
+                circumstances.missing("the rest of the workload", e);
             }
             long endedNanos = System.nanoTime();
             List<Sample> samples = traffic.finish();

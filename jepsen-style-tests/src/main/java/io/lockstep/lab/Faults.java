@@ -112,7 +112,7 @@ final class Faults {
 
     private void end(Fault fault) {
         done.add(fault);
-        progress.phase("whole again");
+        progress.phase("end of the " + fault.kind().label());
     }
 
     private Plan.Step await(Plan.Step step) {

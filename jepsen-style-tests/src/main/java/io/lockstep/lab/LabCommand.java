@@ -16,7 +16,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code kv lab}. Exits with 1 if the run fails or a read violates its consistency, and with 2 on a usage error. */
+/** {@code kv lab}. Exits with 1 if the run fails, is incomplete or finds a broken guarantee, and with 2 on a usage error. */
 @Command(
         name = "lab",
         description = "Run a cluster under faults, and chart what each consistency level costs and guarantees.",
@@ -25,6 +25,8 @@ import picocli.CommandLine.Spec;
             "",
             "Takes about 40 seconds longer than --seconds. As root, each member is a process"
                     + " in its own network namespace; otherwise all members run in one process.",
+            "",
+            "Exits with 1 if the cluster broke a guarantee, or if a part could not be measured.",
             "",
             "Examples:",
             "  kv lab      a minute of faults; the page is target/lab/lab.html",
@@ -88,7 +90,7 @@ public final class LabCommand implements Callable<Integer> {
             run = Lab.run(new Lab.Options(plan, chosen, page, inProcess, STOCK_OF_EACH, command), progress);
         }
         PrintWriter table = line.getOut();
-        if (run.circumstances().inProcess()) {
+        if (run.circumstances().inProcess() && !inProcess) {
             table.println("The members ran in one process, without network namespaces: run it as root for real ones.");
             table.println();
         }
@@ -96,6 +98,6 @@ public final class LabCommand implements Callable<Integer> {
         table.println();
         table.println("page: " + page);
         table.flush();
-        return run.reads().stream().allMatch(each -> each.broken() == 0) ? DONE : FAILED;
+        return Findings.of(run).passed() ? DONE : FAILED;
     }
 }

@@ -1,18 +1,20 @@
 package io.lockstep.lab;
 
+import io.lockstep.charts.Band;
+import io.lockstep.charts.Page;
 import io.lockstep.lab.LabRun.ReadFigures;
 import io.lockstep.lab.LabRun.WriteFigures;
-import io.lockstep.lab.chart.Band;
-import io.lockstep.lab.chart.Page;
-import io.lockstep.lab.chart.Point;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
-/** Renders a run as a self-contained HTML page, with inline SVG and CSS and no script. */
+/** Renders a run as a self-contained HTML page. */
 final class LabPage {
     private final LabRun run;
     private final Charts charts;
@@ -31,6 +33,9 @@ final class LabPage {
 
     private String write() {
         head();
+        notices();
+        tiles();
+        guide();
         availability();
         latency();
         staleness();
@@ -43,104 +48,117 @@ final class LabPage {
 
     private void head() {
         page.headline("Replication against synchronisation");
-        page.paragraph("One cluster of three members, the same workload at each point of the dial at once, "
-                + Math.round(run.seconds()) + " seconds, three faults. " + captions.lesson());
+        page.paragraph(Guide.TRADE_OFF);
+        page.paragraph(captions.overview());
+    }
+
+    private void notices() {
+        Findings findings = Findings.of(run);
+        if (!findings.violations().isEmpty()) {
+            page.notice("The cluster broke a guarantee: " + String.join("; ", findings.violations()) + ".");
+        }
+        if (!findings.gaps().isEmpty()) {
+            page.notice("This run is incomplete. Not measured: " + String.join("; ", findings.gaps()) + ".");
+        }
+        findings.doubts().forEach(page::notice);
         if (run.circumstances().inProcess()) {
-            page.notice("This run had no root: the three members ran in one process, and the partition was made by the"
-                    + " program itself, not by the network. Run it as root for processes and hosts of their own.");
+            page.notice("The three members ran in one process, which only simulates faults. As root and without"
+                    + " --in-process, each member gets its own process and network namespace.");
         }
-        if (!run.circumstances().gaps().isEmpty()) {
-            page.notice("Not measured, since the machine was too busy or a member did not come back: "
-                    + String.join("; ", run.circumstances().gaps()) + ".");
-        }
+    }
+
+    private void tiles() {
         List<Page.Tile> tiles = new ArrayList<>();
         ReadFigures stale = run.read(Setting.STALE);
-        tiles.add(new Page.Tile(
-                Numbers.percent(stale.minority()) + " / "
-                        + Numbers.percent(run.read(Setting.LINEARIZABLE).minority()),
-                "of stale / linearizable reads answered in the minority"));
-        Optional<Point> stalest = stale.stalestProven();
-        tiles.add(new Page.Tile(
-                Numbers.millis(stalest.map(Point::x).orElse(0.0)),
-                "behind was the stalest answer with a proof; it had proven "
-                        + Numbers.millis(stalest.map(Point::y).orElse(0.0))));
-        tiles.add(new Page.Tile(
-                Numbers.count(run.proof().violations()) + " of "
-                        + Numbers.count(run.proof().compared()),
-                "answers were staler than they had proven"));
+        if (run.hasMinority()) {
+            tiles.add(new Page.Tile(
+                    Numbers.percent(stale.minority()) + " / "
+                            + Numbers.percent(run.read(Setting.LINEARIZABLE).minority()),
+                    "of stale / linearizable reads answered in the minority"));
+        }
+        stale.stalestProven()
+                .ifPresent(stalest -> tiles.add(new Page.Tile(
+                        Numbers.millis(stalest.x()),
+                        "true staleness of the stalest proven read; it proved " + Numbers.millis(stalest.y()))));
+        if (run.proof().compared() > 0) {
+            tiles.add(new Page.Tile(
+                    Numbers.count(run.proof().violations()) + " of "
+                            + Numbers.count(run.proof().compared()),
+                    "answers were staler than they had proven"));
+        }
         tiles.add(new Page.Tile(
                 Setting.writes().stream()
                         .map(setting -> Numbers.count(run.write(setting).lost()))
-                        .reduce((a, b) -> a + " / " + b)
-                        .orElse(""),
+                        .collect(Collectors.joining(" / ")),
                 "acknowledged writes lost: accepted / quorum / all"));
-        tiles.add(new Page.Tile(
-                Numbers.count(run.shop().staleReads().oversold()) + " / "
-                        + Numbers.count(run.shop().transactions().oversold()),
-                "items oversold by stale reads / by transactions"));
+        if (run.hasShop()) {
+            tiles.add(new Page.Tile(
+                    Numbers.count(run.shop().staleReads().oversold()) + " / "
+                            + Numbers.count(run.shop().transactions().oversold()),
+                    "items oversold by stale reads / by transactions"));
+        }
         page.tiles(tiles);
+    }
+
+    private void guide() {
+        page.section(
+                "What to choose",
+                "Keep the defaults unless a row describes your case. If a write depends on what you read, use a"
+                        + " transaction, whatever the level of the read. The last three columns are from this run.");
+        page.texts("Reads", Guide.choices(run, Setting.reads()));
+        page.texts("Writes", Guide.choices(run, Setting.writes()));
+        page.terms(Guide.TERMS);
     }
 
     private void availability() {
         page.section(
-                "Who was answered",
-                "Each client asks one member only, 20 times a second at each setting, and gives up after"
-                        + " one second. The shaded stretches are the faults.");
-        int alone = run.cutOffNode();
-        page.figure(heading(alone), charts.answers(alone), captions.minority());
-        for (int node = 1; node <= Stage.NODES; node++) {
-            if (node != alone) {
-                page.figure(heading(node), charts.answers(node), captions.member(node));
-            }
-        }
-        page.paragraph(captions.standstill());
-    }
-
-    private String heading(int node) {
-        String story = charts.story(node);
-        return "Clients of n" + node + (story.isEmpty() ? "" : " (" + story + ")");
+                "Which calls were answered",
+                "Each client calls one member, " + Traffic.CALLS_PER_SECOND
+                        + " times a second at each level. A call fails if it is refused or takes more than a second.");
+        IntStream.rangeClosed(1, Stage.NODES)
+                .boxed()
+                .sorted(Comparator.comparing(node -> node != run.cutOffNode()))
+                .forEach(node -> page.figure(charts.answers(node), captions.member(node)));
+        captions.standstill().ifPresent(page::paragraph);
     }
 
     private void latency() {
-        page.section("How long it took", "");
-        page.figure("Latency at each point of the dial", charts.latencies(), captions.latencies());
+        page.section(
+                "How long they took",
+                "Only answered calls count, at all members together. The axes of latency are logarithmic.");
+        page.figure("Latency of each level", charts.latencies(), "Each bar runs from the median to the p99.");
         page.figure(
-                "Reads over time, at all members",
-                charts.latencyOverTime("read-latency", "Latency of reads over time", Setting.reads()),
-                captions.readsOverTime());
-        page.figure(
-                "Writes over time, at all members",
-                charts.latencyOverTime("write-latency", "Latency of writes over time", Setting.writes()),
-                captions.writesOverTime());
+                "Reads over time",
+                charts.latencyOverTime(Setting.reads()),
+                "A line has a gap where no call was answered.");
+        page.figure("Writes over time", charts.latencyOverTime(Setting.writes()), captions.writesOverTime());
     }
 
     private void staleness() {
         page.section(
                 "How stale the answers were",
-                "An answer is as stale as the oldest acknowledged write that it misses. Each"
-                        + " answer also says what the member can prove: that it misses nothing older than that.");
+                "The lab knows every acknowledged write, so it can compare what an answer proved with what it truly missed.");
+        page.figure("Stale reads at each member", charts.staleness(), captions.staleness());
         page.figure(
-                "Stale reads at each member: the stalest answer of each bin", charts.staleness(), captions.staleness());
-        page.figure("Every answer: what it proved against what was true", charts.proof(), captions.proof());
+                charts.proof(), "Each point is an answer, and none may lie in the shaded half. " + captions.proof());
     }
 
     private void writes() {
-        page.section(
-                "What became of the writes",
-                "Each write has a key of its own. After the last fault, and once all members had"
-                        + " caught up, a linearizable read looked for every key.");
-        page.figure("Acknowledged writes, by the time of sending", charts.losses(), captions.losses());
-    }
-
-    private void shop() {
-        if (run.shop().equals(LabRun.ShopFigures.NONE)) {
+        if (run.writes().stream().allMatch(write -> write.lost() == LabRun.UNKNOWN)) {
             return;
         }
         page.section(
-                "The shop",
-                "Buyers at all members buy the same few things at once, twice: once in a way that is right, and"
-                        + " once in a way that looks right.");
-        page.figure("Items sold", charts.shop(), captions.shop());
+                "Which writes were lost",
+                "Each write has its own key. At the end, a linearizable read looked for every key.");
+        page.figure(charts.losses(), captions.losses());
+    }
+
+    private void shop() {
+        if (run.hasShop()) {
+            page.section(
+                    "The shop", "After the workload, a shop sold the same stock twice: with and without transactions.");
+            page.figure(charts.shop(), captions.shop());
+        }
     }
 
     private void tables() {
@@ -184,8 +202,8 @@ final class LabPage {
                 "median, faults",
                 "p99, faults",
                 "lost",
-                "failed, yet there",
-                "named a member"));
+                "failed, but stored",
+                "named a silent member"));
         for (WriteFigures each : run.writes()) {
             writes.add(List.of(
                     each.setting().label(),
@@ -205,7 +223,7 @@ final class LabPage {
 
     private void method() {
         page.section("How it was measured", "");
-        page.list(METHOD);
+        page.list(Guide.METHOD);
         Map<String, String> facts = new LinkedHashMap<>();
         facts.put("command", run.circumstances().command());
         facts.putAll(run.circumstances().facts());
@@ -219,18 +237,4 @@ final class LabPage {
         }
         page.facts("This run", facts);
     }
-
-    private static final List<String> METHOD = List.of(
-            "All times are of one clock, that of the process which sent every request and noted every answer.",
-            "Clients send at fixed times whether they were answered or not. Latency counts from when a request was"
-                    + " handed to the network until its answer was there, of calls that were answered.",
-            "True staleness: the age, when a request was sent, of the oldest write that had been acknowledged with a"
-                    + " revision above the answer's. An acknowledgement is noted after it arrived, so the true staleness"
-                    + " may be larger by what the way took. Writes as accepted have no revision and do not count.",
-            "Session: the client wrote at the next member, by number, with a quorum, and asks here for that revision or"
-                    + " later.",
-            "Promise broken: an answer that is older than its setting allows, or than it proved.",
-            "In the minority: calls to the member that was alone that had all of their second within the partition.",
-            "The slow follower is one whose link to the others passes nothing for " + Faults.DOWN
-                    + " and then everything for " + Faults.UP + ", again and again.");
 }

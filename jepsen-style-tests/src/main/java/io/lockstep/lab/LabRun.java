@@ -1,17 +1,18 @@
 package io.lockstep.lab;
 
-import io.lockstep.lab.chart.Band;
-import io.lockstep.lab.chart.Point;
+import io.lockstep.charts.Band;
+import io.lockstep.charts.Point;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
 /**
- * The results of a run: all figures and chart series. Times are in seconds since the start of the time line.
+ * The results of a run: all figures and chart series. Times are in seconds since the start of the time line. A duration is NaN if there was no answer to measure it on.
  *
  * @param seconds the length of the time line
  * @param bands the periods of the faults, in order
- * @param cutOffNode the member that was partitioned
+ * @param cutOffNode the member that was partitioned, or 0
+ * @param healthy the calls that no fault affected
  * @param answers one series for each member and setting
  * @param staleness by member number, from 1
  * @param acknowledged the kept and lost writes of each write setting
@@ -23,6 +24,7 @@ record LabRun(
         List<Band> bands,
         List<Fault> faults,
         int cutOffNode,
+        Share healthy,
         List<ReadFigures> reads,
         List<WriteFigures> writes,
         List<Answers> answers,
@@ -66,8 +68,19 @@ record LabRun(
         }
     }
 
-    /** The latency of the answered calls. Median and p99 are 0 if there were none. */
+    /** The latency of the answered calls. Median and p99 are NaN if there were none. */
     record Quantiles(int count, double medianMillis, double p99Millis) {}
+
+    /** The figures that reads and writes have in common. */
+    sealed interface Figures {
+        Share all();
+
+        Share minority();
+
+        Quantiles healthy();
+
+        Quantiles faulty();
+    }
 
     /**
      * The figures of one read setting.
@@ -91,7 +104,8 @@ record LabRun(
             double maxProvenMillis,
             Optional<Point> stalestProven,
             double healthyMedianProvenMillis,
-            int broken) {}
+            int broken)
+            implements Figures {}
 
     /**
      * The figures of one write setting.
@@ -108,7 +122,8 @@ record LabRun(
             Quantiles faulty,
             int lost,
             int unacknowledgedFound,
-            int namedMissing) {}
+            int namedMissing)
+            implements Figures {}
 
     /** The answered and the failed calls in each bin, for one member and one setting. */
     record Answers(int node, Setting setting, List<Point> answered, List<Point> failed) {}
@@ -167,6 +182,19 @@ record LabRun(
      * @param conflicts purchases that were repeated because the stock had changed
      */
     record Sales(long sold, long left, long oversold, long conflicts, double seconds) {}
+
+    Figures figures(Setting setting) {
+        return setting.isRead() ? read(setting) : write(setting);
+    }
+
+    /** Whether reads were sent to a partitioned member. */
+    boolean hasMinority() {
+        return read(Setting.STALE).minority().asked() > 0;
+    }
+
+    boolean hasShop() {
+        return !shop.equals(ShopFigures.NONE);
+    }
 
     ReadFigures read(Setting setting) {
         return reads.stream()

@@ -58,11 +58,14 @@ final class LabTable {
         lines.add("");
         Captions captions = new Captions(run);
         lines.add("staleness: " + captions.proof());
-        lines.add("elections: " + captions.standstill());
-        if (!run.shop().equals(LabRun.ShopFigures.NONE)) {
+        captions.standstill().ifPresent(pauses -> lines.add("elections: " + pauses));
+        if (run.hasShop()) {
             lines.add("shop: " + captions.shop());
         }
-        run.circumstances().gaps().forEach(gap -> lines.add("not measured: " + gap));
+        Findings findings = Findings.of(run);
+        findings.doubts().forEach(doubt -> lines.add("warning: " + doubt));
+        findings.violations().forEach(violation -> lines.add("BROKEN GUARANTEE: " + violation));
+        findings.gaps().forEach(gap -> lines.add("not measured: " + gap));
         return String.join(System.lineSeparator(), lines);
     }
 

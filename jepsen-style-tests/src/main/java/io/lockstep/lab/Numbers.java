@@ -6,8 +6,11 @@ import java.util.Locale;
 final class Numbers {
     private Numbers() {}
 
-    /** Formats a duration with about three significant digits. */
+    /** Formats a duration with about three significant digits, or a dash for NaN. */
     static String millis(double millis) {
+        if (Double.isNaN(millis)) {
+            return "–";
+        }
         if (millis >= 999.5) {
             return String.format(Locale.ROOT, millis >= 9_995 ? "%.1f s" : "%.2f s", millis / 1_000);
         }

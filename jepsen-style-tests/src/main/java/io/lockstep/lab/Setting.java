@@ -5,13 +5,13 @@ import java.util.List;
 
 /** A consistency level for reads, or an acknowledgement level for writes, that the lab tries. */
 enum Setting {
-    STALE("stale", "stale", true, "what the member has"),
-    BOUNDED("bounded", "bounded: 500 ms", true, "at most 500 ms behind"),
-    SESSION("session", "session", true, "at least what a write at the next member gave"),
-    LINEARIZABLE("linearizable", "linearizable", true, "everything acknowledged before"),
-    ACCEPTED("accepted", "accepted", false, "the leader has taken it"),
-    QUORUM("quorum", "quorum", false, "committed, applied where it came in"),
-    ALL("all", "all", false, "applied by every member");
+    STALE("stale", "stale", true, "whatever the member has"),
+    BOUNDED("bounded", "bounded: 500 ms", true, "every write older than 500 ms"),
+    SESSION("session", "session", true, "the client's own writes"),
+    LINEARIZABLE("linearizable", "linearizable", true, "every acknowledged write"),
+    ACCEPTED("accepted", "accepted", false, "the leader has accepted it"),
+    QUORUM("quorum", "quorum", false, "a majority has it on disk"),
+    ALL("all", "all", false, "every reachable member has applied it");
 
     static final long BOUND_MILLIS = 500;
 
@@ -35,7 +35,7 @@ enum Setting {
         return Arrays.stream(values()).filter(setting -> !setting.isRead()).toList();
     }
 
-    /** Returns the name that is used in keys and in the page's data attributes. */
+    /** Returns the name that is used in keys and in sentences. */
     String id() {
         return id;
     }

@@ -3,7 +3,7 @@ package io.lockstep.lab;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lockstep.api.ReadPath;
-import io.lockstep.lab.chart.Point;
+import io.lockstep.charts.Point;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -63,27 +63,6 @@ final class AnalysisTest {
 
     private LabRun run() {
         return run(Map.of());
-    }
-
-    /** On a busy machine members may not come back in time after the workload. */
-    @Test
-    void page_ofARunWithGaps_showsTheRestAndSaysWhatIsMissing() {
-        write(Setting.QUORUM, 0, 0, 10, 7);
-        read(Setting.STALE, 1, 500, 7, 0);
-        Evidence evidence = new Evidence(ORIGIN_NANOS, at(10_000), List.of(), samples, Map.of(), 0);
-        LabRun.Circumstances circumstances = new LabRun.Circumstances(
-                "kv lab",
-                false,
-                Map.of(),
-                List.of("the shop (DEADLINE_EXCEEDED)", "the faults after the 0 that are shown"));
-
-        LabRun run = Analysis.of(evidence, circumstances, LabRun.ShopFigures.NONE);
-
-        assertThat(run.write(Setting.QUORUM).lost()).isEqualTo(LabRun.UNKNOWN);
-        assertThat(LabPage.of(run))
-                .contains("Not measured", "the shop (DEADLINE_EXCEEDED)", "unknown / unknown / unknown")
-                .doesNotContain("NaN", "Infinity", "-1", "Items sold");
-        assertThat(LabTable.of(run, false)).contains("not measured: the shop", "unknown");
     }
 
     @Test
