@@ -75,7 +75,7 @@ public record SharedPrefix(
      *
      * @param name the peer's name
      * @param site the peer's cluster id and endpoints
-     * @param merged how far this site has merged the peer's changes
+     * @param merged this site has merged all of the peer's changes up to here; it advances whenever the link catches up
      * @param confirmed the peer has merged this site's changes up to this {@link Position#sequence}
      * @param cut whether an operator has cut the link at this site
      * @param connected whether the peer has answered in the last seconds
@@ -109,7 +109,7 @@ public record SharedPrefix(
                             peer.getEndpointsList().stream()
                                     .map(Endpoint::parse)
                                     .toList()),
-                    new Position(peer.getOrigin(), peer.getPosition()),
+                    new Position(peer.getOrigin(), peer.getCaughtUp()),
                     peer.getConfirmed(),
                     peer.getCut(),
                     link.getConnected(),

@@ -55,7 +55,7 @@ public record Link(LoadedSite a, LoadedSite b, String prefix) {
 
     /**
      * Waits until both sites have merged the other's current changes, and repeats that until it takes less than a
-     * second. One round is not enough under load, because a key that is written meanwhile moves to a later position.
+     * second. One round is not enough under load, because more keys are written meanwhile.
      *
      * @param sample runs after each poll
      */

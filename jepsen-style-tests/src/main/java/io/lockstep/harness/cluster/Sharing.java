@@ -97,7 +97,7 @@ public record Sharing(SharingSite first, SharingSite second) {
         for (int prefix = 0; prefix < site.size(); prefix++) {
             var known = site.get(prefix).getShare().getPeers(0);
             Share wanted = peer.get(prefix).getShare();
-            if (known.getOrigin() != wanted.getOrigin() || known.getPosition() < wanted.getSequence()) {
+            if (known.getOrigin() != wanted.getOrigin() || known.getCaughtUp() < wanted.getSequence()) {
                 return nameOf(site.get(prefix)) + " stays behind its peer. ";
             }
         }

@@ -199,6 +199,7 @@ public final class JoinRules {
         for (Peer.Builder peer : next.getPeersBuilderList()) {
             peer.setFloor(Math.max(peer.getFloor(), peer.getPosition()))
                     .clearPosition()
+                    .clearCaughtUp()
                     .clearConfirmed()
                     .clearSettled()
                     .clearJoining()

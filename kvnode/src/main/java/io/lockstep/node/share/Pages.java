@@ -40,7 +40,7 @@ final class Pages {
         long confirmed = share.getStage() == Share.Stage.ADOPTING ? known.getConfirmed() : known.getSettled();
         return request.getOrigin() != 0
                 && caller.getOrigin() == request.getOrigin()
-                && (known.getJoining() || confirmed < caller.getPosition());
+                && (known.getJoining() || confirmed < caller.getCaughtUp());
     }
 
     /** Rule 4: returns the rows that have changed after the caller's position, in the order of their changes. */

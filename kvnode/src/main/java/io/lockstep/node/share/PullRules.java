@@ -74,8 +74,9 @@ public final class PullRules {
         }
     }
 
+    /** The sender's position proves nothing: a row that it has passed may have moved to a page that it lacks. */
     private static long confirmedBy(Share share, Page page) {
-        return knowsThisSite(share, page) ? page.getReceiver().getPosition() : 0;
+        return knowsThisSite(share, page) ? page.getReceiver().getCaughtUp() : 0;
     }
 
     /** Whether the page's sender exchanges rows with this very history, and not with an earlier one of this name. */
@@ -110,6 +111,7 @@ public final class PullRules {
         if (page.getComplete()) {
             // Only now has this site all that the peer wrote before it merged the rows that it confirms.
             peer.setSettled(Math.max(peer.getSettled(), confirmedBy(share, page)))
+                    .setCaughtUp(page.getUpTo())
                     .setClockAccepted(false);
             next.setCopied(share.getCopied() || (share.getStage() == Share.Stage.COPYING && !page.getCopying()));
         }
@@ -122,6 +124,7 @@ public final class PullRules {
                 .clearFormer()
                 .addAllFormer(Peers.positions(peer))
                 .clearFloor()
+                .clearCaughtUp()
                 .clearConfirmed()
                 .clearSettled();
     }

@@ -16,6 +16,8 @@ import io.lockstep.proto.share.ConflictRule;
 import io.lockstep.proto.share.Page;
 import io.lockstep.proto.share.PullRequest;
 import io.lockstep.proto.share.SetLinks;
+import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
@@ -36,6 +38,39 @@ class SharedPagesTest extends SharingSites {
         assertThat(a.fetch(b).getRowsList()).isEmpty();
         a.pull(b);
         assertThat(a.peer(b).getConfirmed()).isEqualTo(a.share().getSequence());
+    }
+
+    @Test
+    void write_whoseRowHasMovedToALaterPage_isNotConfirmedBeforeThatPage() {
+        a.put("c/k", "first");
+        long written = a.share().getSequence();
+        putMany(a, "c/", 1_000);
+        a.put("c/k", "second");
+
+        b.pull(a);
+        a.pull(b);
+        assertThat(b.keys()).noneMatch(key -> key.startsWith("c/k="));
+        assertThat(a.peer(b).getConfirmed())
+                .as("confirmed, while the peer lacks the key")
+                .isLessThan(written);
+
+        b.pull(a);
+        a.pull(b);
+        assertThat(a.peer(b).getConfirmed()).isEqualTo(a.share().getSequence());
+    }
+
+    @Test
+    void confirmation_afterARestoreOfEitherSite_startsAgain() throws IOException {
+        putMany(a, "c/", 1_001);
+        for (SharingState restored : List.of(a, b)) {
+            settle(a, b);
+            restored.restore(restored.backup());
+            restored.tend();
+
+            b.pull(a);
+            a.pull(b);
+            assertThat(a.peer(b).getConfirmed()).isZero();
+        }
     }
 
     @Test

@@ -27,8 +27,12 @@ class LinkCoreTest {
             .setPrefix(ByteString.copyFromUtf8("p/"))
             .setSite("a")
             .setOrigin(1);
-    private final Peer.Builder peer =
-            Peer.newBuilder().setSite("b").setClusterId(9).setOrigin(2).setPosition(10);
+    private final Peer.Builder peer = Peer.newBuilder()
+            .setSite("b")
+            .setClusterId(9)
+            .setOrigin(2)
+            .setPosition(10)
+            .setCaughtUp(10);
     private final LinkHealth health = new LinkHealth(0);
     private final LinkCore core = new LinkCore(record(), peer.build(), health, 0);
 
