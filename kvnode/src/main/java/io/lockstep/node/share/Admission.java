@@ -46,8 +46,8 @@ record Admission(Share share, Peer peer, long origin, Peer known) {
                     + " has continued with the newer one: stop one of them; if the older one is to stay, then "
                     + Refusals.rejoin(share, there, known.getEndpointsList()));
         }
-        if (known.getOrigin() == share.getOrigin() && known.getPosition() > share.getSequence()) {
-            throw Refusals.refused("site " + here + " has lost changes that site " + there
+        if (share.getSetBack() || isAhead(known, share)) {
+            throw Refusals.refused("site " + here + " has lost changes that a peer"
                     + " got from it, as if its disks were set back: "
                     + Refusals.rejoin(share, here, peer.getEndpointsList()));
         }
@@ -55,6 +55,11 @@ record Admission(Share share, Peer peer, long origin, Peer known) {
             throw Refusals.refused("site " + there + " has missed deletions that site " + here + " has forgotten: "
                     + Refusals.rejoin(share, there, known.getEndpointsList()));
         }
+    }
+
+    /** Whether a peer's record of this site names changes that this site does not have. */
+    static boolean isAhead(Peer known, Share share) {
+        return known.getOrigin() == share.getOrigin() && known.getPosition() > share.getSequence();
     }
 
     private boolean hasMissedDeletions() {

@@ -127,8 +127,14 @@ public final class JoinRules {
                 : share.getPeersList().stream().anyMatch(Peer::getRestored);
     }
 
-    /** Whether the Join starts a copy. One that is in progress continues. */
+    /**
+     * Whether the Join starts a copy; one that is in progress continues. A site that was set back also drops its rows to
+     * merge, because its peers would mistake a version with a reused number for one that they have seen.
+     */
     static boolean dropsRows(Share share, Join join) {
+        if (share.getSetBack()) {
+            return join.getKeys() != Join.Keys.OWN;
+        }
         return join.getKeys() == Join.Keys.COPY && share.getStage() != Share.Stage.COPYING;
     }
 
@@ -144,11 +150,14 @@ public final class JoinRules {
                         + ": use the same, or first run " + Refusals.unshare(share));
     }
 
-    /** The rows stay, so that only true differences become conflicts. */
+    /** The rows usually stay, so that only true differences become conflicts. */
     private static Share.Builder merging(Share share, Join join) {
         Share.Builder next =
                 newHistory(share, join).setLacksDeletions(share.getLacksDeletions() || share.getForgotten() > 0);
-        return share.getStage() == Share.Stage.COPYING
+        if (share.getSetBack()) {
+            next.clearConflicts().clearDeletions().setLacksDeletions(true);
+        }
+        return share.getSetBack() || share.getStage() == Share.Stage.COPYING
                 ? next.setStage(Share.Stage.ADOPTING).clearCopied().clearNextKey()
                 : next;
     }
@@ -156,6 +165,7 @@ public final class JoinRules {
     private static Share.Builder copying(Share share, Join join) {
         return newHistory(share, join)
                 .setStage(Share.Stage.COPYING)
+                .clearCopied()
                 .clearNextKey()
                 .clearConflicts()
                 .clearDeletions()
@@ -168,6 +178,7 @@ public final class JoinRules {
                 .clearOrigin()
                 .clearFormer()
                 .clearForgotten()
+                .clearSetBack()
                 .clearPeers()
                 .clearExpelled();
         for (Peer peer : share.getPeersList()) {

@@ -10,6 +10,9 @@ public final class PagePreview {
 
     /** @throws KvException.Rejected what the apply thread would reject the page with, given this record and time */
     public static void requireAccepted(Share share, Page page, long wallMillis) {
+        if (PullRules.revealsSetBack(share, page)) {
+            return;
+        }
         PullRules.requireMergeable(share, page);
         new PageChecks(share, page).requireWellFormed();
         var unused = ClockRule.checked(share, page, wallMillis);

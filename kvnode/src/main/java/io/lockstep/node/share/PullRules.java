@@ -33,6 +33,14 @@ public final class PullRules {
         }
     }
 
+    /**
+     * Whether the page is the first to show that this site's disks were set back. That must be stored, because the
+     * evidence is gone once the site's new writes have passed the peer's position.
+     */
+    static boolean revealsSetBack(Share share, Page page) {
+        return !share.getSetBack() && Admission.isAhead(page.getReceiver(), share);
+    }
+
     /** @throws KvException.Rejected SHARE_PAGE_LATE, SHARE_REFUSED */
     static void requireMergeable(Share share, Page page) {
         Admission admission = Admission.of(share, page.getSite(), page.getOrigin(), page.getReceiver());

@@ -121,6 +121,9 @@ public final class ShareTable {
     public Share merge(Command command) {
         Page page = command.getMergePage();
         Share share = find(page.getPrefix());
+        if (PullRules.revealsSetBack(share, page)) {
+            return put(share.toBuilder().setSetBack(true).build());
+        }
         PullRules.requireMergeable(share, page);
         new PageChecks(share, page).requireWellFormed();
         SharedPrefix prefix = open(ClockRule.checked(share, page, command.getProposerWallMillis()), command);
@@ -182,6 +185,8 @@ public final class ShareTable {
             joined.setJoinedMicros(nowMicros).setClockMicros(nowMicros);
         } else if (JoinRules.dropsRows(before, join)) {
             rowsOf(before).clear(batch);
+            // Reads within this batch still see the dropped rows, so adopting must wait for the next command.
+            return put(withOrigin(joined.build(), command));
         }
         Share share = withOrigin(joined.build(), command);
         // Taking the first step at once makes a small prefix ready before the caller gets its answer.

@@ -80,6 +80,42 @@ class SharedReturnsTest extends SharingSites {
         assertThat(a.conflicts()).isEmpty();
     }
 
+    /** Site b notices that it was set back, and then uses the numbers of its lost writes again. */
+    private void setBackAndWrite() throws IOException {
+        connect(a, b);
+        Path disk = b.copyOfDisk();
+        b.put("c/k", "before");
+        b.put("c/lost", "v");
+        settle(a, b);
+        b.setBack(disk);
+        b.run(merging(b.fetch(a)));
+        b.put("c/k", "after");
+        b.put("c/new", "v");
+    }
+
+    @Test
+    void setBackSite_hasReachedItsOldNumbers_isRefusedUntilItCopies() throws IOException {
+        setBackAndWrite();
+
+        assertThatThrownBy(() -> a.fetch(b)).hasMessageContaining("as if its disks were set back");
+        assertThat(b.refusal(merging(b.fetch(a)))).contains("as if its disks were set back");
+
+        b.join(COPY, a);
+        settle(a, b);
+        assertThat(b.keys()).containsExactly("c/k=before", "c/lost=v");
+    }
+
+    @Test
+    void setBackSite_merges_keepsBothWritesOfAReusedNumber() throws IOException {
+        setBackAndWrite();
+
+        b.join(MERGE, a);
+        settle(a, b);
+
+        assertThat(a.keys()).containsExactly("c/k=before", "c/lost=v", "c/new=v");
+        assertThat(a.conflicts()).containsExactly("c/k: b=before b=after");
+    }
+
     @Test
     void bothRestored_fromRecentBackups_continue() throws IOException {
         backupWithForgottenKey(a, b);

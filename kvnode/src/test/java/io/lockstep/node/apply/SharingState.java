@@ -243,6 +243,19 @@ final class SharingState implements AutoCloseable {
         harness = new StateHarness(harness.directory);
     }
 
+    Path copyOfDisk() throws IOException {
+        harness.close();
+        Path copy = StateHarness.copyOf(harness.directory, home.resolve("disk-" + ++directories));
+        harness = new StateHarness(harness.directory);
+        return copy;
+    }
+
+    /** Continues on an earlier disk without a restore, as after the rollback of a virtual machine. */
+    void setBack(Path disk) {
+        harness.close();
+        harness = new StateHarness(disk);
+    }
+
     Path backup() {
         Path backup = home.resolve("backup-" + ++directories);
         harness.state.checkpoint(backup);
