@@ -1,6 +1,8 @@
 package io.lockstep.node.share;
 
 import com.google.protobuf.ByteString;
+import io.lockstep.node.lease.Lease;
+import io.lockstep.node.lease.LeaseReader;
 import io.lockstep.proto.share.Share;
 import java.util.List;
 import java.util.Objects;
@@ -23,6 +25,17 @@ public final class Prefixes {
 
     public static Optional<Share> find(List<Share> shares, ByteString prefix) {
         return shares.stream().filter(share -> share.getPrefix().equals(prefix)).findAny();
+    }
+
+    /** Returns a key with this prefix that has a lease, if there is one. */
+    public static Optional<ByteString> leasedKey(LeaseReader leases, ByteString prefix) {
+        for (Lease lease : leases.all()) {
+            ByteString key = leases.nextKey(lease.id(), prefix);
+            if (key != null && key.startsWith(prefix)) {
+                return Optional.of(key);
+            }
+        }
+        return Optional.empty();
     }
 
     /** Returns the first key after all keys with this prefix, or null if there is none. */

@@ -3,7 +3,6 @@ package io.lockstep.node.share;
 import com.google.protobuf.ByteString;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
-import io.lockstep.node.lease.Lease;
 import io.lockstep.node.lease.LeaseReader;
 import io.lockstep.proto.share.Share;
 
@@ -35,13 +34,10 @@ final class WriteRules {
      * @throws KvException.Rejected SHARE_REFUSED
      */
     static void requireNoLeases(LeaseReader leases, ByteString prefix) {
-        for (Lease lease : leases.all()) {
-            ByteString key = leases.nextKey(lease.id(), prefix);
-            if (key != null && key.startsWith(prefix)) {
-                throw Refusals.refused("the key " + Refusals.word(key) + " has a lease, which shared keys can't have:"
-                        + " put it again without the lease, or delete it");
-            }
-        }
+        Prefixes.leasedKey(leases, prefix).ifPresent(key -> {
+            throw Refusals.refused("the key " + Refusals.word(key) + " has a lease, which shared keys can't have:"
+                    + " put it again without the lease, or delete it");
+        });
     }
 
     private static KvException.Rejected refused(String why) {

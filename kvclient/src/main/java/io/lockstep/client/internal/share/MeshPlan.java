@@ -1,6 +1,7 @@
 package io.lockstep.client.internal.share;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.TextFormat;
 import io.lockstep.client.ShareOptions.ExistingKeys;
 import io.lockstep.proto.share.ConflictRule;
 import io.lockstep.proto.share.Join;
@@ -68,13 +69,14 @@ final class MeshPlan {
         }
         if (here.clusterId() == there.clusterId()) {
             throw new Refused("both sides are the same cluster, " + Long.toHexString(here.clusterId())
-                    + ": give the endpoints of another site");
+                    + ": --endpoints or --site selects the site at which the command runs, and --with the other one");
         }
         if (all.size() > MAX_SITES) {
             throw new Refused(all.size() + " sites would share " + prefix + ", but the limit is " + MAX_SITES);
         }
         all.forEach(this::checkPrefixes);
         all.forEach(MeshPlan::checkNotCut);
+        all.forEach(MeshPlan::checkNoLeases);
         Join settings = settings();
         List<Named> sites = names();
         boolean joined = areJoined(nameOf(here), nameOf(there));
@@ -112,6 +114,14 @@ final class MeshPlan {
             throw new Refused(
                     site.label() + " has cut its link to " + peer.getSite() + ": run \"kv site heal\" there first");
         });
+    }
+
+    private static void checkNoLeases(SiteFacts site) {
+        ByteString key = site.response().getProbedLeasedKey();
+        if (!key.isEmpty()) {
+            throw new Refused("the key " + TextFormat.escapeBytes(key) + " at " + site.label()
+                    + " has a lease, which shared keys can't have: put it again without the lease, or delete it");
+        }
     }
 
     private Join settings() {
@@ -213,12 +223,29 @@ final class MeshPlan {
                         ? Join.Keys.MERGE
                         : Join.Keys.OWN;
             case COPY -> {
-                if (there.share().isEmpty() && here.peers().stream().anyMatch(peer -> !there.is(peer, here))) {
-                    throw new Refused("a copy would replace the keys of this site, which shares " + prefix + " with"
-                            + " others: to make the other site a copy, run the command there");
-                }
+                checkDirectionOfCopy();
                 yield site.equals(here) ? Join.Keys.COPY : Join.Keys.OWN;
             }
         };
+    }
+
+    /** Refuses a copy that was most likely meant for the other site, since it would destroy the good keys. */
+    private void checkDirectionOfCopy() {
+        boolean isOutsider = there.share().isEmpty() || here.peers().stream().noneMatch(peer -> there.is(peer, here));
+        if (isOutsider && here.peers().stream().anyMatch(peer -> !there.is(peer, here))) {
+            throw new Refused("a copy would replace the keys of this site, which shares " + prefix + " with"
+                    + " others: to make the other site a copy, run the command there");
+        }
+        if (here.response().getHasProbedKeys()
+                && !there.hasData()
+                && there.share().isEmpty()) {
+            throw new Refused("the other site has no keys below " + prefix + ", so a copy would only delete those of"
+                    + " this site: without --copy, the other site receives them");
+        }
+        if (there.isOutdatedFor(nameOf(here)) && here.share().isPresent() && !here.isOutdatedFor(nameOf(there))) {
+            throw new Refused("a copy would replace the keys of this site with the older state to which "
+                    + nameOf(there) + " has returned: to make that site a copy, run the command there; if you do want"
+                    + " the older state, first run \"kv site unshare " + prefix + " --force\" here");
+        }
     }
 }

@@ -142,7 +142,8 @@ public final class ShareSetup {
             return facts;
         } catch (ClientException failed) {
             if (failed.code() == Status.Code.UNIMPLEMENTED) {
-                throw new Refused(label + " can't share a prefix: it is an etcd, or a Lockstep older than 0.3.0");
+                throw new Refused(label + " can't share a prefix: it is an etcd, or a Lockstep older than 0.3.0,"
+                        + " or the address is not that of a client port");
             }
             throw failed;
         }
@@ -243,7 +244,7 @@ public final class ShareSetup {
             done.completeExceptionally(failed);
             return;
         }
-        String text = "the setup is incomplete, and repeating it continues it: " + failed.getMessage();
+        String text = "the setup is incomplete; remove the cause, and repeat it: " + failed.getMessage();
         done.completeExceptionally(Failure.unknown(failed.code(), text).toException(failed.made()));
     }
 }

@@ -66,6 +66,12 @@ record SiteFacts(String label, ByteString prefix, List<String> urls, ShareStatus
                                 .isPresent());
     }
 
+    /** Returns whether the site has returned to an earlier state, which this peer has not accepted. */
+    boolean isOutdatedFor(String name) {
+        return share().filter(Share::getSetBack).isPresent()
+                || peer(name).filter(Peer::getRestored).isPresent();
+    }
+
     /** Returns what keeps the peer's changes from arriving at this site, or empty if they arrive. */
     Optional<String> problemWith(String name) {
         if (peer(name).filter(Peer::getCut).isPresent()) {

@@ -104,6 +104,34 @@ final class MeshPlanTest {
     }
 
     @Test
+    void copy_ofAnExpelledSiteIntoAMesh_isRefused() {
+        assertThatThrownBy(() -> plan(
+                        ExistingKeys.COPY,
+                        sharing("a", true, "b"),
+                        sharing("c", false, "a", "b"),
+                        sharing("b", true, "a")))
+                .hasMessageContaining("run the command there");
+    }
+
+    @Test
+    void copy_ofAnEmptySite_isRefused() {
+        assertThatThrownBy(() -> plan(ExistingKeys.COPY, alone("a", true), alone("b", false)))
+                .hasMessageContaining("would only delete");
+    }
+
+    @Test
+    void copy_betweenARestoredSiteAndItsPeer_replacesOnlyTheRestoredOne() {
+        SiteFacts b = sharing("b", false, "a");
+        ShareStatusResponse.Builder status = b.response().toBuilder();
+        status.getSharesBuilder(0).getShareBuilder().getPeersBuilder(0).setRestored(true);
+        SiteFacts restored = new SiteFacts("b", PREFIX, b.urls(), status.build());
+
+        assertThatThrownBy(() -> plan(ExistingKeys.COPY, sharing("a", false, "b"), restored))
+                .hasMessageContaining("older state");
+        assertThat(plan(ExistingKeys.COPY, restored, sharing("a", false, "b"))).contains("b KEEP COPY with a");
+    }
+
+    @Test
     void merge_ofANewSiteIntoAMesh_leavesTheHistoriesOfTheMesh() {
         assertThat(plan(ExistingKeys.MERGE, sharing("a", true, "b"), alone("c", true), sharing("b", true, "a")))
                 .containsExactly("b KEEP OWN with ac", "a KEEP OWN with bc", "c KEEP MERGE with ab");

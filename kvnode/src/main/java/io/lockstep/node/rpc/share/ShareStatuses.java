@@ -67,6 +67,9 @@ final class ShareStatuses {
         if (!authorization.mayReadPrefix(call, view, probed)) {
             throw new KvException.Rejected(KvError.PERMISSION_DENIED);
         }
+        if (Prefixes.find(view.shares(), probed).isEmpty()) {
+            view.leases(leases -> Prefixes.leasedKey(leases, probed)).ifPresent(status::setProbedLeasedKey);
+        }
         RangeRequest first = RangeRequest.newBuilder()
                 .setKey(probed)
                 .setRangeEnd(Prefixes.rangeEnd(probed))
