@@ -51,9 +51,19 @@ final class ConflictsListCommand extends ClientCommand {
                 : List.of(Bytes.of(prefix));
         long listed = prefixes.stream().mapToLong(each -> list(client, each)).sum();
         if (listed == 0) {
-            console().note(prefixes.isEmpty() ? "this site shares no prefix that you may read" : "no open conflicts");
+            console().note(prefixes.isEmpty() ? "this site shares no prefix that you may read" : whyNone(client));
         }
         return CommandFailed.DONE;
+    }
+
+    private String whyNone(KvClient client) {
+        ByteString asked = Bytes.of(prefix);
+        boolean isShared = SharesLook.all(client).stream()
+                .anyMatch(share -> share.prefix().startsWith(asked) || asked.startsWith(share.prefix()));
+        return isShared
+                ? "no open conflicts"
+                : "no open conflicts; no key with the prefix " + Bytes.quoted(prefix)
+                        + " is shared, as far as you may see";
     }
 
     private long list(KvClient client, ByteString keys) {

@@ -11,8 +11,9 @@ import io.lockstep.client.KvClient;
 import io.lockstep.proto.share.Conflict;
 import io.lockstep.proto.share.ResolveRequest;
 import io.lockstep.proto.share.Version;
-import java.util.List;
-import java.util.stream.Collectors;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -38,7 +39,7 @@ final class ConflictsResolveCommand extends ChangeCommand {
     @Option(
             names = "--take",
             paramLabel = "SITE",
-            description = "Keep this site's version, or its newest one if it has several. That may be a deletion.")
+            description = "Keep this site's newest version, which may be a deletion. SITE:2 is its second newest.")
     @Nullable
     String take;
 
@@ -85,13 +86,18 @@ final class ConflictsResolveCommand extends ChangeCommand {
         new ConflictPrinter(output.format, output.hex, false).resolved(out, conflict, result);
     }
 
-    private Version versionOf(Conflict conflict, String site) {
-        List<Version> versions = conflict.getVersionsList();
-        return versions.stream()
-                .filter(version -> version.getSite().equals(site))
-                .findFirst()
-                .orElseThrow(() -> new CommandFailed(Bytes.quoted(key) + " has no version from " + Bytes.quoted(site)
-                        + "; take one of: "
-                        + versions.stream().map(Version::getSite).distinct().collect(Collectors.joining(", "))));
+    private Version versionOf(Conflict conflict, String name) {
+        Map<String, Integer> counts = new HashMap<>();
+        Map<String, Version> byName = new LinkedHashMap<>();
+        for (Version version : conflict.getVersionsList()) {
+            int number = counts.merge(version.getSite(), 1, Integer::sum);
+            byName.put(version.getSite() + (number == 1 ? "" : ":" + number), version);
+        }
+        Version taken = byName.get(name);
+        if (taken == null) {
+            throw new CommandFailed(Bytes.quoted(key) + " has no version from " + Bytes.quoted(name) + "; take one of: "
+                    + String.join(", ", byName.keySet()));
+        }
+        return taken;
     }
 }

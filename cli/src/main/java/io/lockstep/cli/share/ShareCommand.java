@@ -1,10 +1,13 @@
 package io.lockstep.cli.share;
 
+import io.lockstep.api.RangeRequest;
 import io.lockstep.cli.command.Console;
 import io.lockstep.cli.command.LocalSite;
 import io.lockstep.cli.command.OtherLogIn;
 import io.lockstep.cli.command.Progress;
 import io.lockstep.cli.command.Question;
+import io.lockstep.cli.command.Waiting;
+import io.lockstep.cli.input.Words;
 import io.lockstep.cli.output.SharePrinter;
 import io.lockstep.cli.output.Text;
 import io.lockstep.cli.usage.Bytes;
@@ -168,9 +171,20 @@ final class ShareCommand extends ChangeCommand {
             options = theirName == null
                     ? localName(there).map(options::withTheirName).orElse(options)
                     : options;
+            List<Long> originsBefore = merge || copy ? origins(client, there) : List.of();
+            long revisionBefore = copy ? revision(client) : 0;
             SharedPrefix share = Sharing.share(Sharing.prefix(prefix), client, there, options);
             List<String> messages = new ArrayList<>(List.of(Sharing.line(share)));
-            if (merge) {
+            if ((merge || copy) && originsBefore.equals(origins(client, there))) {
+                messages.add("The sites had joined already, so " + (copy ? "--copy" : "--merge")
+                        + " has changed nothing. To join anew, first run \"kv site unshare "
+                        + Words.escape(Bytes.text(prefix))
+                        + " --force" + connection.typed() + "\".");
+            } else if (copy) {
+                messages.add("The keys of " + share.site() + " are replaced. Until a compaction, \"kv get "
+                        + Words.escape(Bytes.text(prefix)) + " --prefix --rev " + revisionBefore + connection.typed()
+                        + "\" shows the old ones.");
+            } else if (merge) {
                 messages.add("Keys that only one site had deleted come back. Keys that differ become conflicts.");
             }
             if (share.stage() != Stage.READY
@@ -180,6 +194,20 @@ final class ShareCommand extends ChangeCommand {
             }
             SharePrinter.changed(out, output.format, List.of(share), messages);
         }
+    }
+
+    /** Returns the origin of the prefix at each site that shares it. A site that copies or merges gets a new one. */
+    private List<Long> origins(KvClient here, KvClient there) {
+        return Stream.of(here, there)
+                .flatMap(site -> Waiting.on(SharesLook.forDisplay(site)).stream())
+                .filter(share -> share.prefix().equals(Bytes.of(prefix)))
+                .map(share -> share.progress().origin())
+                .toList();
+    }
+
+    private long revision(KvClient site) {
+        RangeRequest any = RangeRequest.newBuilder().setKey(Bytes.of(prefix)).build();
+        return Waiting.on(site.raw().range(any)).getHeader().getRevision();
     }
 
     private Optional<String> localName(KvClient site) {

@@ -118,6 +118,32 @@ final class ShareCommandsTest {
     }
 
     @Test
+    void share_ofAKeyWithALease_leavesTheOtherSiteAlone() {
+        String lease = done("a", "lease grant 600").split(" ", -1)[1];
+        done("a", "put leased/k 1 --lease " + lease);
+
+        assertThat(failed("a", share("leased/", "a", "c"))).contains("leased/k", "has a lease");
+        assertThat(kv("c", "site status").out()).doesNotContain("leased/");
+    }
+
+    @Test
+    void list_ofAPrefixThatIsNotShared_saysSo() {
+        assertThat(kv("a", "conflicts list crats/").err()).contains("no key with the prefix \"crats/\" is shared");
+    }
+
+    @Test
+    void resolve_ofTwoVersionsOfOneSite_canTakeTheOlder() {
+        done("a", "put older/k first");
+        done("b", "put older/k other");
+        done("b", share("older/", "b", "a") + " --merge");
+        awaitOutput("a", "get older/k --print-value-only", "other\n");
+        done("a", "put older/k second");
+
+        assertThat(failed("a", "conflicts resolve older/k --take a:3")).contains("take one of: a, a:2");
+        assertThat(done("a", "conflicts resolve older/k --take a:2")).contains("is resolved: \"first\"");
+    }
+
+    @Test
     void share_withMergeOrCopy_keepsOrReplacesThisSitesKeys() {
         for (String prefix : List.of("merge/", "copy/")) {
             done("a", "put " + prefix + "k 1");
@@ -125,8 +151,9 @@ final class ShareCommandsTest {
             done("b", "put " + prefix + "own 2");
         }
 
-        done("b", share("merge/", "b", "a") + " --merge");
-        done("b", share("copy/", "b", "a") + " --copy");
+        assertThat(done("b", share("merge/", "b", "a") + " --merge")).contains("become conflicts");
+        assertThat(done("b", share("copy/", "b", "a") + " --copy")).contains("The keys of b are replaced", "--rev");
+        assertThat(done("b", share("copy/", "b", "a") + " --copy")).contains("--copy has changed nothing");
 
         awaitOutput("a", "get merge/own --print-value-only", "2\n");
         await().atMost(Duration.ofMinutes(2))
