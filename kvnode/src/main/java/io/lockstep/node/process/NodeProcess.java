@@ -8,7 +8,7 @@ import io.lockstep.node.config.Settings;
 import io.lockstep.node.logging.LogConfigurator;
 import io.lockstep.node.logging.OneLine;
 import io.lockstep.node.raft.FatalListener;
-import io.lockstep.node.rpc.ApiLevel;
+import io.lockstep.node.version.ApiLevel;
 import io.lockstep.node.version.Version;
 import io.lockstep.node.wiring.Node;
 import java.util.List;

@@ -9,7 +9,7 @@ import io.prometheus.metrics.model.registry.PrometheusRegistry;
 /**
  * Everything that the client port needs from the rest of the node.
  *
- * @param productVersion Lockstep's own version, as opposed to the {@link ApiLevel}
+ * @param productVersion Lockstep's own version, as opposed to the etcd version that it reports
  * @param metrics the registry that {@code /metrics} shows
  */
 public record NodeServices(

@@ -1,5 +1,5 @@
 /**
- * The version of this software. Anybody may read it.
+ * The version of this software, and the etcd version that it reports. Any thread may read them.
  */
 @NullMarked
 package io.lockstep.node.version;

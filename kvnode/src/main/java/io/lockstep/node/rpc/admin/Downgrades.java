@@ -4,7 +4,7 @@ import io.lockstep.api.DowngradeRequest;
 import io.lockstep.api.DowngradeResponse;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
-import io.lockstep.node.rpc.ApiLevel;
+import io.lockstep.node.version.ApiLevel;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
