@@ -59,11 +59,11 @@ final class NewcomerTest {
         put a -xyz                | write -- before a key or value
         put a b c                 | "c" is one word too many: this command takes KEY [VALUE]
         lease list a              | this command takes only options
-        lease grant 1.5s          | SECONDS "1.5s" is no whole number of seconds
+        lease grant 1.5s          | SECONDS "1.5s" is not a whole number of seconds
         get a --rev 1e3           | --rev "1e3" is not a whole number
         get a --rev 99999999999999999999 | is too large
         get a --order up          | --order "up" is none of NONE, ASCEND, DESCEND;
-        get a --command-timeout 5 | --command-timeout "5" is no duration
+        get a --command-timeout 5 | --command-timeout "5" is not a duration
         get a -d example.org      | name them with --endpoints
         put name Anna Müller      | "Müller"
         Müller                    | "Müller"

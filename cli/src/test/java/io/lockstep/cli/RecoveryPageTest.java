@@ -104,7 +104,7 @@ final class RecoveryPageTest {
         n1.start();
         assertThat(n1.kv("snapshot", "save", "lacking.db").err())
                 .contains("may lack acknowledged writes", "--data-dir");
-        assertThat(page.run("save a stopped member", n1)).contains("with all that this member's log holds");
+        assertThat(page.run("save a stopped member", n1)).contains("includes this member's whole log");
         assertThat(page.run("force a new cluster", n1).lines()).hasSize(1);
         assertThat(value(n1, "k")).isEqualTo("last\n");
         page.run("move the data away", n3);

@@ -405,7 +405,7 @@ final class SitesBadDayTest {
         assertThat(List.of(code(a, "/livez"), code(b, "/site/leader"))).containsOnly(200);
         assertThat(a.get("http://127.0.0.1:2379/metrics"))
                 .contains("lockstep_site_leads 0", "lockstep_site_superseded 1");
-        assertThat(a.kv("site", "switch").err()).contains("is no standby").doesNotContain("read the key");
+        assertThat(a.kv("site", "switch").err()).contains("is not a standby").doesNotContain("read the key");
     }
 
     @Test
@@ -413,7 +413,7 @@ final class SitesBadDayTest {
         Machine a = site("10.0.0");
         put(a, "k");
         Machine b = site("10.1.0");
-        assertThat(b.kv("site", "promote").err()).contains("is no standby");
+        assertThat(b.kv("site", "promote").err()).contains("is not a standby");
         alarm(b, AlarmRequest.AlarmAction.ACTIVATE);
         b.done("site", "follow", A);
         awaitText(b, "1 behind", "site", "status");

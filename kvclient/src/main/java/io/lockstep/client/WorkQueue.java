@@ -128,7 +128,7 @@ public final class WorkQueue {
          * @throws DefiniteFailure if this consumer no longer holds the item
          */
         public boolean done(Txn own) {
-            taken.noteUnfinished("item.done(txn) failed, and the handler returned all the same");
+            taken.noteUnfinished("item.done(txn) failed, and the handler returned normally");
             Txn stored = own.in(port.prefix());
             Outcome outcome = write(mark -> OnceTxn.withAckOf(stored, finish(stored, mark)));
             if (!outcome.happened()) {

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Users of real nodes: who logs in by itself, and again when its token is not good any more. */
+/** Users of real nodes: who logs in by itself, and again when its token is no longer valid. */
 @Tag("cluster")
 @Lockstep(nodes = 3, perMethod = true)
 @Timeout(120)

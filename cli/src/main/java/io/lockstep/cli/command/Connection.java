@@ -80,7 +80,7 @@ public final class Connection {
     /** Returns the endpoints in the given order, keyed by the text that the user wrote. */
     public Map<String, Endpoint> endpoints(Console console) {
         if (site != null && endpoints != null) {
-            throw CommandFailed.usage("--site and --endpoints both say which cluster: give one of them");
+            throw CommandFailed.usage("--site and --endpoints both select a cluster: give one of them");
         }
         if (site == null && endpoints == null && !Variables.has(console, "ENDPOINTS")) {
             etcdctl.requireNoDomain(console);

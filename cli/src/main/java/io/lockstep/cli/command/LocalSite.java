@@ -39,7 +39,7 @@ public record LocalSite(Path root, String name, String folder) {
     public static LocalSite named(Path root, String name) {
         if (!NAME.matcher(name).matches()) {
             throw CommandFailed.usage("--site is \"" + name
-                    + "\"; a site's name has 1 to 20 letters, digits and dashes, and begins with no dash");
+                    + "\"; a site's name has 1 to 20 letters, digits and dashes, and must not begin with a dash");
         }
         return new LocalSite(root, name);
     }

@@ -36,7 +36,7 @@ record CheckedExport(long keys, long leased, Optional<ExportedKey> largest, int 
         int largestLine = 0;
         for (Optional<ExportedKey> next = reader.next(); next.isPresent(); next = reader.next()) {
             ExportedKey key = next.get();
-            // The key is copied, because a key with a replaced prefix keeps both of its parts in memory.
+            // Copy the key to save memory: after a change of prefix, it still refers to the original key's bytes.
             Integer earlier = lines.put(ByteString.copyFrom(key.key().toByteArray()), reader.line());
             if (earlier != null) {
                 throw new IllegalArgumentException(
@@ -44,7 +44,8 @@ record CheckedExport(long keys, long leased, Optional<ExportedKey> largest, int 
             }
             memory += key.key().size() + MEMORY_PER_KEY;
             JsonFields.require(
-                    memory <= MAX_KEY_MEMORY, "more keys don't fit into memory: divide the file, as split -l does");
+                    memory <= MAX_KEY_MEMORY,
+                    "the keys don't fit into memory: split the file, for example with split -l");
             leased += key.lease() == 0 ? 0 : 1;
             if (largest.isEmpty() || key.size() > largest.get().size()) {
                 largest = next;

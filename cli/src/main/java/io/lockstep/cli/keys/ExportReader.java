@@ -48,7 +48,9 @@ final class ExportReader {
         require(fields.unread().isEmpty(), "\"kv export\" writes no field " + fields.unread());
         require(!key.isEmpty(), "\"key\" is missing or empty");
         require(value.isPresent(), "\"value\" is missing; write \"\" for an empty one");
-        require((lease == 0) == (ttl == 0), "\"lease\" and \"ttl\" belong together; remove both for a key that stays");
+        require(
+                (lease == 0) == (ttl == 0),
+                "\"lease\" and \"ttl\" belong together; remove both for a key that never expires");
         require(ttl <= MAX_TTL_SECONDS, "\"ttl\" is " + ttl + "; it may be " + MAX_TTL_SECONDS + " seconds at most");
         if (!key.startsWith(prefix)) {
             throw new IllegalArgumentException("the key " + Go.quote(key) + " lacks the prefix " + Go.quote(prefix));

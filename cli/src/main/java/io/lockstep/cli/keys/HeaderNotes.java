@@ -15,7 +15,7 @@ final class HeaderNotes {
     static String staleness(ResponseHeader header) {
         String served = header.getServed().name().replace(PREFIX, "").toLowerCase(Locale.ROOT);
         String bound = !header.hasStalenessMillis()
-                ? "staleness unknown: the member has proven nothing yet"
+                ? "staleness unknown: the member has not yet confirmed how current it is"
                 : header.getStalenessMillis() == 0
                         ? "not stale"
                         : "at most " + header.getStalenessMillis() + " ms stale";

@@ -108,7 +108,7 @@ final class PutCommand extends ClientCommand {
         try {
             return LeaseId.parse(lease);
         } catch (NumberFormatException bad) {
-            throw CommandFailed.usage("--lease " + Bytes.quoted(lease) + " is no lease id: write it in hexadecimal");
+            throw CommandFailed.usage("--lease " + Bytes.quoted(lease) + " is not a lease id: write it in hexadecimal");
         }
     }
 

@@ -27,7 +27,7 @@ final class ReadOptions {
 
     void check() {
         if (revision < 0) {
-            throw CommandFailed.usage("--rev is " + revision + "; it must be a revision");
+            throw CommandFailed.usage("--rev is " + revision + "; it must not be negative");
         }
     }
 

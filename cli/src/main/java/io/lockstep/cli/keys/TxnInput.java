@@ -76,8 +76,8 @@ final class TxnInput {
             throw refused("the input ends after line " + lineNumber + ", and may be cut off; " + FORM);
         }
         if (lacksLastLine && !txn.getFailureList().stream().allMatch(RequestOp::hasRequestRange)) {
-            console.note("kv: the transaction is taken to end with line " + lineNumber
-                    + "; add a blank line to show that it is whole");
+            console.note("kv: assuming that the transaction ends with line " + lineNumber
+                    + "; add a blank line to show that it is complete");
         }
         return txn.build();
     }

@@ -188,7 +188,7 @@ final class TxnLine {
             char digit = inQuotes();
             require(
                     HexFormat.isHexDigit(digit) && HexFormat.fromHexDigit(digit) < radix,
-                    "an escape is broken; write \\xNN, \\uNNNN or \\\\");
+                    "an escape sequence is invalid; write \\xNN, \\uNNNN or \\\\");
             code = code * radix + HexFormat.fromHexDigit(digit);
         }
         return code;

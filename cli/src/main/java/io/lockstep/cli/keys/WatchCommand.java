@@ -89,7 +89,7 @@ public final class WatchCommand extends ClientCommand {
         } catch (CommandLine.MissingParameterException noKey) {
             return words;
         } catch (CommandLine.ParameterException mistake) {
-            return before; // the later parse reports the mistake
+            return before; // The full parse of the arguments reports the mistake later.
         }
         command = words.subList(dashes + 1, words.size()).stream()
                 .map(Bytes::text)

@@ -25,7 +25,7 @@ final class LeaseCommand {
         try {
             return LeaseId.parse(text);
         } catch (NumberFormatException bad) {
-            throw CommandFailed.usage(Bytes.quoted(text) + " is no lease id: write it in hexadecimal");
+            throw CommandFailed.usage(Bytes.quoted(text) + " is not a lease id: write it in hexadecimal");
         }
     }
 

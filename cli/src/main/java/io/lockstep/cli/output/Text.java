@@ -10,7 +10,7 @@ import java.nio.charset.StandardCharsets;
 /** A buffer for a command's output. Control characters are escaped for a terminal, but not for files and pipes. */
 public final class Text {
     /** The error message for a failed write to standard output. */
-    public static final String LOST = "standard output is closed, or full: not all was written";
+    public static final String LOST = "standard output is closed, or full: the output is incomplete";
 
     private final ByteArrayOutputStream bytes = new ByteArrayOutputStream(256);
     private final boolean terminal;

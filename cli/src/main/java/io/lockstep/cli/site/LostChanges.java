@@ -103,7 +103,7 @@ final class LostChanges {
                 .map(answer -> answer.getHeader())
                 .toList();
         if (answers.stream().noneMatch(header -> header.getMemberId() == current)) {
-            Waiting.on(site.raw().range(any)); // throws if the caller may not read
+            Waiting.on(site.raw().range(any)); // Throws if the user lacks read permission.
             throw new CommandFailed("the newest revision is unknown: member " + Long.toHexString(current)
                     + " has stopped answering; run the command again with the endpoints of single members");
         }
@@ -179,7 +179,7 @@ final class LostChanges {
         try {
             return Waiting.on(site.leases().timeToLive(lease, false)).getTTL() < 0;
         } catch (ClientException refused) {
-            // A site that does not lead refuses to answer for a lease that it does not have.
+            // If a site is not leading, it refuses queries about leases that it doesn't know.
             if (refused.reason().startsWith("lockstep: this site follows another one")
                     || refused.reason().startsWith("lockstep: another site has taken over")) {
                 return true;

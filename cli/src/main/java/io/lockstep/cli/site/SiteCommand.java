@@ -34,11 +34,11 @@ abstract class SiteCommand extends ClientCommand {
     /** Fails for a cluster that was never a standby or was wiped, so that a script does not think it has taken over. */
     static void requireRelated(SiteView leading) {
         if (leading.status().epoch() == 0 && leading.status().standbys().isEmpty()) {
-            throw new CommandFailed(
-                    leading.name() + " has taken over from no site, and is no standby: it has only its own"
-                            + " data, at revision "
-                            + SitePrinter.number(leading.status().revision())
-                            + "; send the command to the standby, with its --site or --endpoints");
+            throw new CommandFailed(leading.name()
+                    + " is not a standby, and has never taken over from another site: it has only its own"
+                    + " data, at revision "
+                    + SitePrinter.number(leading.status().revision())
+                    + "; send the command to the standby, with its --site or --endpoints");
         }
     }
 

@@ -62,7 +62,7 @@ public final class SiteLook {
         try {
             members.addAll(Members.of(quick).values());
         } catch (ClientException | IllegalArgumentException unknown) {
-            // Without the member list, only the given endpoints are asked.
+            // If the member list is unavailable, ask only the given endpoints.
         }
         SiteStatus site = Waiting.on(ask(quick, members))
                 .orElseGet(() -> Waiting.on(client.sites().status()));

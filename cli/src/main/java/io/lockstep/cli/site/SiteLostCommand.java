@@ -55,7 +55,7 @@ final class SiteLostCommand extends ClientCommand {
     @Override
     public void check() {
         if (since < 0) {
-            throw CommandFailed.usage("--since is " + since + "; it must be a revision");
+            throw CommandFailed.usage("--since is " + since + "; it must not be negative");
         }
     }
 
@@ -100,8 +100,9 @@ final class SiteLostCommand extends ClientCommand {
         try {
             there = look.of(leads).status();
         } catch (ClientException silent) {
-            throw new CommandFailed(name + " can't be asked what it has (" + silent.reason() + "): name the site that"
-                    + " leads now with --other-endpoints, or the last shared revision with --since");
+            throw new CommandFailed(
+                    name + " can't be asked which changes it has (" + silent.reason() + "): name the site that"
+                            + " leads now with --other-endpoints, or the last shared revision with --since");
         }
         if (there.role() != Role.LEADS) {
             throw new CommandFailed(name + " does not lead: name the site that does, with --other-endpoints"
@@ -128,9 +129,9 @@ final class SiteLostCommand extends ClientCommand {
         LostChanges.Written list =
                 LostChanges.write(client, shared, leads, console().out());
         if (list.compacted() > 0) {
-            note("history up to revision " + SitePrinter.number(list.compacted())
-                    + " is compacted: of what changed before, the last change of each key is listed; from there on the"
-                    + " list is complete");
+            note(
+                    "history up to revision " + SitePrinter.number(list.compacted())
+                            + " is compacted: up to there, only the last change of each key is listed; from there on the list is complete");
         }
         note(SitePrinter.number(list.changes()) + " changes after revision " + SitePrinter.number(shared));
         return CommandFailed.DONE;

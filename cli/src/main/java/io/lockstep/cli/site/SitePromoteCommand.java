@@ -81,14 +81,14 @@ final class SitePromoteCommand extends SiteCommand {
      */
     private static String missing(String source, long newest, long here, Optional<Duration> heard) {
         if (newest == 0 || heard.isEmpty()) {
-            return source + " has not been heard since the members here started: what is missing after revision "
+            return source + " has not answered since this site's members started: what is missing after revision "
                     + SitePrinter.number(here) + " is not known";
         }
         long missing = Math.max(0, newest - here);
         return source + " was at revision " + SitePrinter.number(newest) + " when last heard, "
                 + SitePrinter.ago(heard.get()) + "; "
                 + (missing == 0
-                        ? "all of that is here, and what came later is not"
-                        : SitePrinter.number(missing) + " revisions are missing here, and what came later");
+                        ? "this site has that revision, but lacks any later writes"
+                        : SitePrinter.number(missing) + " revisions are missing here, plus any later writes");
     }
 }

@@ -77,7 +77,7 @@ final class SiteVerifyCommand extends ClientCommand {
         try {
             comparison = Waiting.on(client.sites().compare(there));
         } catch (ClientException noTimelines) {
-            return; // etcd has no timelines, and any other failure recurs when the keys are compared
+            return; // Skip this check: etcd doesn't support it, and comparing the keys reports other failures.
         }
         boolean differs = switch (comparison.kind()) {
             case PARTED -> true;

@@ -21,7 +21,7 @@ final class OfflineBackup {
             target.write(out -> member.writeTo(progress.counting(out)));
             console.note("the backup ends at revision " + member.revision() + " and index " + member.lastIndex()
                     + (member.hasLog()
-                            ? ", with all that this member's log holds"
+                            ? ", and includes this member's whole log"
                             : "; this member has no log, so its newest writes may be missing"));
         }
     }

@@ -102,8 +102,9 @@ final class SnapshotSaveCommand extends ClientCommand {
         }
         if (!hasLeader(client, from)) {
             console()
-                    .note("this member knows no leader, so the backup may lack acknowledged writes. For all that it"
-                            + " holds, " + fromDirectory());
+                    .note(
+                            "this member knows no leader, so the backup may lack acknowledged writes. To back up everything in its log, "
+                                    + fromDirectory());
         }
         return CommandFailed.DONE;
     }

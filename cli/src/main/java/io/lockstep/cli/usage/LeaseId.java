@@ -7,7 +7,7 @@ public final class LeaseId {
     /**
      * A negative id has either a sign or sixteen digits.
      *
-     * @throws NumberFormatException if the text is no lease id
+     * @throws NumberFormatException if the text is not a lease id
      */
     public static long parse(String text) {
         return text.startsWith("-")

@@ -16,7 +16,7 @@ public final class SecondsConverter implements ITypeConverter<Long> {
         }
         Duration duration = new DurationConverter().convert(text);
         if (duration.toNanosPart() != 0) {
-            throw new TypeConversionException("is no whole number of seconds: write 10, 10s or 5m");
+            throw new TypeConversionException("is not a whole number of seconds: write 10, 10s or 5m");
         }
         return duration.toSeconds();
     }

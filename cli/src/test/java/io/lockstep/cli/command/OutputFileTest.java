@@ -124,6 +124,6 @@ class OutputFileTest {
                 true,
                 US_ASCII);
 
-        assertThatThrownBy(() -> file("-", closed, false).write(NEW)).hasMessageContaining("not all was written");
+        assertThatThrownBy(() -> file("-", closed, false).write(NEW)).hasMessageContaining("the output is incomplete");
     }
 }

@@ -69,7 +69,7 @@ final class TxnInputTest {
         value("a") = "1" or more////      | something follows the value
         value("a") == 1////               | "==" is none of
         value("a") =////                  | write a condition as in
-        /put a "\\x+1"///                 | an escape is broken
+        /put a "\\x+1"///                 | an escape sequence is invalid
         /put a "\\ud800"///               | names no character
         /put a "\\ä"///                   | \\ä is no escape
         /put a b Müller///                | "Müller" is one word too many
@@ -98,7 +98,7 @@ final class TxnInputTest {
                 new Console(new ByteArrayInputStream(text.getBytes(UTF_8)), out, out, Map.of(), Path.of("."), false);
 
         assertThat(new TxnInput(console, false).read()).isEqualTo(read(text + "\n"));
-        assertThat(said.toString(UTF_8)).contains("end with line 5");
+        assertThat(said.toString(UTF_8)).contains("ends with line 5");
     }
 
     @Test

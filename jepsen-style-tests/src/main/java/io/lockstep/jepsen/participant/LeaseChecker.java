@@ -74,7 +74,7 @@ final class LeaseChecker {
             Optional<Long> put = revisionOf(key, false);
             Optional<Long> deleted = revisionOf(key, true);
             if (life.attached() && put.isEmpty()) {
-                findings.violation(picture, "%s was put with an acknowledgement and is not in the log: %s", key, life);
+                findings.violation(picture, "%s was acknowledged, but is not in the log: %s", key, life);
             } else if (put.isPresent() && deleted.isEmpty()) {
                 findings.violation(picture, "%s is still there, its lease never ended: %s", key, life);
             }

@@ -174,8 +174,7 @@ final class WatchChecker {
                         "received " + change + " after a progress notification for revision " + lastProgress);
             }
             if (group.isEmpty()) {
-                return Optional.of(
-                        "received " + change + ", which the log does not have, or not any more at this place");
+                return Optional.of("received " + change + ", which is repeated, out of order or not in the log");
             }
             if (!group.remove(change)) {
                 return Optional.of("received " + change + " where " + group.get(0) + " was expected");

@@ -143,7 +143,7 @@ public final class Watchers implements Participant {
                 random.nextInt(3) == 0 ? new WatchSpec(someKey, false, true, true, true) : WatchSpec.allBelow(prefix);
         int member = random.nextInt(members.size());
         Watcher watcher = new Watcher(
-                "short " + ended.size() + " from revision " + from + " at n" + (member + 1),
+                "short-lived watch " + ended.size() + " from revision " + from + " at n" + (member + 1),
                 spec,
                 members,
                 member,

@@ -51,11 +51,11 @@ public final class ClientMetrics implements CallListener {
                 .tags(tags)
                 .withRegistry(registry);
         this.staleness = Timer.builder("lockstep.client.staleness")
-                .description("How old the answers to reads may have been at most")
+                .description("Upper bound on the staleness of reads")
                 .tags(tags)
                 .register(registry);
         Gauge.builder("lockstep.client.active", active, AtomicInteger::get)
-                .description("Calls that have begun and not ended")
+                .description("Calls in flight")
                 .tags(tags)
                 .strongReference(true)
                 .register(registry);

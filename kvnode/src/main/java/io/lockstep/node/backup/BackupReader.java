@@ -71,7 +71,7 @@ public final class BackupReader {
         }
         if (Files.isDirectory(file)) {
             throw new BackupException(
-                    file + " is a directory without data of etcd: if it is a member's of Lockstep, make"
+                    file + " is a directory without data of etcd: if it belongs to a Lockstep member, make"
                             + " a backup of it with \"kv snapshot save backup.db --data-dir " + file + "\"");
         }
         if (!Files.isRegularFile(file)) {

@@ -112,7 +112,7 @@ final class BoltFile {
                         && name.size() <= pageBytes
                         && value.size() >= BUCKET_BYTES
                         && value.size() <= pageBytes,
-                "its list of buckets is impossible");
+                "its list of buckets is invalid");
         buckets.put(ByteString.copyFrom(name.toByteArray()), value.toByteArray());
     }
 

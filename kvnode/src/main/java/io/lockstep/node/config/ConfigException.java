@@ -19,7 +19,8 @@ public final class ConfigException extends IllegalArgumentException {
     }
 
     static ConfigException of(String setting, Object value, String what) {
-        String shown = String.valueOf(value).replaceAll("://[^,]*@", "://***@"); // a URL may hold a password
+        String shown =
+                String.valueOf(value).replaceAll("://[^,]*@", "://***@"); // Hide the password that a URL may contain.
         return new ConfigException("--" + setting + ": \"" + shown + "\" " + what, setting);
     }
 

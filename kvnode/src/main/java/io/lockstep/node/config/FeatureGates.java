@@ -13,7 +13,7 @@ import java.util.Set;
 record FeatureGates(Map<String, Boolean> gates) {
     private static final String COMPACT_HASH_CHECK = "CompactHashCheck";
 
-    /** The gates for features that Lockstep has and that the gate can't turn off. */
+    /** The gates whose features are always on in Lockstep. */
     private static final Set<String> ALWAYS_ON = Set.of("InitialCorruptCheck", COMPACT_HASH_CHECK, "LeaseCheckpoint");
 
     /** The other gates of etcd 3.6 and 3.7, which have no equivalent in Lockstep. */

@@ -14,7 +14,7 @@ import java.util.TreeMap;
  * The members that bootstrap a cluster. Each of them computes the cluster id and all member ids from the same settings,
  * so they agree without exchanging a message.
  *
- * <p>This class is no API for new programs, and is public only to stay compatible.
+ * <p>Don't use this class in new programs. It is public only for compatibility.
  *
  * @param clusterId never 0
  * @param members sorted by id, unsigned

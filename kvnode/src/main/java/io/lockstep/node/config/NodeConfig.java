@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The complete configuration of a node. Build it with {@link #embedded}: the constructors are no API for new programs,
- * and only stay compatible. {@code initialCluster}, {@code newCluster} and {@code clusterToken} are used only while the
+ * The complete configuration of a node. Build it with {@link #embedded}: the constructors are public only for
+ * compatibility. {@code initialCluster}, {@code newCluster} and {@code clusterToken} are used only while the
  * data directory is empty.
  *
  * @param name this member's name in {@code initialCluster}

@@ -14,7 +14,7 @@ import picocli.CommandLine.Mixin;
  * Builds the configuration of {@code kv node} from its flags, and from the values that {@link SettingSources} finds in
  * the environment and the settings file.
  *
- * <p>This class is no API for new programs, and is public only to stay compatible.
+ * <p>Don't use this class in new programs. It is public only for compatibility.
  */
 @Command
 public final class NodeFlags {

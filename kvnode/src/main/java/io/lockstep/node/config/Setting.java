@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * One setting of a node. Its flag, its checks, its {@code --help} and its row in the docs are derived from this record.
  *
- * <p>This class is no API for new programs, and is public only to stay compatible.
+ * <p>Don't use this class in new programs. It is public only for compatibility.
  *
  * @param name the name of the flag, without dashes
  * @param kind how the value is written, and which values are allowed

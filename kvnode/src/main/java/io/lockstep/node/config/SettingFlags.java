@@ -13,7 +13,7 @@ import picocli.CommandLine.TypeConversionException;
 /**
  * A picocli mixin that adds the given settings to a command as options.
  *
- * <p>This class is no API for new programs, and is public only to stay compatible.
+ * <p>Don't use this class in new programs. It is public only for compatibility.
  */
 @Command
 public final class SettingFlags {

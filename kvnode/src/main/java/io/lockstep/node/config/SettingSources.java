@@ -28,7 +28,7 @@ import picocli.CommandLine.Model.OptionSpec;
  * settings file, then in the {@code ETCD_} variables. Settings of etcd that Lockstep lacks are ignored or refused as
  * {@link EtcdSettings} says, wherever they are given.
  *
- * <p>This class is no API for new programs, and is public only to stay compatible.
+ * <p>Don't use this class in new programs. It is public only for compatibility.
  */
 public final class SettingSources implements IDefaultValueProvider {
     private static final String OWN = "LOCKSTEP_";
@@ -48,7 +48,7 @@ public final class SettingSources implements IDefaultValueProvider {
 
     private final Set<String> known;
 
-    /** Lockstep's settings and etcd's, each from the first place that gives it. */
+    /** The values of Lockstep's and etcd's settings, each from the source with the highest precedence. */
     private final Map<String, Given> given = new LinkedHashMap<>();
 
     private final List<String> arguments = new ArrayList<>();
@@ -116,7 +116,7 @@ public final class SettingSources implements IDefaultValueProvider {
         arguments.addAll(flags.others());
     }
 
-    /** Templates write {@code --cert-file=} where there is no certificate. */
+    /** A flag may be empty: deployment templates write {@code --cert-file=} if there is no certificate. */
     private static boolean isUnsetIfEmpty(String name) {
         return Settings.named(name)
                 .filter(setting -> setting.standardText() == null && !setting.equals(Settings.DATA_DIR))
@@ -134,7 +134,7 @@ public final class SettingSources implements IDefaultValueProvider {
                 take(setting, value, variable);
             } else if (!OF_OTHERS.matcher(rest).matches()
                     && !OF_PLATFORM.matcher(rest).matches()) {
-                warnings.add(variable + " is no setting and has no effect" + suggestion(setting, OWN));
+                warnings.add(variable + " is not a setting and has no effect" + suggestion(setting, OWN));
             }
         });
     }
@@ -152,7 +152,7 @@ public final class SettingSources implements IDefaultValueProvider {
             } else if (ofScript.isPresent()) {
                 passedOver.add(setting, ofScript.get(), new Given(value, variable));
             } else if (!OF_PLATFORM.matcher(rest).matches() && nearest(setting).isPresent()) {
-                warnings.add(variable + " is no setting and has no effect" + suggestion(setting, ETCD));
+                warnings.add(variable + " is not a setting and has no effect" + suggestion(setting, ETCD));
             }
         });
     }
@@ -208,7 +208,7 @@ public final class SettingSources implements IDefaultValueProvider {
             throw ConfigException.of(
                     FILE,
                     path,
-                    "has a line \"" + line.name() + "\", which is no setting"
+                    "has a line \"" + line.name() + "\", which is not a setting"
                             + nearest(setting)
                                     .map(name -> "; did you mean \"" + name + "\"?")
                                     .orElse("")

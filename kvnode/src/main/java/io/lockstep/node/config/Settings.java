@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * the table in docs/operate/settings.md are derived from it, and {@link NodeFlags} builds the node's configuration from
  * the values. A setting has etcd's name if it has the same meaning.
  *
- * <p>This class is no API for new programs, and is public only to stay compatible.
+ * <p>Don't use this class in new programs. It is public only for compatibility.
  */
 public final class Settings {
     /** The settings in the order of the help. The fields below fill this list while the class loads. */

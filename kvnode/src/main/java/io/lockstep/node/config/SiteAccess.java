@@ -42,7 +42,7 @@ public record SiteAccess(
                 .forEach(SiteAccess::requireReadable);
     }
 
-    /** Creates credentials for a site that serves without confirmations from its standbys. */
+    /** Creates credentials with the site lease ({@code --site-lease}) turned off. */
     public SiteAccess(
             Optional<Path> authorities,
             Optional<Path> certificate,

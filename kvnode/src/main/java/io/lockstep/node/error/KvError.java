@@ -116,7 +116,7 @@ public enum KvError {
     SITE_REFUSED(Code.FAILED_PRECONDITION, "lockstep: refused as the sites stand"),
     /** The error's message also says what the site is still missing. */
     SITE_NOT_READY(Code.UNAVAILABLE, "lockstep: the site that takes over is not ready"),
-    /** The error's message also says what has changed about the sites. */
+    /** The command does not fit this site's current role or history. The error's message adds the reason. */
     SITE_CHANGED(Code.FAILED_PRECONDITION, "lockstep: not possible as the sites stand: see kv site status"),
     NOT_NEXT_REVISION(
             Code.FAILED_PRECONDITION, "lockstep: the changes of the source do not follow the newest revision here"),

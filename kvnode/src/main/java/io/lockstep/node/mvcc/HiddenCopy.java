@@ -126,14 +126,14 @@ final class HiddenCopy {
     }
 
     /**
-     * Makes history begin with the changes of the copied revision.
+     * Records the changes of the copied revision as the start of this store's history.
      *
      * @param hidden the revision under which the copy was written
      */
     void complete(long hidden, long copiedRevision, Collection<Event> events) {
         if (copiedRevision == hidden) {
-            // Delete the copy's history rows. If they have another revision than the copied one, a compaction removes
-            // them instead. Their landmarks stay, but no read reaches them.
+            // Delete the history rows that the copy wrote at the copied revision. Compaction removes those at an
+            // earlier one. Their landmarks stay, but no read reaches them.
             batch.deleteRange(Family.HISTORY, Change.firstKeyOf(hidden), Change.firstKeyOf(hidden + 1));
         }
         int sub = 0;

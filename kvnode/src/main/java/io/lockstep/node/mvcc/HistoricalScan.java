@@ -80,7 +80,10 @@ final class HistoricalScan implements KeyValueScan {
         return Arrays.compareUnsigned(currentKey, landmarksKey) <= 0 ? currentKey : landmarksKey;
     }
 
-    /** Tries one step before it seeks: most keys have a single landmark, and a step is much cheaper. */
+    /**
+     * Tries to advance the cursor by one row before it seeks: most keys have a single landmark, and a step is much
+     * cheaper.
+     */
     private void skipLandmarksOf(byte[] key) {
         if (atLandmarkOf(key)) {
             landmarks.next();

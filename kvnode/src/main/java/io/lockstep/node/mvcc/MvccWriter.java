@@ -58,7 +58,7 @@ public final class MvccWriter {
         batch.keepCommand();
     }
 
-    /** Returns the revisions after the last command that was kept. */
+    /** Returns the store's revisions as of the last {@link #keepCommand}. */
     public Revisions revisions() {
         return revisions;
     }
@@ -342,7 +342,7 @@ public final class MvccWriter {
         copy.markChangesUnknown(copiedRevision);
     }
 
-    /** Accepts the changes of the current command. */
+    /** Keeps the changes of the current command, so that the next command sees them. */
     public void keepCommand() {
         revisions = revisionsWithin();
         changedKeys.clear();

@@ -33,7 +33,10 @@ final class NewestScan implements KeyValueScan {
         return current.value();
     }
 
-    /** Avoids copying a large value to the heap, unless a lease field follows. RocksDB still reads the value. */
+    /**
+     * Copies only the fields before a large value to the heap. A pair with a lease is copied whole, because its lease
+     * is stored after the value.
+     */
     @Override
     public byte[] encodedWithoutValue() {
         if (head == null) {

@@ -58,19 +58,20 @@ public final class PortWarnings {
         HostPort listen = open.get();
         if (selfSigned) {
             return Optional.of("THE PEER PORT " + listen + " IS OPEN: --peer-auto-tls encrypts, but anyone who reaches"
-                    + " the port is taken for a member; give --peer-cert-file, --peer-key-file and"
+                    + " the port is treated as a member; give --peer-cert-file, --peer-key-file and"
                     + " --peer-trusted-ca-file, or let nobody else reach it");
         }
         if (config.listenPeerUrl().tls()) {
-            return Optional.of("THE PEER PORT " + listen + " IS OPEN: without TLS, anyone who reaches it is taken for a"
-                    + " member; remove it from --listen-peer-urls, or make it https://");
+            return Optional.of(
+                    "THE PEER PORT " + listen
+                            + " IS OPEN: without TLS, anyone who reaches it is treated as a member; remove it from --listen-peer-urls, or make it https://");
         }
         if (PeerTlsChange.isUnderWay(config)) {
             return Optional.of("THE PEER PORT " + listen + " IS OPEN: it still accepts peers without TLS; once all"
                     + " members have certificates, change --listen-peer-urls to https://");
         }
         return Optional.of("THE PEER PORT " + listen
-                + " IS OPEN: without TLS, anyone who reaches it is taken for a member, and may"
+                + " IS OPEN: without TLS, anyone who reaches it is treated as a member, and may"
                 + " read and change everything; give --peer-cert-file, --peer-key-file and"
                 + " --peer-trusted-ca-file (\"kv certs\" makes some), or let nobody else"
                 + " reach it");
@@ -94,7 +95,7 @@ public final class PortWarnings {
                 : "a client whose certificate is not limited to clients (extended key usage)";
         return Authorities.common(ofClients.get(), ofPeers.get())
                 .map(authority -> "both ports trust the same CA, \"" + authority + "\": " + who
-                        + " is taken for a member, and may read and change everything; give --peer-trusted-ca-file a CA"
+                        + " is treated as a member, and may read and change everything; give --peer-trusted-ca-file a CA"
                         + " of its own");
     }
 }

@@ -75,7 +75,7 @@ public record CallDial(OptionalLong maxStalenessMillis, long minRevision, Ack ac
         }
         if (revision < 0) {
             throw unreadable(
-                    MIN_REVISION, text, "is not a revision such as 42, or one behind its cluster's id: cafe:42");
+                    MIN_REVISION, text, "is not a revision such as 42, or a cluster id and a revision such as cafe:42");
         }
         String cluster = parts.group(1);
         if (cluster != null && !hasSameRevisions(Long.parseUnsignedLong(cluster, 16), clusterId, site)) {

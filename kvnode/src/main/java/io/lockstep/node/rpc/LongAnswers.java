@@ -162,7 +162,7 @@ public final class LongAnswers implements AutoCloseable {
                     throw new KvException.Failed(
                             KvError.ANSWER_NOT_WRITTEN,
                             free + " bytes are free, and " + limits.minFreeBytes()
-                                    + " must stay so, twice --min-free-bytes");
+                                    + " must stay free, twice --min-free-bytes");
                 }
             }
         }

@@ -52,7 +52,7 @@ final class PortTrust extends X509ExtendedTrustManager {
             List<String> purposes = certificate.getExtendedKeyUsage();
             if (purposes != null && !purposes.contains(SERVER) && !purposes.contains(ANY)) {
                 throw new CertificateException("the certificate of " + chain[0].getSubjectX500Principal()
-                        + " is not good for servers, as a member's must be (extended key usage of "
+                        + " is not valid for servers, as a member's must be (extended key usage of "
                         + certificate.getSubjectX500Principal() + ")");
             }
         }

@@ -61,7 +61,7 @@ final class NodeJoins {
                 .thenCompose(open -> nextStep(request)
                         .map(step -> make(step, deadlineNanos))
                         .orElseGet(() -> claim(request, deadlineNanos)))
-                .exceptionally(failure -> refusal("the member that was asked can't say now: "
+                .exceptionally(failure -> refusal("the contacted member can't answer yet: "
                                 + (failure.getCause() == null ? failure : failure.getCause()).getMessage())
                         .setTryAgain(true)
                         .build())

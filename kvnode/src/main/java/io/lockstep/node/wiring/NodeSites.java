@@ -180,7 +180,7 @@ final class NodeSites implements Sites {
                 () -> role() == Role.LEADS || follower.status().getConnected() ? 1 : 0);
         metrics.gauge(
                 "lockstep_site_stopped",
-                "1 on the leader of a standby that can't take over the other site's changes.",
+                "1 on the leader of a standby that can't replicate the other site's changes.",
                 () -> link().getProblem().isEmpty() ? 0 : 1);
         metrics.gauge(
                 "lockstep_site_revisions_behind",

@@ -176,16 +176,16 @@ class SettingSourcesTest {
             delimiter = '|',
             quoteCharacter = '`',
             value = {
-                "nmae: x | has a line \"nmae\", which is no setting; did you mean \"name\"? (line 2)",
+                "nmae: x | has a line \"nmae\", which is not a setting; did you mean \"name\"? (line 2)",
                 "initialcluster: x | did you mean \"initial-cluster\"?",
-                "peer-transport-security: {ca: x} | \"peer-transport-security.ca\", which is no setting",
+                "peer-transport-security: {ca: x} | \"peer-transport-security.ca\", which is not a setting",
                 "name: “n1” | line 2 has typographic quotes",
                 "name: \"n1 | line 3 is not valid YAML: found unexpected end of stream, while scanning a quoted scalar from"
                         + " line 2",
                 "data-dir: C:\\data | line 2 has a backslash in a value without quotes: put the value in single quotes",
                 "a: {b: {c: d}} | line 2 is nested too deeply",
                 "--- | line 2 begins a second document",
-                "config-file: other.yml | which is no setting",
+                "config-file: other.yml | which is not a setting",
             })
     void line_thatCantBeRead_isNamedWithWhatToDo(String line, String message) {
         assertThatThrownBy(() -> file("log-margin: 1", line, ""))
@@ -236,7 +236,7 @@ class SettingSourcesTest {
     void misspeltVariable_isNamedWithTheRightOne(String typed, String right) {
         parse(Map.of(typed, "x"));
         assertThat(sources.warnings())
-                .containsExactly(typed + " is no setting and has no effect: did you mean " + right + "?");
+                .containsExactly(typed + " is not a setting and has no effect: did you mean " + right + "?");
     }
 
     /** Kubernetes and Docker set these for a service named lockstep or etcd; the others belong to clients and tests. */

@@ -70,7 +70,7 @@ class PeerPortWarningTest {
         TestCa everybody = new TestCa("everybody");
         assertThat(PortWarnings.sharedAuthority(trusting(everybody, everybody)))
                 .hasValueSatisfying(
-                        line -> assertThat(line).contains("same CA, \"CN=everybody\"", "taken for a member"));
+                        line -> assertThat(line).contains("same CA, \"CN=everybody\"", "treated as a member"));
         assertThat(PortWarnings.sharedAuthority(trusting(everybody, new TestCa("members"))))
                 .isEmpty();
     }

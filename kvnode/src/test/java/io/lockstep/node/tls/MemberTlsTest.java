@@ -102,6 +102,6 @@ class MemberTlsTest {
         MemberTls split = new MemberTls(server, Optional.of(files("client")), TlsRules.NONE);
 
         assertThat(refusal(split, split)).isEmpty();
-        assertThat(refusal(split, single)).contains("CN=client is not good for servers");
+        assertThat(refusal(split, single)).contains("CN=client is not valid for servers");
     }
 }

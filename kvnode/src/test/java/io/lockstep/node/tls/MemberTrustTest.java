@@ -42,7 +42,7 @@ class MemberTrustTest {
                 ca.goodFor(KeyPurposeId.id_kp_clientAuth).issue("bob").certificate();
         assertThatThrownBy(() -> connect(bob))
                 .isInstanceOf(CertificateException.class)
-                .hasMessageContaining("CN=bob is not good for servers");
+                .hasMessageContaining("CN=bob is not valid for servers");
     }
 
     @Test

@@ -17,10 +17,10 @@ public final class RepeatedTxn {
             Set.of(Status.Code.UNAVAILABLE, Status.Code.DEADLINE_EXCEEDED, Status.Code.CANCELLED, Status.Code.INTERNAL);
 
     private final Caller caller;
-    /** Written and read on the event loop, which may have several threads. */
+    /** Volatile, since any of the client's I/O threads may use it. */
     private volatile boolean mayStillArrive;
 
-    /** Written and read on the event loop, which may have several threads. */
+    /** Volatile, since any of the client's I/O threads may use it. */
     private volatile @Nullable Throwable lastFailure;
 
     public RepeatedTxn(Caller caller) {

@@ -6,7 +6,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
- * Notifies a listener of true, false, true and so on, one call at a time. A slow listener costs no memory, since its
+ * Notifies a listener each time a boolean state flips, one call at a time. A slow listener costs no memory, since its
  * backlog is just a count.
  */
 final class Alternation {

@@ -89,7 +89,7 @@ public record Assembly(KeyRange parties, ByteString door, int size) implements T
         }
     }
 
-    /** The last party to leave deletes the door key. */
+    /** The last party to leave deletes the barrier's own key, the door. */
     @Override
     public List<Op> farewell(ByteString key) {
         ByteString afterKey = key.concat(ByteString.copyFrom(new byte[1]));

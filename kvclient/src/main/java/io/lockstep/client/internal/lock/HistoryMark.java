@@ -3,7 +3,7 @@ package io.lockstep.client.internal.lock;
 import io.lockstep.api.ResponseHeader;
 
 /**
- * The cluster id and the revision of a lease's latest answer.
+ * The cluster id and the revision in the server's latest response about a lease.
  *
  * <p>A restore or a promotion can bring back a key that this client has deleted, together with its lease. No thread
  * would hold that lock or item, but the client would keep it alive. So the managed lease ends when the cluster's

@@ -60,7 +60,7 @@ final class LeasePlaces {
         return isFree ? plainKey : plainKey.concat(ByteString.copyFromUtf8("-" + nextNumber()));
     }
 
-    /** Like {@link #admit}, for a place that already has its key. */
+    /** Like {@link #admit}, but keeps the key that the place already has. */
     synchronized CompletableFuture<Void> enter(QueuePlace place) {
         SameKey same = byKey.computeIfAbsent(place.key(), key -> new SameKey());
         same.places.add(place);

@@ -26,7 +26,7 @@ public record QueueKey(
         return new QueueKey(name.concat(ByteString.copyFromUtf8("/" + id(lease))), value, null, owner);
     }
 
-    /** Returns a key that no other place has, so that threads may share a lease. */
+    /** Returns a unique queue key, so that several threads can queue separately under one lease. */
     public static QueueKey unique(ByteString name, String kind, KeptLease lease, ByteString value) {
         String id = id(lease) + "-" + lease.places().nextNumber();
         return new QueueKey(

@@ -71,7 +71,9 @@ public final class QueuePlace {
      */
     private volatile long won = -1;
 
-    /** Whether a delayed request may still create the key. Used on the event loop, which may have several threads. */
+    /**
+     * Whether a delayed request may still create the key. Volatile, since any of the client's I/O threads may use it.
+     */
     private volatile boolean mayComeBack;
 
     public QueuePlace(Caller caller, Contest contest) {
@@ -157,7 +159,7 @@ public final class QueuePlace {
         return loss.inner();
     }
 
-    /** Like {@link #lost}, on a thread that the user may block. */
+    /** Like {@link #lost}, but completes on a thread that the user may block. */
     public CompletableFuture<Void> lostForUser() {
         return loss.outer();
     }

@@ -54,7 +54,7 @@ public final class TurnWait<R> {
 
     private volatile Supplier<CompletableFuture<Void>> withdraw = () -> CompletableFuture.completedFuture(null);
 
-    /** Written and read on the event loop, which may have several threads. */
+    /** Volatile, since any of the client's I/O threads may use it. */
     private volatile int depth = 1;
 
     /**
@@ -117,9 +117,9 @@ public final class TurnWait<R> {
     }
 
     /**
-     * Reads the queue, and acts on the verdict.
+     * Reads the lock's queue, and does what the {@link Turn} decides.
      *
-     * @param conditions hold as long as this participant has its place
+     * @param conditions comparisons that are true while this participant is still in the queue
      */
     public void look(long created, Compare... conditions) {
         if (wait.isDone()) {

@@ -85,7 +85,7 @@ public final class SiteSwitch {
                 return;
             }
             if (here.role() == Role.SUPERSEDED) {
-                refuse("this site is no standby: " + here.problem().orElse("another one has taken over from it"));
+                refuse("this site is not a standby: " + here.problem().orElse("another one has taken over from it"));
                 return;
             }
             there.whenComplete((other, unheard) -> {

@@ -503,7 +503,7 @@ public final class WatchStream implements AutoCloseable {
                 listener.onCompacted(answer);
             }
         } else if (mayLogInAgain(answer.getCancelReason())) {
-            by.leave("its token is not good any more");
+            by.leave("its token is no longer valid");
         } else {
             refused(answer.getCancelReason());
         }

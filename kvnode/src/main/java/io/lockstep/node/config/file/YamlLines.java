@@ -92,7 +92,7 @@ final class YamlLines {
             next(); // the document ends
             Event end = next();
             if (end.getEventId() != Event.ID.StreamEnd) {
-                throw wrong(end, "begins a second document: a settings file is one");
+                throw wrong(end, "begins a second document: a settings file must have only one");
             }
             return lines;
         } catch (MarkedYamlEngineException e) {
@@ -159,7 +159,7 @@ final class YamlLines {
 
     private static void requireShortName(String name, ScalarEvent key) throws UnreadableException {
         if (name.length() > MAX_NAME_CHARS) {
-            throw wrong(key, "has a name of " + name.length() + " characters, which is no setting");
+            throw wrong(key, "has a name of " + name.length() + " characters, which is not a setting");
         }
     }
 

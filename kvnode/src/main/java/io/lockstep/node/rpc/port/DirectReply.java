@@ -21,7 +21,7 @@ final class DirectReply<R> implements Reply<R> {
     private final GrpcConnection connection;
     private final Http2Stream stream;
 
-    /** The response with gRPC's prefix, from {@link #send} to {@link #close}. At most one of the two is set. */
+    /** Holds a small serialised response between {@link #send} and {@link #close}. Others are in {@link #large}. */
     private byte @Nullable [] small;
 
     private @Nullable ByteBuf large;

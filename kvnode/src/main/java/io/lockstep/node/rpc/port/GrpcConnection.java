@@ -57,7 +57,7 @@ final class GrpcConnection {
         startingStream = stream;
     }
 
-    /** The stream of the call that gRPC is starting right now. */
+    /** The HTTP/2 stream of the call that gRPC is starting right now. */
     int startingStream() {
         return startingStream;
     }

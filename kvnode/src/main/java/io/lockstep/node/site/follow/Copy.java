@@ -62,7 +62,7 @@ final class Copy {
     /** The copy's progress: all keys before this one already match the source at the copied revision. */
     private ByteString copiedUpTo = SourceClient.FIRST_KEY;
 
-    /** Whether the source has a key that this site had before the copy, which is evidence of a common history. */
+    /** Whether both sites had a key in common before the copy. That is evidence of a common history. */
     private boolean isConfirmed;
 
     private @Nullable EarlyWatch watch;
@@ -233,8 +233,7 @@ final class Copy {
             own.remove();
         }
         if (theirs.getCreateRevision() <= ownRevision && !link.record().getCopyFirst()) {
-            // If both sites have the same history, this site has seen the key's creation, and all its changes up to
-            // this site's revision.
+            // Check for diverged histories: this site must have every change of the key up to its own revision.
             if (created != theirs.getCreateRevision()
                     || (theirs.getModRevision() <= ownRevision && revision != theirs.getModRevision())) {
                 throw distrust("the source has a key of revision " + theirs.getCreateRevision()
@@ -269,7 +268,7 @@ final class Copy {
         boolean isProven = link.timeline() != 0 || link.record().getCopyFirst();
         if (!isProven && !isConfirmed && link.here().keyCount() > 0) {
             throw distrust(
-                    "the source has none of this site's keys, and has compacted the history that could tell why");
+                    "the source has none of this site's keys, and has compacted the history that could explain why");
         }
     }
 

@@ -44,7 +44,7 @@ final class Following implements ReplicationAttempt, SourceWatch.Listener {
     private final boolean mayCopy;
 
     private @Nullable SourceWatch watch;
-    /** The source's newest timeline when its history was checked. */
+    /** The timeline that the source was on when this site checked the source's history. */
     private long sourceTimeline;
 
     /**
@@ -263,8 +263,7 @@ final class Following implements ReplicationAttempt, SourceWatch.Listener {
     }
 
     /**
-     * Returns why a command failed. Null if none did, apart from those refused for overload or for not being the next
-     * revision.
+     * Returns why a command failed, or null. Refusals for overload or for an out-of-order revision don't count.
      */
     @Nullable
     String failure() {

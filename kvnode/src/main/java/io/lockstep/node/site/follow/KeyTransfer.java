@@ -54,7 +54,7 @@ final class KeyTransfer {
     private final List<RangeRequest.Builder> ranges = new ArrayList<>();
 
     private int wanted;
-    /** Whether the last collected range ends with the source's previous key, so that the next key can extend it. */
+    /** Whether the next key to fetch may extend the last range. False once a key has been skipped. */
     private boolean adjacent;
 
     private PlacedKeys.Builder absent = PlacedKeys.newBuilder();

@@ -46,13 +46,14 @@ final class LeaseTtls {
         this.source = source;
     }
 
-    /** Returns the leases that a revision names. The caller must pass every revision, in order. */
+    /** Returns the leases to which a revision attaches keys. The caller must pass every revision, in order. */
     CompletableFuture<List<SourceLease>> ofChanges(List<Event> changes, Standby here) {
         return ofKeys(changes.stream().map(Event::getKv).toList(), here);
     }
 
     /**
-     * Returns the leases of keys of a copy. The caller must {@link #clear} the cache when it copies another revision.
+     * Returns the leases to which these copied keys are attached. The caller must {@link #clear} the cache when it
+     * copies another revision.
      */
     CompletableFuture<List<SourceLease>> ofKeys(List<KeyValue> keys, Standby here) {
         Map<Long, CompletableFuture<SourceLease>> found = new LinkedHashMap<>();

@@ -37,7 +37,8 @@ public final class SourceFollower implements AutoCloseable {
     private static final long MAX_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final long IDLE_SECONDS = 10;
     /**
-     * The most copies in a row that are made only to avoid a long watch at an etcd. The second copy has less to fetch,
+     * How many times in a row this site copies an etcd's keys instead of watching a long history. The second copy has
+     * less to fetch,
      * so fewer changes pile up while it runs. A third would gain little.
      */
     private static final int MAX_COPIES_IN_ROW = 2;

@@ -10,7 +10,7 @@ import io.lockstep.proto.site.SiteRecord;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** The view of its own node that {@link SourceFollower} needs. Any thread may call these methods. */
+/** What {@link SourceFollower} needs from the local node. Any thread may call these methods. */
 public interface Standby {
     /** Whether this member leads its cluster. Only the leader replicates the source's changes. */
     boolean leads();

@@ -55,14 +55,14 @@ public final class PromotionRules {
         }
         if (look.reach() == SiteAnswer.Reach.REFUSES) {
             return Optional.of("the site that this one follows still answers (" + look.why()
-                    + "); with --force this site leads all the same");
+                    + "); with --force this site leads anyway");
         }
         if (source == null || (source.leads() && !look.serves())) {
             return Optional.empty(); // a source without a majority counts as lost
         }
         if (!source.leads()) {
             return Optional.of("the site that this one follows answers, but does not lead: "
-                    + OtherSite.whoLeads(source) + "; with --force this site leads all the same");
+                    + OtherSite.whoLeads(source) + "; with --force this site leads anyway");
         }
         boolean canSwitch = here.follows(source) && !here.relationTo(source).hasOwnChanges();
         return Optional.of("the site that this one follows still answers (revision " + source.revision() + ")"

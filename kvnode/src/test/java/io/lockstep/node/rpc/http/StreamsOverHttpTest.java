@@ -98,7 +98,7 @@ class StreamsOverHttpTest {
     @Test
     void bodyThatIsNoRequest_isRefused() throws Exception {
         assertThat(port.post("/v3/lease/keepalive", "nonsense").body())
-                .isEqualTo(error(3, "the body must be JSON objects one behind the other"));
+                .isEqualTo(error(3, "the body must be a sequence of JSON objects"));
         assertThat(port.post("/v3/lease/keepalive", "{\"ID\":zz}").statusCode()).isEqualTo(400);
         assertThat(port.post("/v3/lease/keepalive", "{\"ID\":\"7\"").body()).contains("the body ends within an object");
         assertThat(port.get("/v3/lease/keepalive").statusCode()).isEqualTo(405);

@@ -38,7 +38,7 @@ public final class JsonObjects {
             }
             if (depth == 0 && b != '{') {
                 throw new GatewayJson.Unreadable(
-                        ErrorMapping.unreadable("the body must be JSON objects one behind the other"));
+                        ErrorMapping.unreadable("the body must be a sequence of JSON objects"));
             }
             if (++objectBytes > maxObjectBytes) {
                 throw new GatewayJson.Unreadable(ErrorMapping.messageTooLarge(objectBytes, maxObjectBytes));
