@@ -133,7 +133,7 @@ final class LockstepAutoConfigurationTest {
     @CsvSource({
         "lockstep.endpoints, 127.0.0.1:http, the port \"http\" is not a number",
         "lockstep.timeout, -1s, it must be above 0",
-        "lockstep.keep-alive, 1s, servers allow PT5S or more",
+        "lockstep.keep-alive, 1s, it must be at least PT5S",
         "lockstep.lease-ttl, 0s, it must be at least 1 s",
         "lockstep.timeout, soon, 'soon' is not a valid duration",
         "lockstep.user, '', the user's name is empty",
