@@ -56,6 +56,7 @@ final class NewcomerTest {
         put a b --ttl 10          | "kv lease grant SECONDS"
         get --prefix              | or "" for all keys
         del --from-key            | or "" for all keys
+        get a --recursive         | use --prefix
         put a -xyz                | write -- before a key or value
         put a b c                 | "c" is one word too many: this command takes KEY [VALUE]
         lease list a              | this command takes only options

@@ -117,7 +117,9 @@ public final class Explain {
                     + " and the server's log";
         }
         if (failed.code() == Status.Code.UNAVAILABLE && !isOfServer(text)) {
-            return "check --endpoints, and TLS (https:// and --cacert) if the cluster uses it";
+            return text.contains("closed while performing TLS negotiation")
+                    ? "this port may not use TLS: try http:// in --endpoints, without --cacert"
+                    : "check --endpoints, and TLS (https:// and --cacert) if the cluster uses it";
         }
         if (isWithoutQuorum(text)) {
             return "nothing was changed: a majority of the members must run (see \"kv endpoint status\");"
@@ -153,6 +155,9 @@ public final class Explain {
         if (text.endsWith("etcdserver: requested lease not found")) {
             return "the lease has ended, or never existed: \"kv lease grant SECONDS\" creates one and prints its id,"
                     + " which is hexadecimal";
+        }
+        if (text.startsWith("gRPC message exceeds maximum size")) {
+            return "the members' --max-request-bytes limits a request, to 1.5 MiB by default";
         }
         if (text.contains("Method not found: etcdserverpb.")) {
             return "this may be a peer port: give --endpoints the client port, which is 2379 by default";

@@ -41,7 +41,7 @@ final class TxnLine {
         TxnLine scanner = new TxnLine(line);
         require(scanner.hasMore(), EXAMPLE);
         String target = scanner.upTo("(");
-        require(scanner.skip('(') && scanner.hasMore(), EXAMPLE);
+        require(scanner.skip('(') && scanner.hasMore(), EXAMPLE + "; a blank line must come before the requests");
         String key = scanner.word(")\"");
         require(scanner.skip(')') && scanner.hasMore(), EXAMPLE);
         String operator = scanner.operator();

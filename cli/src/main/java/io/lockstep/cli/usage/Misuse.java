@@ -56,6 +56,9 @@ public final class Misuse {
             return "there is no option --ttl: a key expires with its lease, so run \"kv lease grant SECONDS\", and give"
                     + " its id to --lease";
         }
+        if (typed.equals("--recursive") && command.findOption("--from-key") != null) {
+            return "there is no option --recursive: use --prefix for all keys that begin with KEY";
+        }
         List<String> options =
                 command.options().stream().map(OptionSpec::longestName).toList();
         String meant = Suggestion.of(typed, options);
