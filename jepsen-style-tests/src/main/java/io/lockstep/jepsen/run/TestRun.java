@@ -328,12 +328,14 @@ public final class TestRun {
     private void faultDone(FaultRecord fault) {
         faults.add(fault);
         progress.accept(String.format(
-                "  fault: %s, %s, %.1f s%s, recovered in %.1f s",
+                "  fault: %s, %s, %.1f s%s, %s",
                 fault.kind().label(),
                 fault.detail(),
                 (fault.endedNanos() - fault.beganNanos()) / 1e9,
                 fault.effective() ? "" : ", WITHOUT EFFECT",
-                fault.recoveryMillis() / 1e3));
+                fault.recoveryMillis() < 0
+                        ? "NOT RECOVERED"
+                        : String.format("recovered in %.1f s", fault.recoveryMillis() / 1e3)));
         if (fault.recoveryMillis() < 0) {
             livenessProblems.add("no recovery from " + fault.kind().label() + ", " + fault.detail());
         }
