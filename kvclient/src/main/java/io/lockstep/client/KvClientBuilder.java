@@ -197,8 +197,10 @@ public final class KvClientBuilder {
         EventLoop eventLoop = EventLoop.start(ioThreads, nativeTransport);
         try {
             Connector connector = new Connector(eventLoop, callbacks.blocking(), keepAlive, tls);
-            List<Slot> slots = slots(connector);
-            Channels all = new Channels(slots, connector, eventLoop, limits, logIn);
+            // The next client of this builder may have other endpoints, so each client logs in by itself.
+            LogIn own = logIn == null ? null : logIn.withoutToken();
+            List<Slot> slots = slots(connector, own);
+            Channels all = new Channels(slots, connector, eventLoop, limits, own);
             Caller caller = new Caller(new Call.Setting(all, retries, listener), callbacks, timeout);
             return new KvClient(
                     Parts.of(caller, leaseTtl),
@@ -233,10 +235,10 @@ public final class KvClientBuilder {
         return copy;
     }
 
-    private List<Slot> slots(Connector connector) {
+    private List<Slot> slots(Connector connector, @Nullable LogIn own) {
         List<ClientInterceptor> all = new ArrayList<>(interceptors);
-        if (logIn != null) {
-            all.add(logIn);
+        if (own != null) {
+            all.add(own);
         }
         if (channels.isEmpty()) {
             return endpoints.stream()
