@@ -50,7 +50,13 @@ final class TourCommand implements Callable<Integer> {
         // The members would log every fault that the tour causes on purpose.
         System.getProperties().putIfAbsent(LogConfigurator.LEVEL_PROPERTY, "off");
         Playground playground = new Playground();
-        Thread cleanUp = new Thread(playground::close, "tour-clean-up");
+        Thread cleanUp = new Thread(
+                () -> {
+                    console.err().println();
+                    console.note("Deleting the tour's clusters; this takes a few seconds.");
+                    playground.close();
+                },
+                "tour-clean-up");
         Runtime.getRuntime().addShutdownHook(cleanUp);
         try (playground;
                 PageServer server = page.listen()) {

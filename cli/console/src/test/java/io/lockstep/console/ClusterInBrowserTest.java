@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -60,6 +61,36 @@ final class ClusterInBrowserTest {
 
             cluster.recover();
             page.sees("Healthy").click("Save").sees("Version 2");
+        }
+    }
+
+    @Test
+    void cluster_thatIsReplacedUnderAnOpenEditor_isNamed_andNeitherTextIsLost() {
+        String url = "http://127.0.0.1:" + freePorts(1).get(0);
+        Function<String, KvNode> start = name -> KvNode.start(NodeConfig.embedded(folder.resolve(name))
+                .memberOf("n1", Map.of("n1", "http://127.0.0.1:" + freePorts(1).get(0)), name)
+                .clientUrls(url)
+                .build());
+        try (Chromium page = new Chromium();
+                KvNode first = start.apply("first");
+                RunningConsole console = new RunningConsole(folder, "console --endpoints " + url)) {
+            kv("put greeting hello --command-timeout 30s --endpoints " + url);
+            page.open(console.link())
+                    .sees("Healthy")
+                    .click("Data")
+                    .click("greeting")
+                    .click("Edit")
+                    .type("Value", "mine");
+            first.leave();
+
+            try (KvNode unused = start.apply("second")) {
+                kv("put greeting unseen --command-timeout 30s --endpoints " + url);
+
+                page.sees("another cluster has taken over", "your unsaved text")
+                        .click("Save")
+                        .sees("Somebody else has changed");
+                page.click("Replace it with my text").sees("- unseen", "+ mine");
+            }
         }
     }
 
@@ -156,14 +187,7 @@ final class ClusterInBrowserTest {
 
     /** Returns the client ports. An embedded cluster has at most five members. */
     private List<Integer> startSeven(List<KvNode> nodes) {
-        // These ports are below those of embedded clusters, and below those that the kernel assigns.
-        List<Integer> ports = new Random()
-                .ints(15_000, 20_000)
-                .distinct()
-                .filter(ClusterInBrowserTest::isFree)
-                .limit(14)
-                .boxed()
-                .toList();
+        List<Integer> ports = freePorts(14);
         Map<String, String> peers = new LinkedHashMap<>();
         IntStream.range(0, 7).forEach(n -> peers.put("n" + (n + 1), "http://127.0.0.1:" + ports.get(7 + n)));
         for (String name : peers.keySet()) {
@@ -174,6 +198,17 @@ final class ClusterInBrowserTest {
                     .build()));
         }
         return ports.subList(0, 7);
+    }
+
+    /** These ports are below those of embedded clusters, and below those that the kernel assigns. */
+    private static List<Integer> freePorts(int count) {
+        return new Random()
+                .ints(15_000, 20_000)
+                .distinct()
+                .filter(ClusterInBrowserTest::isFree)
+                .limit(count)
+                .boxed()
+                .toList();
     }
 
     private static boolean isFree(int port) {

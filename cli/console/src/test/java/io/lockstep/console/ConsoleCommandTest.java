@@ -133,6 +133,27 @@ final class ConsoleCommandTest {
     }
 
     @Test
+    void console_startedWithAPasswordDuringAnOutage_showsWhichMembersRun() {
+        try (EmbeddedCluster three = EmbeddedCluster.start(3)) {
+            String at = " --endpoints " + String.join(",", three.endpoints());
+            for (String line : List.of("user add root:top", "auth enable")) {
+                assertThat(RunningConsole.kv(folder, line + " --command-timeout 30s" + at)
+                                .exitCode())
+                        .isZero();
+            }
+            three.kill(0);
+            three.kill(1);
+
+            try (RunningConsole late = new RunningConsole(folder, "console --user root:top" + at)) {
+                String history = await().atMost(RunningConsole.TIMEOUT)
+                        .until(() -> late.update().toString(), text -> text.split("Voters that answer").length > 8);
+
+                assertThat(history).doesNotContain("answer: 2 of 3", "answer: 3 of 3");
+            }
+        }
+    }
+
+    @Test
     void dial_atAnAddressThatIsNoMember_isRefused() {
         Map<String, ?> fields =
                 Map.of("member", URI.create(console.origin()).getAuthority(), "key", "a", "consistency", "stale");

@@ -117,6 +117,20 @@ final class DataInBrowserTest {
     }
 
     @Test
+    void textWithWindowsLineEnds_isEditedAsText_andKeepsThem() {
+        keys.put("win.ini", "a\r\nb");
+
+        data().click("win.ini")
+                .sees("Text with CRLF")
+                .click("Edit")
+                .type("Value", "c\nd")
+                .click("Save")
+                .sees("Version 2");
+
+        assertThat(keys.get("win.ini")).contains("c\r\nd");
+    }
+
+    @Test
     void valueOfOneMegabyte_isShownInPieces_andSavedWhole() {
         String value = ("é" + "x".repeat(97) + "\n").repeat(10_000);
         keys.put("large", value);

@@ -49,11 +49,11 @@ final class TourInBrowserTest {
                 .photograph("tour-start")
                 .press("Start the tour");
         step("Write a price, and read it both ways")
-                .sees("Both reads returned the new price", "Up to date")
+                .sees("Both reads returned the new price", "Newest at this site")
                 .press("Next");
         step("Cut one off, and ask it for the price")
                 .seesIn(".timeline li:last-child", "= 4.00", "s old")
-                .seesIn(".node.warn", "No leader", "cut off")
+                .seesIn(".node.warn", "Sees no leader", "cut off")
                 .photograph("tour-stale")
                 .press("Next");
         step("Ask for the current price")
@@ -64,7 +64,9 @@ final class TourInBrowserTest {
                 .seesIn(".node.bad", "killed")
                 .press("Next");
         step("Open the shop").sees("had 3 teapots and sold 8").press("Next");
-        step("Open the shop again").sees("had 3 teapots and sold 3").press("Next");
+        step("Open the shop again")
+                .sees("had 3 teapots and sold 3", "Customer 4: none left")
+                .press("Next");
         step("Lose site b")
                 .sees("The jam had not been copied", "link down")
                 .counts(".node.bad", 3)

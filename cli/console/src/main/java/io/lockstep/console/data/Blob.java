@@ -31,9 +31,9 @@ public record Blob(@Nullable String base64, String text, int size, boolean plain
                 base64(bytes), text, bytes.size(), ByteString.copyFromUtf8(text).equals(bytes));
     }
 
-    /** As {@link #value}, but on one line. */
+    /** As {@link #value}, but on one line, and a space at either end is escaped too. */
     static Blob key(ByteString bytes) {
-        String text = text(bytes).replace("\n", "\\x0a").replace("\t", "\\x09");
+        String text = text(bytes).replace("\n", "\\x0a").replace("\t", "\\x09").replaceAll("^ | $", "\\\\x20");
         return new Blob(
                 base64(bytes), text, bytes.size(), ByteString.copyFromUtf8(text).equals(bytes));
     }

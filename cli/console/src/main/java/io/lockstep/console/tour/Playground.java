@@ -30,6 +30,9 @@ public final class Playground implements Faults, AutoCloseable {
     /** The sites that have cut their link. The page's calls change and read it. */
     private final Set<TourSite> cutOff = ConcurrentHashMap.newKeySet();
 
+    /** Set by the shutdown hook, so that the command's thread abandons a start. */
+    private volatile boolean closing;
+
     private final Thread pulse = DaemonThreads.newThread(this::pulse, "tour-pulse");
 
     /** Starts both sites, and fills them with sample data. Call {@link #close} even if this fails. */
@@ -42,6 +45,7 @@ public final class Playground implements Faults, AutoCloseable {
         } finally {
             sites.add(Waiting.on(second));
         }
+        requireOpen();
         sites.forEach(site -> Story.until("the sites can share a prefix", () -> finishesUpgrade(site)));
         ShareOptions options = ShareOptions.DEFAULT
                 .withRule(SharedPrefix.Rule.KEEP)
@@ -49,8 +53,15 @@ public final class Playground implements Faults, AutoCloseable {
                 .withTheirName("a")
                 .withTimeout(TourSite.TIMEOUT);
         Waiting.on(b().client().shares().share(SHARED, a().client(), options));
+        requireOpen();
         SampleData.write(a().client());
         pulse.start();
+    }
+
+    private void requireOpen() {
+        if (closing) {
+            throw Waiting.interrupted();
+        }
     }
 
     /** A new cluster sets its feature level just after it starts to serve. */
@@ -151,10 +162,13 @@ public final class Playground implements Faults, AutoCloseable {
                 .findFirst();
     }
 
-    /** Stops the members and deletes their data. It waits for a {@link #start} in progress. */
+    /** Stops the members and deletes their data. It waits for members that are still starting. */
     @Override
-    public synchronized void close() {
-        pulse.interrupt();
-        sites.forEach(TourSite::close);
+    public void close() {
+        closing = true;
+        synchronized (this) {
+            pulse.interrupt();
+            sites.forEach(TourSite::close);
+        }
     }
 }

@@ -7,6 +7,8 @@ import io.lockstep.client.Keyspace;
 import io.lockstep.client.Op;
 import io.lockstep.client.Txn;
 import io.lockstep.client.TxnResult;
+import java.util.ArrayList;
+import java.util.List;
 
 /** Sells a stock that is smaller than the demand. The shop looks at the stock with stale reads at one member. */
 final class Shop {
@@ -22,14 +24,12 @@ final class Shop {
         this.majority = majority;
     }
 
-    /** Serves all customers, and returns how many were sold a teapot. */
-    int serve(boolean withTransaction) {
-        int sold = 0;
+    /** Serves all customers, and returns for each whether it was sold a teapot. */
+    List<Boolean> serve(boolean withTransaction) {
+        List<Boolean> sold = new ArrayList<>();
         for (int customer = 0; customer < CUSTOMERS; customer++) {
             int seen = stock(nearby.read(KEY, Consistency.stale()));
-            if (withTransaction ? sellIfUnchanged(seen) : sell(seen)) {
-                sold++;
-            }
+            sold.add(withTransaction ? sellIfUnchanged(seen) : sell(seen));
         }
         return sold;
     }

@@ -11,6 +11,7 @@ import io.lockstep.console.dial.Level;
 import io.lockstep.console.fault.Faults.Action;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.BooleanSupplier;
@@ -33,6 +34,7 @@ public final class Story {
     private final TourSite a;
     private final TourSite b;
     private final List<Answer> answers = new ArrayList<>();
+    private final List<Boolean> sales = new ArrayList<>();
 
     /** The steps. The page has their explanations. */
     public enum Step {
@@ -46,7 +48,8 @@ public final class Story {
         CONFLICT
     }
 
-    public record Outcome(List<Answer> answers, String conclusion) {}
+    /** @param sales for each customer of the shop, whether it was sold a teapot */
+    public record Outcome(List<Answer> answers, List<Boolean> sales, String conclusion) {}
 
     /** Site {@code a} with one follower cut off. */
     private record Split(Target leader, Target alone) {}
@@ -85,7 +88,7 @@ public final class Story {
             case LOST_SITE -> lostSite();
             case CONFLICT -> conflict();
         };
-        return new Outcome(answers, conclusion);
+        return new Outcome(answers, sales, conclusion);
     }
 
     private String copies() {
@@ -111,7 +114,7 @@ public final class Story {
         show(refusal, refusal.failure() != null);
         read(split.leader(), PRICE, Level.LINEARIZABLE, "5.00");
         return split.alone().name()
-                + " refused instead of giving an old price. The two others are a majority, and have the right one.";
+                + " cannot reach the leader, so it refused instead of giving an old price. The two others are a majority, and have the right one.";
     }
 
     private String failover() {
@@ -133,8 +136,9 @@ public final class Story {
     private String shop(boolean withTransaction) {
         String stock = Integer.toString(Shop.STOCK);
         Split split = splitAfterWriting(Shop.KEY, stock);
-        int sold =
-                new Shop(split.alone().client().keys(), split.leader().client().keys()).serve(withTransaction);
+        sales.addAll(
+                new Shop(split.alone().client().keys(), split.leader().client().keys()).serve(withTransaction));
+        int sold = Collections.frequency(sales, true);
         read(split.alone(), Shop.KEY, Level.STALE, stock);
         if (withTransaction) {
             read(split.leader(), Shop.KEY, Level.LINEARIZABLE, "0");

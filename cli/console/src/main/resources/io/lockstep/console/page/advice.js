@@ -32,7 +32,7 @@ export const ADVICE = {
     title: 'No member of a site answers',
     steps: [
       { text: 'The site may be sound, and only unreachable from here. Check the addresses and the certificates.', command: 'kv endpoint health' },
-      { text: 'If the members are down, start them. Nothing is lost while a majority of their disks is intact.' },
+      { text: 'If the members are down, start them; "kv up" does that for a cluster on this machine. Nothing is lost while a majority of their disks is intact.' },
       { text: 'If the site is gone, promote its standby, or restore a backup. Sites that share a prefix with it continue by themselves.' },
     ],
     manual: 'docs/operate/recovery.md#a-site-is-lost',

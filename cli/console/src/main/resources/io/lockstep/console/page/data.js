@@ -28,6 +28,18 @@ function staleness(site) {
   return `${site.hasLeader ? '' : 'There is no leader, so changes fail. '}You see one member's copy, which ${age}.`;
 }
 
+/**
+ * Warns if the view has changed to another cluster by itself.
+ * @param {View} view
+ */
+function replacement({ moments, params, site }) {
+  const wasHere = (/** @type {Site} */ old) => old.role && old.id !== site.id && old.members[0].address === site.members[0].address;
+  if (moments.some((moment) => moment.picture.sites.some(wasHere))) {
+    return 'In the last ten minutes, another cluster has taken over these addresses. It was restored or created again, and may have other keys.';
+  }
+  return (params.get('site') ?? site.id) === site.id ? '' : `The site that you chose is not known now. You see site ${site.name}.`;
+}
+
 /** @param {{name: string, view: View}} props */
 export const Data = ({ name, view }) => html`
   <header class="heading">
@@ -40,5 +52,6 @@ export const Data = ({ name, view }) => html`
     </nav>
     <${SiteChoice} name=${name} view=${view} />
   </header>
+  <${Notice} tone="warn" text=${replacement(view)} />
   <${Notice} tone="warn" text=${staleness(view.site)} />
   <${DATA_VIEWS[name].component} key=${view.site.id} view=${view} />`;

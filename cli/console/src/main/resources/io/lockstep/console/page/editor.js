@@ -1,10 +1,10 @@
 // Edits a key. A save names the revision that the person has seen, so it never overwrites an unseen change.
 import { call, useAction } from './api.js';
-import { Notice, submitted, toBase64, toText, typed, Value } from './parts.js';
+import { editable, Notice, submitted, toBase64, toText, typed, Value } from './parts.js';
 import { html, useEffect, useRef, useState } from './preact.js';
 
-/** Unsaved texts by site and key, with the version that each is based on. They survive a visit to another view. */
-const drafts = new Map(/** @type {[string, {text: string, base?: Details}][]} */ ([]));
+/** Unsaved texts by key, with the version that each is based on. They survive a visit to another view, and a restore. */
+export const drafts = new Map(/** @type {[string, {text: string, base?: Details}][]} */ ([]));
 addEventListener('beforeunload', (event) => drafts.size > 0 && event.preventDefault());
 
 /** @param {{theirs: Details, isNew: boolean}} props */
@@ -17,11 +17,11 @@ function Clash({ theirs, isNew }) {
 
 /** @param {{place: import('./keys.js').Place, seen?: Details, done: (key?: string) => void}} props */
 export function Editor({ place, seen, done }) {
-  const id = `${place.site} ${place.key}`;
+  const id = place.key;
   const [restored] = useState(drafts.get(id));
   const base = restored ? restored.base : seen;
-  const isBinary = base?.value?.plain === false;
-  const [text, setText] = useState(restored?.text ?? (isBinary ? base.value?.base64 : base?.value?.text) ?? '');
+  const [stored] = useState(() => editable(base?.value));
+  const [text, setText] = useState(restored?.text ?? stored.text);
   const [name, setName] = useState(toText(atob(place.prefix)));
   const [clash, setClash] = useState(/** @type {Details | null} */ (null));
   const action = useAction();
@@ -40,7 +40,7 @@ export function Editor({ place, seen, done }) {
   };
   const save = ({ modRevision: revision = '0', hash = '' } = {}) =>
     action.run(async () => {
-      const value = isBinary ? text.replace(/\s/g, '') : toBase64(text);
+      const value = stored.encode(text);
       const { changed, current } = await call('save', { site: place.site, key, value, revision, hash });
       if (changed) close(key);
       else setClash(current);
@@ -50,7 +50,7 @@ export function Editor({ place, seen, done }) {
       <${Notice} tone="warn" text=${restored && 'This is your unsaved text from before. Cancel discards it.'} />
       ${!place.key && html`<label>Key<input required value=${name} onInput=${typed(setName)} /></label>`}
       <label>
-        ${isBinary ? 'Value, in Base64 because a browser would change some of its bytes' : 'Value'}
+        ${stored.kind === 'Binary' ? 'Value, in Base64 because a browser would change some of its bytes' : 'Value'}
         <textarea rows="10" spellcheck=${false} value=${text} onInput=${typed(edit)}></textarea>
       </label>
       <p class="row">

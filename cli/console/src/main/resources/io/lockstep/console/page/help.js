@@ -15,13 +15,13 @@ const TERMS = {
 };
 
 const CHOICES = [
-  ['Locks, permissions, balances', 'A linearizable read', 'The newest value, always', 'A round trip more; refused without a majority'],
+  ['Locks, permissions, balances', 'A linearizable read', 'The newest value at the site, always', 'A round trip more; refused without a majority'],
   ['Selling stock, unique names', 'A transaction', 'No decision on an old value', 'Needs a majority; may have to retry'],
   ['Prices, flags, settings', 'A bounded read', 'Fast, and never older than you allow', 'Refused once a cut lasts longer than that'],
   ["Showing users their own changes", 'A read at a revision', 'Fast, and includes that write', 'Waits until the member has the write'],
   ['Catalogues, dashboards', 'A stale read', 'Fast, and answered by any running member', 'May be old; the answer says how old at most'],
-  ['Surviving the loss of a region', 'A standby site', 'A full copy that can take over', 'The last writes can be lost'],
-  ['Carts and documents in several regions', 'A shared prefix', 'Every site writes, even while cut off', 'Conflicts to resolve; no locks'],
+  ['Surviving the loss of a region', 'A standby site', 'A read-only copy that can take over', 'The last writes can be lost'],
+  ['Carts and documents in several regions', 'A shared prefix, like carts/', 'Every site writes, even while cut off', 'Conflicts to resolve; no locks'],
 ];
 
 export const Choices = () => html`

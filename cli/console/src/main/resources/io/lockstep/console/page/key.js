@@ -1,8 +1,8 @@
 // One key: its value, its history, and the ways to change it.
 import { call, useAction, useResult } from './api.js';
-import { Editor } from './editor.js';
-import { address, Badge, Card, figure, grouped, Notice, Pending, usePages, Value } from './parts.js';
-import { html, useEffect, useRef, useState } from './preact.js';
+import { drafts, Editor } from './editor.js';
+import { address, Badge, Card, editable, figure, grouped, Notice, Pending, usePages, Value } from './parts.js';
+import { html, useEffect, useMemo, useRef, useState } from './preact.js';
 
 /** @typedef {import('./keys.js').Place} Place */
 
@@ -47,11 +47,12 @@ function Deletion({ site, seen, done }) {
 }
 
 /** @param {{details: Details}} props */
-const Contents = ({ details: { value, json, version, modRevision, createRevision, lease } }) =>
-  value
+function Contents({ details: { value, json, version, modRevision, createRevision, lease, hash } }) {
+  const { kind } = useMemo(() => editable(value), [hash]);
+  return value
     ? html`
       <p class="row">
-        <${Badge}>${json ? 'JSON' : value.plain ? 'Text' : 'Binary'} · ${figure(value.size, 'B')}<//>
+        <${Badge}>${json ? 'JSON' : kind} · ${figure(value.size, 'B')}<//>
         <${Badge}>Version ${grouped(version)}<//>
         <${Badge}>Changed at revision ${grouped(modRevision)}<//>
         <${Badge}>Created at revision ${grouped(createRevision)}<//>
@@ -59,11 +60,12 @@ const Contents = ({ details: { value, json, version, modRevision, createRevision
       </p>
       <${Value} value=${value} json=${json} />`
     : html`<p class="empty">This key does not exist. If it was deleted, <code>kv history KEY</code> shows its values.</p>`;
+}
 
 /** @param {{place: Place, readOnly: boolean, focus: () => void}} props */
 function StoredKey({ place, readOnly, focus }) {
   const loading = useResult('key', { site: place.site, key: place.key }, 2000);
-  const [task, setTask] = useState(/** @type {{edit?: Details, remove?: Details}} */ ({}));
+  const [task, setTask] = useState(/** @type {{edit?: Details, remove?: Details}} */ ({ edit: drafts.get(place.key)?.base }));
   const details = loading.result;
   if (!details) return html`<${Card}><${Pending} of=${loading} /><//>`;
   const done = () => {

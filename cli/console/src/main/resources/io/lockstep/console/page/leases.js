@@ -32,7 +32,7 @@ function leaseRow({ id, remainingSeconds, grantedSeconds, keyCount, keys }, site
 export function Leases({ view: { site } }) {
   const pages = usePages(0);
   const loading = useResult('leases', { site: site.id, from: pages.from }, 3000);
-  if (!loading.result || loading.error) return html`<${Pending} of=${loading} />`;
+  if (!loading.result || loading.error) return html`<${Pending} of=${{ error: loading.error }} />`;
   const { total, next, leases, locks } = loading.result;
   const ageSeconds = (performance.now() - loading.at) / 1000;
   const scope = next !== undefined || pages.from > 0 ? ' Only the locks of the leases on this page are listed.' : '';

@@ -19,6 +19,20 @@ export const toBase64 = (text) => btoa(Array.from(new TextEncoder().encode(text)
 /** @param {string} bytes one character for each byte */
 export const toText = (bytes) => new TextDecoder().decode(Uint8Array.from(bytes, (byte) => byte.charCodeAt(0)));
 
+/**
+ * Returns a value as a text field can hold it, and the function that turns the edited text into Base64. A text field
+ * changes line ends and loses bytes that are not text.
+ * @param {Bytes} [value]
+ * @returns {{kind: string, text: string, encode: (text: string) => string}}
+ */
+export function editable(value) {
+  if (!value || value.plain) return { kind: 'Text', text: value?.text ?? '', encode: toBase64 };
+  const text = value.text.replaceAll('\\x0d\n', '\n');
+  const encode = (/** @type {string} */ lines) => toBase64(lines.replaceAll('\n', '\r\n'));
+  if (text !== value.text && encode(text) === value.base64) return { kind: 'Text with CRLF', text, encode };
+  return { kind: 'Binary', text: value.base64, encode: (base64) => base64.replace(/\s/g, '') };
+}
+
 /** @param {number | string} number */
 export const grouped = (number) => BigInt(number).toLocaleString('en');
 
@@ -65,7 +79,9 @@ export const Notice = ({ text, tone = 'bad' }) =>
  * @param {{of: {result: unknown, error: string}}} props
  */
 export const Pending = ({ of }) =>
-  of.error ? html`<${Notice} text=${of.error} />` : of.result === undefined && html`<p class="empty">Loading…</p>`;
+  of.error
+    ? html`<${Notice} text="${of.error}${of.result === undefined ? '' : '. What you see here was read earlier.'}" />`
+    : of.result === undefined && html`<p class="empty">Loading…</p>`;
 
 /**
  * A table. On a narrow screen each row becomes a block, with the headings as labels.

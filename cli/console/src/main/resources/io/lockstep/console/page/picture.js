@@ -11,7 +11,7 @@ export const STATES = {
   LEADER: { text: 'Leader', tone: 'lead', sign: '★' },
   FOLLOWER: { text: 'Follower', tone: 'good', sign: '✓' },
   LEARNER: { text: 'Learner', tone: 'good', sign: '✓' },
-  NO_LEADER: { text: 'No leader', tone: 'warn', sign: '!' },
+  NO_LEADER: { text: 'Sees no leader', tone: 'warn', sign: '!' },
   REFUSES: { text: 'No access', tone: 'warn', sign: '?' },
   SILENT: { text: 'No answer', tone: 'bad', sign: '✕' },
   PENDING: { text: 'Connecting', tone: '', sign: '…' },
@@ -40,17 +40,16 @@ function place(index, count) {
 
 /** @param {{members: Member[], buttons: View['buttons']}} props */
 function Wires({ members, buttons }) {
-  const leader = members.findIndex((member) => member.state === 'LEADER');
-  if (leader < 0) return null;
-  const from = place(leader, members.length);
-  const isHit = (/** @type {Member} */ member) => (buttons[member.id]?.active ?? 'SLOW') !== 'SLOW';
+  const isHub = (/** @type {Member} */ { id, state }) => state === 'LEADER' || buttons[id]?.active === 'CUT';
+  const isLinked = (/** @type {Member} */ { id, state }) =>
+    ['LEADER', 'FOLLOWER', 'LEARNER'].includes(state) && (buttons[id]?.active ?? 'SLOW') === 'SLOW';
   return html`
     <svg aria-hidden="true">
-      ${members.map((member, i) => {
-        const to = place(i, members.length);
-        const isUp = STATES[member.state].tone === 'good' && !isHit(member) && !isHit(members[leader]);
-        return i !== leader && html`<line class=${isUp ? 'up' : 'down'} x1="${from.x}%" y1="${from.y}%" x2="${to.x}%" y2="${to.y}%" />`;
-      })}
+      ${members.flatMap((one, i) => members.slice(0, i).map((other, j) => {
+        const [from, to] = [place(i, members.length), place(j, members.length)];
+        const state = isLinked(one) && isLinked(other) ? 'up' : 'down';
+        return (isHub(one) || isHub(other)) && html`<line class=${state} x1="${from.x}%" y1="${from.y}%" x2="${to.x}%" y2="${to.y}%" />`;
+      }))}
     </svg>`;
 }
 

@@ -1,3 +1,3 @@
 // The server sends htm's build of Preact as preact.js.
 export { html, render } from 'htm/preact';
-export { useEffect, useRef, useState } from 'preact/hooks';
+export { useEffect, useMemo, useRef, useState } from 'preact/hooks';

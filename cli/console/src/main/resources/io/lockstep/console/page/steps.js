@@ -5,18 +5,19 @@ export const STEPS = [
   {
     title: 'Two ways to keep copies',
     texts: [
-      'Lockstep keeps your data on several machines, called members. Each circle in the picture is a real one, and they form two sites. There are two ways to use such copies:',
+      'Lockstep keeps your data on several servers, called members. Here six of them run on your computer, one for each circle. They form two sites, as they would in two cities.',
+      'Each member has a copy of its site’s data. There are two ways to use such copies:',
     ],
   },
   {
     title: 'Two kinds of read',
     texts: [
-      'A shop stores its prices at site a. The leader (★) confirms a write once a majority has it: two of the three members.',
+      'A shop stores its prices at site a. The leader (★) sends each write to its followers, and confirms it once a majority has it: two of the three members.',
       'A linearizable read is synchronisation: the member first checks with a majority that it has missed nothing. A stale read is replication: the member just looks at its own copy.',
     ],
     run: 'COPIES',
     button: 'Write a price, and read it both ways',
-    lesson: 'The stale read saves a round trip between machines: little on one computer, but 100 ms between continents.',
+    lesson: 'The stale read saves a round trip to another member. That is little on one computer, and grows with the distance.',
   },
   {
     title: 'A stale read in a minority',
@@ -30,7 +31,7 @@ export const STEPS = [
     texts: ['The network fails in the same way. This time the customer insists on the current price, with a linearizable read.'],
     run: 'REFUSED',
     button: 'Ask for the current price',
-    lesson: 'A linearizable read is never old. The cost is that you may get no answer. A member that is cut off cannot offer both.',
+    lesson: 'A linearizable read misses no write of its site. The cost is that you may get no answer: a member that is cut off can answer or be sure, but not both.',
   },
   {
     title: 'The leader dies',
@@ -56,16 +57,16 @@ export const STEPS = [
   {
     title: 'A site is lost',
     texts: [
-      'Sites are far apart, so they only replicate: each confirms a change to a shopping cart on its own, and the other copies it later.',
+      'Sites are far apart, so they only replicate. These two share the keys with the prefix carts/: each confirms a write on its own, and the other copies it later.',
       'Bob puts bread into his cart at site b. The link fails, he adds jam, and then all of site b goes down.',
     ],
     run: 'LOST_SITE',
     button: 'Lose site b',
-    lesson: 'Replication keeps the other site open, but can lose the last writes. A write that must survive can wait for all sites.',
+    lesson: 'Replication keeps the other site open, but can lose the last writes. Even a linearizable read knows only its own site. A write that must survive can wait for all sites.',
   },
   {
     title: 'Two sites disagree',
-    texts: ["Site b comes back, and the link fails once more. Ada's cart is set to milk at site a, and to tea at site b. Both sites accept that. Then the link heals."],
+    texts: ["Site b comes back, so Bob's jam arrives after all. Then the link fails once more. Ada's cart is set to milk at site a, and to tea at site b. Both sites accept that. Then the link heals."],
     run: 'CONFLICT',
     button: 'Write at both sites',
     lesson: 'If every site may always write, conflicts are the cost. A rule, a program or you can resolve them: try it now.',
@@ -74,8 +75,8 @@ export const STEPS = [
     title: 'Your choice, for each read',
     texts: [
       'Synchronise where a wrong answer is worse than none. Replicate where no answer is worse than an old one.',
-      'Two more kinds of read lie in between. A bounded read is stale only up to a limit that you set. A read at a revision includes a write that you name.',
-      'These clusters are yours to break. Use the buttons in the picture, and try every kind of read on the dial.',
+      'Two more kinds of read lie in between. A bounded read is stale only up to a limit that you set. Each write gets a number, its revision, and a read can insist on including it.',
+      'These clusters are yours to break. Use the buttons in the picture, and try all four kinds of read in the view Dial.',
     ],
   },
 ];

@@ -6,7 +6,7 @@ import { html } from './preact.js';
 function Proof({ answer: { action, result, failure } }) {
   if (!result) return html`<${Badge} tone="bad">${failure?.unknown ? 'May have happened' : 'Refused'}<//>`;
   if (action === 'write') return html`<${Badge} tone="good">Stored by a majority<//>`;
-  if (result.stalenessMillis === 0 || action === 'linearizable read') return html`<${Badge} tone="good">Up to date<//>`;
+  if (result.stalenessMillis === 0 || action === 'linearizable read') return html`<${Badge} tone="good">Newest at this site<//>`;
   return html`<${Badge} tone="warn">${result.stalenessMillis ? `At most ${bound(result.stalenessMillis)} old` : 'Age not proven'}<//>`;
 }
 

@@ -2,7 +2,7 @@
 import { call, useAction } from './api.js';
 import { Conflicts } from './conflicts.js';
 import { Choices, Terms } from './help.js';
-import { address, Notice } from './parts.js';
+import { address, Badge, Notice } from './parts.js';
 import { Sites } from './picture.js';
 import { html, useEffect, useRef, useState } from './preact.js';
 import { STEPS } from './steps.js';
@@ -14,6 +14,9 @@ const CHART_SECONDS = 60;
 /** The step to return to after a visit to another view. */
 let lastIndex = 0;
 
+/** @type {(Results['step'] | undefined)[]} */
+const outcomes = [];
+
 /** @param {number} index */
 const stepAt = (index) => address('tour', { step: String(index + 1) });
 
@@ -23,6 +26,11 @@ const Progress = ({ index }) => html`
     ${STEPS.map(({ title }, i) => html`
       <a href=${stepAt(i)} class=${i <= index ? 'reached' : ''} title=${title} aria-label=${title} aria-current=${i === index && 'step'}></a>`)}
   </nav>`;
+
+/** @param {{sales: boolean[]}} props */
+const Sales = ({ sales }) =>
+  sales.length > 0 && html`
+    <p class="row">${sales.map((sold, i) => html`<${Badge} tone=${sold ? 'good' : ''}>Customer ${i + 1}: ${sold ? 'bought one' : 'none left'}<//>`)}</p>`;
 
 /** @param {{index: number, outcome?: Results['step'], setOutcome: (outcome?: Results['step']) => void}} props */
 function Step({ index, outcome, setOutcome }) {
@@ -50,6 +58,7 @@ function Step({ index, outcome, setOutcome }) {
         </button>`}
       <${Notice} text=${action.error} />
       ${outcome && html`
+        <${Sales} sales=${outcome.sales} />
         <${Timeline} answers=${outcome.answers} brief />
         <div class="lesson" role="status"><p><b>${outcome.conclusion}</b></p><p>${lesson}</p></div>`}
       <p class="row onward">
@@ -63,7 +72,8 @@ function Step({ index, outcome, setOutcome }) {
 
 /** @param {{index: number, view: View}} props */
 function Scene({ index, view }) {
-  const [outcome, setOutcome] = useState(/** @type {Results['step'] | undefined} */ (undefined));
+  const [outcome, setOutcome] = useState(outcomes[index]);
+  outcomes[index] = outcome;
   const { run } = STEPS[index];
   const now = view.moments[view.moments.length - 1].time;
   const recent = { ...view, moments: view.moments.filter((moment) => moment.time > now - CHART_SECONDS) };

@@ -13,7 +13,7 @@ const MAX_RATE = 1e6;
 
 /** @type {Record<string, {title: string, hint: string, unit: string, of: (figures: Figures) => number | undefined}>} */
 const OF_MEMBERS = {
-  staleness: { title: 'Proven staleness', hint: 'A stale read at this member is at most this old.', unit: 'ms', of: (f) => f.stalenessMillis },
+  staleness: { title: 'Proven staleness', hint: 'How far each member’s copy may be out of date.', unit: 'ms', of: (f) => f.stalenessMillis },
   lag: { title: 'Lag', hint: 'Log entries that a member has yet to apply.', unit: '', of: (f) => f.lag },
   calls: { title: 'Calls', hint: 'Reads and writes of keys, from all clients.', unit: '/s', of: (f) => f.callsPerSecond },
   latency: { title: 'Latency', hint: 'The mean time of those calls in the member.', unit: 'ms', of: (f) => f.latencyMillis },
@@ -65,7 +65,7 @@ export function MemberTrend({ view, kind }) {
 }
 
 /** @param {{view: View}} props */
-export function WriteTrend({ view: { moments, picture } }) {
+export function WriteTrend({ view: { moments, picture, tour } }) {
   const series = picture.sites.map((site) => ({
     label: `site ${site.name}`,
     values: moments.map((moment, i) => {
@@ -76,7 +76,8 @@ export function WriteTrend({ view: { moments, picture } }) {
       return rate >= 0 && rate < MAX_RATE ? rate : null;
     }),
   }));
-  return html`<${Chart} title="Writes" hint="Changes that each site stores." spec=${{ ...timeAxis(moments), series, unit: '/s' }} />`;
+  const hint = tour ? 'The tour writes the time at each site, to keep it busy.' : 'Changes that each site stores.';
+  return html`<${Chart} title="Writes" hint=${hint} spec=${{ ...timeAxis(moments), series, unit: '/s' }} />`;
 }
 
 /** @param {{view: View}} props */

@@ -53,7 +53,7 @@ type Results = {
   delete: { changed: boolean; current: Details };
   resolve: boolean;
   fault: Update['buttons'];
-  step: { answers: Answer[]; conclusion: string };
+  step: { answers: Answer[]; sales: boolean[]; conclusion: string };
 };
 
 /** What every view gets: the moments so far, the newest picture, the chosen site and the parameters of the address. */

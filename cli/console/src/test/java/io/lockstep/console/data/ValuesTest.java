@@ -14,6 +14,7 @@ final class ValuesTest {
     void text_thatABrowserWouldChangeOrHide_isEscapedAndNotPlain() {
         assertThat(Blob.value(copyFromUtf8("grüß\n\t$1 \\")).plain()).isTrue();
         assertThat(Blob.value(copyFromUtf8("a\r\n"))).isEqualTo(new Blob("YQ0K", "a\\x0d\n", 3, false));
+        assertThat(Blob.key(copyFromUtf8("a b ")).text()).isEqualTo("a b\\x20");
         assertThat(Blob.key(ByteString.fromHex("61e280ae0a")).text()).isEqualTo("a\\xe2\\x80\\xae\\x0a");
     }
 
