@@ -72,7 +72,7 @@ final class UsageTest {
         check                          | perf
         get a --site b --endpoints a:1 | give one of them
         get a --site b_c               | letters, digits and dashes
-        status --site -b               | begins with no dash
+        status --site -b               | not begin with a dash
         up --site abcdefghijklmnopqrstu | 1 to 20
         site                           | status, follow, switch, promote, detach, verify, lost, replay, forget
         site follow                    | HOST:PORT[,...]
