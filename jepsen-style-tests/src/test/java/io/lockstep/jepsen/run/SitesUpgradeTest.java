@@ -170,8 +170,10 @@ final class SitesUpgradeTest {
         source.awaitWrites(WRITES_A_STEP);
         Map<String, Long> acknowledged = new HashMap<>(a.acknowledged);
         acknowledged.putAll(b.acknowledged);
-        MixedVersionsTest.until(standby.probe::answersRead);
-        var scan = standby.direct.perform(new Action.Scan(PREFIX, Consistency.LINEARIZABLE), PATIENCE.toMillis());
+        Action all = new Action.Scan(PREFIX, Consistency.LINEARIZABLE);
+        // After a restart, this client may reconnect later than the probe does.
+        MixedVersionsTest.until(() -> standby.direct.perform(all, 1_000).revision() > 0);
+        var scan = standby.direct.perform(all, PATIENCE.toMillis());
         assertThat(scan.versions().stream().collect(Collectors.toMap(Version::key, Version::modRevision)))
                 .containsAllEntriesOf(acknowledged);
         assertThat(standby.direct.hash(scan.revision())).isEqualTo(source.direct.hash(scan.revision()));
