@@ -100,6 +100,7 @@ final class Applier {
 
     private static boolean needsBatchToItself(Command command) {
         return command.hasDeletionBounds()
+                || BatchExecution.mayDeleteMuch(command)
                 || SiteCommands.skipsRevisions(command)
                 || ShareCommands.mayDropRows(command);
     }
@@ -108,7 +109,7 @@ final class Applier {
         boolean own = command.getOrigin().getMemberId() == setup.config().memberId()
                 && command.getOrigin().getBootId() == setup.config().bootId();
         CommandExecutor.Outcome outcome = state.execute(command, term, own);
-        commandsInBatch++;
+        commandsInBatch += Math.max(1, command.getBatch().getWritesCount());
         hasUnpublished = true;
         batchIsClosed |= needsBatchToItself(command);
         if (own) {
@@ -119,7 +120,7 @@ final class Applier {
                     outcome.response(),
                     outcome.rejection(),
                     outcome.detail(),
-                    outcome.reads()::close));
+                    outcome.delivered()));
         }
     }
 

@@ -1,6 +1,8 @@
 package io.lockstep.node.apply;
 
 import com.google.protobuf.Message;
+import io.lockstep.api.PutRequest;
+import io.lockstep.api.PutResponse;
 import io.lockstep.node.auth.AuthTable;
 import io.lockstep.node.auth.LeaseKeys;
 import io.lockstep.node.error.KvError;
@@ -11,7 +13,10 @@ import io.lockstep.node.mvcc.MvccWriter;
 import io.lockstep.node.mvcc.TxnReads;
 import io.lockstep.node.share.ShareTable;
 import io.lockstep.node.storage.ApplyBatch;
+import io.lockstep.node.writer.WriterTable;
 import io.lockstep.proto.log.Command;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 @ApplyThread
 final class CommandExecutor {
     /** The outcome of a command; see {@link CommandResult}. The response may be incomplete if no answer was wanted. */
-    record Outcome(@Nullable Message response, @Nullable KvError rejection, String detail, TxnReads reads) {}
+    record Outcome(@Nullable Message response, @Nullable KvError rejection, String detail, Runnable delivered) {}
 
     private final StateSetup setup;
     private final MvccWriter writer;
@@ -33,15 +38,18 @@ final class CommandExecutor {
     private final SiteCommands sites;
     private final ShareCommands shares;
     private final LeaseKeys leaseKeys;
-    /** An empty set of reads, shared by all commands except transactions. */
-    private final TxnReads noReads;
+    private final WriterTable writers;
+    private final ApplyBatch batch;
 
     /** The term of the log entry that holds the current command. */
     private long term;
     /** Whether this node answers the current command. If not, the response omits previous values and range results. */
     private boolean answered;
 
-    private TxnReads reads;
+    /** The reads of the current command's transactions. A batch may have many. */
+    private final List<TxnReads> reads = new ArrayList<>();
+
+    private long changedBytes;
 
     CommandExecutor(StateSetup setup, ApplyBatch batch, MvccWriter writer) {
         LeaseTable leaseTable =
@@ -60,8 +68,8 @@ final class CommandExecutor {
                 setup.config().clusterId());
         this.shares = new ShareCommands(batch, writer);
         this.leaseKeys = leaseTable.reader()::nextKey;
-        this.noReads = new TxnReads(writer, setup.nanoTime());
-        this.reads = noReads;
+        this.writers = new WriterTable(batch, setup.limits().writers());
+        this.batch = batch;
     }
 
     /**
@@ -71,25 +79,86 @@ final class CommandExecutor {
     Outcome execute(Command command, long entryTerm, boolean wantsAnswer) {
         term = entryTerm;
         answered = wantsAnswer;
-        reads = command.hasTxn() ? new TxnReads(writer, setup.nanoTime()) : noReads;
+        try {
+            Message response = atomically(command);
+            return isAnswerLost(command)
+                    ? new Outcome(null, KvError.ANSWER_LOST, "", takeReads())
+                    : new Outcome(response, null, "", takeReads());
+        } catch (KvException.Rejected e) {
+            String detail = e.error().detailIn(String.valueOf(e.getMessage()));
+            return new Outcome(null, e.error(), detail, takeReads());
+        }
+    }
+
+    /**
+     * Executes a command, or one write of a batch.
+     *
+     * @throws KvException.Rejected after undoing its changes
+     */
+    Message atomically(Command command) {
         try {
             alarms.requireAllowed(command);
             sites.requireAllowed(command);
             CommandAccess.check(command, auth.permissions(), leaseKeys);
             Message response = CommandKind.of(command).execute(this, command);
+            changedBytes = batch.commandBytes();
             writer.keepCommand();
             shares.table().keepCommand();
-            return new Outcome(response, response == null ? KvError.ANSWER_LOST : null, "", reads);
+            return response;
         } catch (KvException.Rejected e) {
             writer.dropCommand();
             shares.table().dropCommand();
-            String detail = e.error().detailIn(String.valueOf(e.getMessage()));
-            return new Outcome(null, e.error(), detail, reads);
+            throw e;
         }
     }
 
+    /** Whether the command that was just executed has read more than a response can hold. */
+    boolean isAnswerLost(Command command) {
+        return command.hasTxn() && reads.get(reads.size() - 1).areTooMuch();
+    }
+
+    /** How much the command that was just executed has changed. All members count the same. */
+    long changedBytes() {
+        return changedBytes;
+    }
+
+    long revision() {
+        return writer.revisions().current();
+    }
+
+    /** Returns the task that releases the memory of the command's reads. */
+    private Runnable takeReads() {
+        if (reads.isEmpty()) {
+            return () -> {};
+        }
+        List<TxnReads> taken = List.copyOf(reads);
+        reads.clear();
+        return () -> taken.forEach(TxnReads::close);
+    }
+
+    Message batch(Command command) {
+        return new BatchExecution(this, command, setup.limits().writers().batchChangeBytes()).execute(writers);
+    }
+
+    Message add(Command command) {
+        Message response = keys.add(command.getAdd());
+        shares.recordWrites(command);
+        return response;
+    }
+
     Message put(Command command) {
-        Message response = keys.put(command.getPut(), answered).build();
+        if (!command.hasTtlLease()) {
+            return put(command, command.getPut()).build();
+        }
+        return leases.withLease(
+                command.getTtlLease(),
+                id -> put(command, command.getPut().toBuilder().setLease(id).build())
+                        .setLease(id)
+                        .build());
+    }
+
+    private PutResponse.Builder put(Command command, PutRequest put) {
+        PutResponse.Builder response = keys.put(put, answered);
         shares.recordWrites(command);
         return response;
     }
@@ -105,9 +174,10 @@ final class CommandExecutor {
         return response;
     }
 
-    @Nullable
     Message txn(Command command) {
-        Message response = new TxnExecution(writer, keys, reads, answered).execute(command.getTxn());
+        TxnReads own = new TxnReads(writer, setup.nanoTime());
+        reads.add(own);
+        Message response = new TxnExecution(writer, keys, own, answered).execute(command.getTxn());
         shares.recordWrites(command);
         return response;
     }
@@ -119,6 +189,10 @@ final class CommandExecutor {
 
     Message changeShare(Command command) {
         return shares.change(command, sites.record());
+    }
+
+    WriterTable writers() {
+        return writers;
     }
 
     ShareTable shares() {

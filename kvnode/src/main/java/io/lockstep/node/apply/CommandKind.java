@@ -17,7 +17,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.ToIntFunction;
 import java.util.function.ToLongFunction;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The table of commands. Each kind has one row: its effect, permission, execution, cost and feature level. To add a
@@ -59,8 +58,7 @@ public record CommandKind(
 
     @FunctionalInterface
     private interface Execution {
-        /** Returns the response without its header, or null if the command read more than a response can hold. */
-        @Nullable
+        /** Returns the response without its header. */
         Message run(CommandExecutor on, Command command);
     }
 
@@ -75,7 +73,8 @@ public record CommandKind(
         return switch (command) {
             case PUT ->
                 row(KEYS, (user, c) -> user.keys().put(c.getPut()), CommandExecutor::put)
-                        .withCost(c -> WriteCost.of(c.getPut()));
+                        .withCost(c -> WriteCost.of(c.getPut()))
+                        .withLevel(c -> c.hasTtlLease() ? 3 : FeatureLevel.FIRST);
             case DELETE_RANGE ->
                 row(KEYS, (user, c) -> user.keys().deleteRange(c.getDeleteRange()), CommandExecutor::deleteRange)
                         .withLevel(c -> c.hasDeletionBounds() ? 2 : FeatureLevel.FIRST);
@@ -159,6 +158,17 @@ public record CommandKind(
                         .withCost(c -> WriteCost.of(c.getResolve()))
                         .withLevel(c -> 3);
 
+            // Each write of a batch has its own permission and cost. The batch needs only a user who is up to date.
+            case BATCH ->
+                row(KEYS, (user, c) -> user.keys(), CommandExecutor::batch).withLevel(c -> 3);
+            case FORGET_WRITERS ->
+                row(OTHER, MEMBERS_ONLY, (on, c) -> on.writers().forget(c.getForgetWriters()))
+                        .withLevel(c -> 3);
+            case ADD ->
+                row(KEYS, (user, c) -> user.keys().add(c.getAdd()), CommandExecutor::add)
+                        .withCost(c -> WriteCost.of(c.getAdd()))
+                        .withLevel(c -> 3);
+
             case COMMAND_NOT_SET ->
                 row(OTHER, MEMBERS_ONLY, (on, c) -> {
                     throw new ApplyException(
@@ -223,7 +233,6 @@ public record CommandKind(
         permission.require(user, command);
     }
 
-    @Nullable
     Message execute(CommandExecutor on, Command command) {
         return execution.run(on, command);
     }

@@ -124,7 +124,7 @@ public final class ImportedState implements AutoCloseable {
      */
     public void execute(Command command) {
         CommandExecutor.Outcome outcome = Objects.requireNonNull(executor).execute(command, 0, false);
-        outcome.reads().close();
+        outcome.delivered().run();
         KvError rejection = outcome.rejection();
         if (rejection != null && !etcdRejects(command, rejection)) {
             throw new IllegalArgumentException(rejection.text());

@@ -14,11 +14,14 @@ import io.lockstep.node.mvcc.KeyRange;
 import io.lockstep.node.mvcc.LargeDeletion;
 import io.lockstep.node.mvcc.MvccWriter;
 import io.lockstep.node.mvcc.StoredKeyValue;
+import io.lockstep.proto.batch.Sums;
 import io.lockstep.proto.log.DeletionBounds;
+import io.lockstep.proto.write.AddRequest;
+import io.lockstep.proto.write.AddResponse;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Executes puts, deletions (both also within transactions) and compactions. The responses have no header. */
+/** Executes puts, deletions (both also within transactions), additions and compactions. The responses have no header. */
 @ApplyThread
 final class KeyCommands {
     private final MvccWriter writer;
@@ -67,6 +70,30 @@ final class KeyCommands {
             response.setPrevKv(old.message());
         }
         return response;
+    }
+
+    /** Adds to the key's number. The change is an ordinary put that keeps the key's lease. */
+    AddResponse add(AddRequest add) {
+        requireKey(add.getKey());
+        StoredKeyValue old = writer.newest(add.getKey());
+        AddResponse sum;
+        try {
+            sum = Sums.add(old == null ? 0 : Sums.number(old.value()), add);
+        } catch (ArithmeticException impossible) {
+            throw new KvException.Rejected(KvError.CANNOT_ADD, "its value " + impossible.getMessage());
+        }
+        if (sum.getAdded()) {
+            ByteString text = ByteString.copyFromUtf8(Long.toString(sum.getValue()));
+            write(
+                    PutRequest.newBuilder()
+                            .setKey(add.getKey())
+                            .setValue(text)
+                            .setIgnoreLease(true)
+                            .build(),
+                    old,
+                    false);
+        }
+        return sum;
     }
 
     static LeaseTable.Load load(@Nullable StoredKeyValue stored) {

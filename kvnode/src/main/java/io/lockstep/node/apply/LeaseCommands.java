@@ -5,6 +5,7 @@ import io.lockstep.api.LeaseGrantRequest;
 import io.lockstep.api.LeaseGrantResponse;
 import io.lockstep.api.LeaseRevokeRequest;
 import io.lockstep.api.LeaseRevokeResponse;
+import io.lockstep.api.PutResponse;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.lease.Lease;
@@ -15,6 +16,7 @@ import io.lockstep.proto.log.ExpireLease;
 import io.lockstep.proto.log.RenewLeases;
 import io.lockstep.proto.log.RenewedLeases;
 import java.util.List;
+import java.util.function.LongFunction;
 
 /**
  * Grants, renews, revokes and expires leases. The leader decides when a lease expires. Its command is rejected if the
@@ -40,6 +42,25 @@ final class LeaseCommands {
                 .setID(lease.id())
                 .setTTL(lease.ttlSeconds())
                 .build();
+    }
+
+    /**
+     * Runs a put under a lease whose TTL starts now, so that the key never expires early. The lease is renewed if it
+     * exists with this TTL. If its id was granted with another TTL, the next id is used.
+     */
+    PutResponse withLease(LeaseGrantRequest wanted, LongFunction<PutResponse> put) {
+        long id = wanted.getID();
+        while (table.reader()
+                .find(id)
+                .filter(other -> other.ttlSeconds() != wanted.getTTL())
+                .isPresent()) {
+            id++;
+        }
+        Lease renewed = table.renew(id);
+        Lease lease = renewed == null ? table.grant(id, wanted.getTTL()) : renewed;
+        PutResponse response = put.apply(id);
+        events.begins(lease); // only now, because the put may be rejected
+        return response;
     }
 
     LeaseRevokeResponse revoke(LeaseRevokeRequest request) {

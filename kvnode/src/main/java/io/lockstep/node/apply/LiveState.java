@@ -14,12 +14,13 @@ import io.lockstep.node.mvcc.Revisions;
 import io.lockstep.node.mvcc.StatePosition;
 import io.lockstep.node.storage.ApplyBatch;
 import io.lockstep.node.storage.Database;
+import io.lockstep.node.writer.WriterSummary;
 import io.lockstep.proto.log.Command;
 import java.util.List;
 
 /**
  * One database, with the changes that are not written to it yet and everything that is derived from it. Installing a snapshot replaces the
- * whole object. Apply thread only, except for {@link #use}, {@link #database}, {@link #compactor} and {@link #level}.
+ * whole object. Apply thread only, except for {@link #use}, {@link #database}, {@link #compactor}, {@link #writers} and {@link #level}.
  */
 final class LiveState {
     private final StateSetup setup;
@@ -41,6 +42,9 @@ final class LiveState {
     /** Written by the apply thread, read by threads that propose commands. */
     private volatile ClusterLevel level;
 
+    /** Written by the apply thread, read by the threads that issue tickets and by the clock thread. */
+    private volatile WriterSummary writers;
+
     LiveState(Database database, StateSetup setup) {
         StateMeta.Position stored = StateMeta.position(database);
         this.setup = setup;
@@ -55,6 +59,7 @@ final class LiveState {
         this.permissions = executor.auth().permissions();
         this.cluster = readCluster();
         this.level = readLevel();
+        this.writers = executor.writers().summary();
     }
 
     private ClusterFacts readCluster() {
@@ -117,6 +122,7 @@ final class LiveState {
         StateMeta.putPosition(batch, reached, writer.revisions());
         batch.write();
         position = reached;
+        writers = executor.writers().summary();
         permissions = executor.auth().permissions();
         if (clusterChanged || !cluster.site().equals(executor.sites().record())) {
             clusterChanged = false;
@@ -165,6 +171,10 @@ final class LiveState {
 
     Compactor compactor() {
         return compactor;
+    }
+
+    WriterSummary writers() {
+        return writers;
     }
 
     ClusterLevel level() {

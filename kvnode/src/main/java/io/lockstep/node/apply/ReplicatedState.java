@@ -8,6 +8,7 @@ import io.lockstep.node.mvcc.ReadView;
 import io.lockstep.node.storage.Database;
 import io.lockstep.node.storage.Family;
 import io.lockstep.node.storage.StorageException;
+import io.lockstep.node.writer.WriterSummary;
 import io.lockstep.proto.failure.Reason;
 import io.lockstep.proto.share.Share;
 import io.lockstep.proto.site.SiteRecord;
@@ -212,6 +213,11 @@ public final class ReplicatedState implements AutoCloseable {
     /** The shared prefixes, as readers see them. Any thread. */
     public List<Share> shares() {
         return views.newest().shares();
+    }
+
+    /** The table of writers, as readers see it. Any thread. */
+    public WriterSummary writers() {
+        return views.live().writers();
     }
 
     /** Which commands may go into the log, as readers see it. Any thread. */

@@ -1,9 +1,14 @@
 package io.lockstep.node.apply;
 
+import io.lockstep.node.writer.WriterLimits;
 import java.time.Duration;
 
 /** The limits of a state, by subject. */
-public record StateLimits(Batch batch, Flush flush, Memory memory, Upkeep upkeep) {
+public record StateLimits(Batch batch, Flush flush, Memory memory, Upkeep upkeep, WriterLimits writers) {
+    public StateLimits(Batch batch, Flush flush, Memory memory, Upkeep upkeep) {
+        this(batch, flush, memory, upkeep, WriterLimits.DEFAULT);
+    }
+
     /**
      * Limits a batch: the commands that are written, published and answered together.
      *

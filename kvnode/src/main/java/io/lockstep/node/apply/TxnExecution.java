@@ -11,7 +11,6 @@ import io.lockstep.node.error.KvException;
 import io.lockstep.node.mvcc.MvccWriter;
 import io.lockstep.node.mvcc.TxnPlan;
 import io.lockstep.node.mvcc.TxnReads;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Executes one transaction in etcd's order. First the comparisons choose the branches. Then all puts in the chosen
@@ -32,14 +31,12 @@ final class TxnExecution {
         this.answer = answer;
     }
 
-    /** Returns null if the transaction was executed, but read too much for a response. */
-    @Nullable
+    /** The response lacks some ranges if the transaction has read too much: see {@link TxnReads#areTooMuch}. */
     TxnResponse execute(TxnRequest txn) {
         TxnPlan plan = writer.plan(txn);
         checkPuts(plan);
         plan.requireReadable(writer.revisions());
-        TxnResponse response = run(plan).build();
-        return reads.areTooMuch() ? null : response;
+        return run(plan).build();
     }
 
     private void checkPuts(TxnPlan plan) {

@@ -9,6 +9,7 @@ import io.lockstep.api.RequestOp;
 import io.lockstep.api.TxnRequest;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
+import io.lockstep.proto.write.AddRequest;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -64,6 +65,12 @@ public final class RequestAccess {
         if (put.getPrevKv()) {
             requireRead(put.getKey(), ByteString.EMPTY);
         }
+    }
+
+    /** An addition returns the sum, so it also reads the key. */
+    public void add(AddRequest add) {
+        requireWrite(add.getKey(), ByteString.EMPTY);
+        requireRead(add.getKey(), ByteString.EMPTY);
     }
 
     public void deleteRange(DeleteRangeRequest delete) {

@@ -126,6 +126,35 @@ public enum KvError {
     /** The message adds what the write would have done, and what to do instead. */
     SHARED_WRITE_REFUSED(Code.INVALID_ARGUMENT, "lockstep: not possible below a shared prefix"),
 
+    /** The code is that of a server without these calls, since clients do the same in both cases. */
+    UPGRADE_UNFINISHED(
+            Code.UNIMPLEMENTED,
+            "lockstep: request ids, add and ttl need feature level 3: once all members run the new version, run kv upgrade finish"),
+    /** The message adds what is wrong. */
+    BATCH_INVALID(Code.INVALID_ARGUMENT, "lockstep: invalid numbered write"),
+    TICKET_EXPIRED(
+            Code.FAILED_PRECONDITION,
+            "lockstep: the ticket has expired, or is of another site: this attempt changed nothing; if an earlier one got no answer, read the keys before you write with a new ticket"),
+    WRITER_OF_OTHER_USER(
+            Code.FAILED_PRECONDITION, "lockstep: the writer belongs to another user: use a new random name"),
+    SEQUENCE_PASSED(
+            Code.FAILED_PRECONDITION,
+            "lockstep: the writer has sent a higher sequence number since: this attempt changed nothing; give concurrent writes different writers"),
+    REQUEST_ID_REUSED(
+            Code.FAILED_PRECONDITION,
+            "lockstep: the request id was used for a different write: give each write a new id"),
+    /** Like {@link #ANSWER_LOST}, this error means that the write took effect. */
+    ANSWER_GONE(
+            Code.UNKNOWN,
+            "lockstep: the write was carried out, so do not repeat it, but what it read can't be read again"),
+    /** The message adds what the value is. */
+    CANNOT_ADD(Code.FAILED_PRECONDITION, "lockstep: cannot add to the key"),
+    BOUNDS_CROSSED(Code.INVALID_ARGUMENT, "lockstep: min must not be above max"),
+    TTL_INVALID(Code.INVALID_ARGUMENT, "lockstep: ttl must be positive, and excludes lease and ignore_lease"),
+    TTL_IN_TXN(
+            Code.INVALID_ARGUMENT,
+            "lockstep: a put in a transaction can't have a ttl: grant a lease, and attach the key to it"),
+
     NO_LEADER(Code.UNAVAILABLE, "etcdserver: no leader"),
     LEADER_CHANGED(Code.UNAVAILABLE, "etcdserver: leader changed"),
     STOPPED(Code.UNAVAILABLE, "etcdserver: server stopped"),

@@ -33,4 +33,14 @@ public record KeyRange(byte[] start, byte @Nullable [] end, boolean single) {
     boolean isEmpty() {
         return !single && end != null && Arrays.compareUnsigned(end, start) <= 0;
     }
+
+    /** Whether some key is in both ranges. */
+    public boolean overlaps(KeyRange other) {
+        byte[] first = Arrays.compareUnsigned(start, other.start) < 0 ? other.start : start;
+        return includes(first) && other.includes(first);
+    }
+
+    private boolean includes(byte[] key) {
+        return single ? Arrays.equals(start, key) : contains(key);
+    }
 }

@@ -7,6 +7,7 @@ import io.lockstep.api.mvcc.Event;
 import io.lockstep.api.mvcc.KeyValue;
 import io.lockstep.proto.share.Page;
 import io.lockstep.proto.share.ResolveRequest;
+import io.lockstep.proto.write.AddRequest;
 import java.util.List;
 
 /**
@@ -56,6 +57,10 @@ public final class WriteCost {
                                 + row.getKey().size()
                                 + version.getValue().size()))
                 .sum();
+    }
+
+    public static long of(AddRequest add) {
+        return VERSION_OVERHEAD_BYTES + add.getKey().size();
     }
 
     public static long of(ResolveRequest resolve) {

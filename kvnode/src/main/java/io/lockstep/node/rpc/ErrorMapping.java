@@ -1,6 +1,7 @@
 package io.lockstep.node.rpc;
 
 import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import java.util.EnumMap;
@@ -23,6 +24,15 @@ public final class ErrorMapping {
 
     private ErrorMapping() {}
 
+    /** The error of a numbered write, as the table of writers has it. Another release may have worded it. */
+    public static final class Remembered extends StatusRuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        public Remembered(Status status) {
+            super(status);
+        }
+    }
+
     /**
      * Returns the status that the client gets. A failure that is not a {@link KvException} or a cancellation is a bug,
      * and is logged here without the request.
@@ -37,6 +47,9 @@ public final class ErrorMapping {
                     : of(known.error());
             String text = String.valueOf(known.getMessage());
             return text.equals(status.getDescription()) ? status : status.withDescription(text);
+        }
+        if (cause instanceof Remembered remembered) {
+            return remembered.getStatus();
         }
         if (cause instanceof CancellationException) {
             return of(KvError.CANCELLED);

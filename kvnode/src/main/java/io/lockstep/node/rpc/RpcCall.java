@@ -26,10 +26,11 @@ public final class RpcCall {
     /** The deadline may be extended, but only before the call is passed to the thread that checks it. */
     private long deadlineNanos;
 
-    /** This field and the next four are set before the call is passed to its service. */
+    /** This field and the next five are set before the call is passed to its service. */
     private CallDial dial = CallDial.NONE;
 
     private Credentials credentials = Credentials.NONE;
+    private @Nullable String requestId;
 
     private AccessRule rule = AccessRule.ROOT;
 
@@ -81,6 +82,15 @@ public final class RpcCall {
         return dial;
     }
 
+    public void setRequestId(@Nullable String given) {
+        requestId = given;
+    }
+
+    /** Returns the value of {@code lockstep-request-id}, or null if the client has sent none. */
+    public @Nullable String requestId() {
+        return requestId;
+    }
+
     public void setLearnerRefusal(KvError error) {
         learnerRefusal = error;
     }
@@ -108,6 +118,7 @@ public final class RpcCall {
     public RpcCall subCall(long limitNanos) {
         RpcCall work = begin(Long.MAX_VALUE, limitNanos);
         work.dial = dial;
+        work.requestId = requestId;
         work.credentials = credentials;
         work.rule = rule;
         work.request = request;

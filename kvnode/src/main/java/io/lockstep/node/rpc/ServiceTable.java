@@ -13,6 +13,7 @@ import io.lockstep.api.election.ElectionGrpc;
 import io.lockstep.api.lock.LockGrpc;
 import io.lockstep.proto.share.SharesGrpc;
 import io.lockstep.proto.site.SitesGrpc;
+import io.lockstep.proto.write.WritesGrpc;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
@@ -32,6 +33,7 @@ public final class ServiceTable {
             ElectionGrpc.getServiceDescriptor(),
             SitesGrpc.getServiceDescriptor(),
             SharesGrpc.getServiceDescriptor(),
+            WritesGrpc.getServiceDescriptor(),
             HealthGrpc.getServiceDescriptor());
 
     private final Map<String, Rpc> byName;

@@ -59,6 +59,9 @@ public interface Sites {
 
     SetSite finishUpgrade();
 
+    /** Gives a new or restored cluster its timeline now, instead of a moment later. Does nothing in any other cluster. */
+    CompletableFuture<?> beginTimeline();
+
     CompletableFuture<SetSite> register(RegisterSiteRequest request);
 
     /** Whether the standby that sent the request has these users already. */

@@ -42,4 +42,7 @@ public interface Writes {
 
     /** Completes once the history up to this compacted revision has been deleted from this member's disk. */
     CompletableFuture<Void> compactedOnDisk(long revision);
+
+    /** How many batches of numbered writes this member has applied. */
+    long executedBatches();
 }

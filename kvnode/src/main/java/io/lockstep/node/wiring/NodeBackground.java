@@ -46,6 +46,8 @@ final class NodeBackground {
                 replication.writes::others,
                 replication.link::askApplied);
 
+        NodeWriters writers = new NodeWriters(storage.state, replication);
+
         clock = parts.opened(new NodeClock()); // opened last, so that it closes before the parts that it drives
         List<NodeClock.Ticked> ticked = new ArrayList<>(replication.ticked());
         ticked.addAll(List.of(
@@ -55,12 +57,14 @@ final class NodeBackground {
                 moves::onTick,
                 members::onTick,
                 sites::onTick,
+                writers::onTick,
                 nowNanos -> links.onTick()));
         clock.start(ticked);
         lag.register(setup.metrics());
         LiveMetrics metrics = new LiveMetrics(setup.metrics());
         members.register(metrics);
         upkeep.register(metrics);
+        writers.register(metrics);
         sites.register(metrics, storage.state);
         new ShareMetrics(setup.metrics(), shares::shares, links).register();
     }

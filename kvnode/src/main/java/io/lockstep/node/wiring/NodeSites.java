@@ -152,6 +152,11 @@ final class NodeSites implements Sites {
     }
 
     @Override
+    public CompletableFuture<?> beginTimeline() {
+        return firstTimeline.now();
+    }
+
+    @Override
     public CompletableFuture<SetSite> register(RegisterSiteRequest request) {
         return requests.register(request);
     }

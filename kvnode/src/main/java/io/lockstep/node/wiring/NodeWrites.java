@@ -82,4 +82,9 @@ record NodeWrites(long memberId, Proposer proposer, AppliedElsewhere elsewhere, 
     public CompletableFuture<Void> compactedOnDisk(long revision) {
         return state.compacted(revision);
     }
+
+    @Override
+    public long executedBatches() {
+        return state.writers().position();
+    }
 }

@@ -674,4 +674,9 @@ public final class FakeNode
     public List<AlarmMember> alarms() {
         return alarms;
     }
+
+    @Override
+    public long executedBatches() {
+        return 0;
+    }
 }

@@ -99,4 +99,9 @@ public final class FakeSites implements Sites {
         SetSite change = changes.poll();
         return change == null ? SetSite.getDefaultInstance() : change;
     }
+
+    @Override
+    public CompletableFuture<?> beginTimeline() {
+        return CompletableFuture.completedFuture(null);
+    }
 }

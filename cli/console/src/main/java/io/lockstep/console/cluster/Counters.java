@@ -5,11 +5,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * The few metrics of a member that the console shows.
  *
- * @param calls the finished calls of the KV service
+ * @param calls the finished calls of the KV service, and batches of numbered writes
  * @param seconds the time that those calls took; 0 at an etcd that does not measure it
  */
 record Counters(long atNanos, double calls, double seconds, boolean stalled) {
     private static final String KV = "grpc_service=\"etcdserverpb.KV\"";
+    private static final String WRITES = "grpc_service=\"lockstep.write.v1.Writes\"";
 
     /** A member's work between two readings. A figure is null if it is unknown. */
     record Load(@Nullable Double callsPerSecond, @Nullable Double latencyMillis, boolean stalled) {
@@ -20,9 +21,13 @@ record Counters(long atNanos, double calls, double seconds, boolean stalled) {
     static Counters of(String page, long atNanos) {
         return new Counters(
                 atNanos,
-                sum(page, "grpc_server_handled_total{", KV),
-                sum(page, "grpc_server_handling_seconds_sum{", KV),
+                sumOfKeys(page, "grpc_server_handled_total{"),
+                sumOfKeys(page, "grpc_server_handling_seconds_sum{"),
                 sum(page, "lockstep_member_stalled ", "") > 0);
+    }
+
+    private static double sumOfKeys(String page, String start) {
+        return sum(page, start, KV) + sum(page, start, WRITES);
     }
 
     private static double sum(String page, String start, String label) {

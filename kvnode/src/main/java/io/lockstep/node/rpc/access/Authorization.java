@@ -17,6 +17,7 @@ import io.lockstep.node.rpc.StreamRpc;
 import io.lockstep.node.rpc.UnaryRpc;
 import io.lockstep.node.rpc.Views;
 import io.lockstep.proto.log.Command;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -178,6 +179,18 @@ public final class Authorization {
             });
             return CompletableFuture.completedFuture(command);
         });
+    }
+
+    /** Returns the caller's name, which is "" while auth is off. Returns empty if this member does not know the token. */
+    public Optional<String> user(RpcCall call) {
+        try (ReadView view = views.acquire()) {
+            return Optional.of(
+                    view.permissions().enabled()
+                            ? access.asker(call, view.permissions()).user()
+                            : "");
+        } catch (KvException.Rejected unknown) {
+            return Optional.empty();
+        }
     }
 
     /** Runs the check on the newest view, unless auth is disabled in that view. */

@@ -25,6 +25,8 @@ public final class Admission {
     private static final Metadata.Key<String> CLIENT_API_VERSION =
             Metadata.Key.of("client-api-version", Metadata.ASCII_STRING_MARSHALLER);
 
+    private static final Metadata.Key<String> REQUEST_ID =
+            Metadata.Key.of("lockstep-request-id", Metadata.ASCII_STRING_MARSHALLER);
     private static final Pattern SINCE_3_6 = Pattern.compile("3\\.([6-9]|[1-9]\\d)|[4-9]\\.");
 
     private static final Set<String> STREAMS_OF_LEARNERS = Set.of(
@@ -92,6 +94,7 @@ public final class Admission {
 
     private void check(Metadata metadata, RpcCall call) {
         call.setDial(CallDial.of(metadata, clusterId, status.site()));
+        call.setRequestId(metadata.get(REQUEST_ID));
         call.setCredentials(call.credentials().withTokenOf(metadata));
         // etcd rejects a version that is not UTF-8. grpc-java hides non-ASCII bytes, so all of them are rejected here.
         String version = firstOf(metadata, CLIENT_API_VERSION);

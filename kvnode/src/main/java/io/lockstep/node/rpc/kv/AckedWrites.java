@@ -13,6 +13,8 @@ import io.lockstep.node.rpc.RpcCall;
 import io.lockstep.node.rpc.Writes;
 import io.lockstep.node.rpc.access.Authorization;
 import io.lockstep.proto.log.Command;
+import io.lockstep.proto.site.SiteRecord;
+import io.lockstep.proto.timeline.Timelines;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -55,7 +57,36 @@ public final class AckedWrites {
         this.siteAcks = new SiteAcks(services);
     }
 
+    /**
+     * Completes if this site leads and has a timeline, which proves that it uses feature level 3. A client's write must
+     * never raise the level, because that closes the way back to the previous release. A member that lags catches up
+     * before it refuses.
+     */
+    public CompletableFuture<?> afterUpgrade(RpcCall call) {
+        if (hasTimeline()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        CompletableFuture<?> caughtUp = services.readGate().awaitCluster(call.deadlineNanos());
+        call.follow(caughtUp);
+        return caughtUp.thenCompose(there -> services.sites().beginTimeline()).thenRun(() -> {
+            if (!hasTimeline()) {
+                throw new KvException.Rejected(KvError.UPGRADE_UNFINISHED);
+            }
+        });
+    }
+
+    private boolean hasTimeline() {
+        SiteRecord site = services.status().site();
+        SiteRefusal.requireLeading(site);
+        return Timelines.newestId(site.getTimelinesList()) != 0;
+    }
+
     public CompletableFuture<Done> submit(Command.Builder command, Ack ack, RpcCall call) {
+        if (call.requestId() != null && !command.hasBatch() && !command.hasLogIn()) {
+            throw new KvException.Rejected(
+                    KvError.BATCH_INVALID,
+                    "lockstep-request-id is for put, delete, txn, add, and the grant and revoke of a lease: leave it out here");
+        }
         return authorization.sign(command, call).thenCompose(signed -> submitSigned(signed, ack, call));
     }
 

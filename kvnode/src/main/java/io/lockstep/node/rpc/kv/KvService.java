@@ -29,24 +29,29 @@ import io.lockstep.node.rpc.RpcCall;
 import io.lockstep.node.rpc.UnaryRpc;
 import io.lockstep.node.rpc.Writes;
 import io.lockstep.proto.log.Command;
+import io.lockstep.proto.write.AddRequest;
+import io.lockstep.proto.write.AddResponse;
+import io.lockstep.proto.write.WritesGrpc;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Serves etcd's KV service: reads, writes, transactions and compaction. */
+/** Serves etcd's KV service: reads, writes, transactions and compaction. Also serves Lockstep's own {@code add}. */
 public final class KvService {
     static final MethodDescriptor<RangeRequest, RangeAnswer> RANGE = KVGrpc.getRangeMethod().toBuilder(
                     KVGrpc.getRangeMethod().getRequestMarshaller(), new RangeAnswerMarshaller())
             .build();
 
     private final RequestChecks checks;
+    private final WriteCommands commands;
     private final Reads reads;
     private final AckedWrites writes;
     private final Writes log;
     private final LargeDeletions largeDeletions;
 
-    public KvService(RequestChecks checks, Reads reads, AckedWrites writes, NodeServices services) {
-        this.checks = checks;
+    public KvService(WriteCommands commands, Reads reads, AckedWrites writes, NodeServices services) {
+        this.checks = commands.checks();
+        this.commands = commands;
         this.reads = reads;
         this.writes = writes;
         this.log = services.writes();
@@ -59,6 +64,7 @@ public final class KvService {
                 new UnaryRpc<>(KVGrpc.getPutMethod(), KEYS, json("kv/put"), this::put),
                 new UnaryRpc<>(KVGrpc.getDeleteRangeMethod(), KEYS, json("kv/deleterange"), this::deleteRange),
                 new UnaryRpc<>(KVGrpc.getTxnMethod(), KEYS, json("kv/txn"), this::txn, true),
+                new UnaryRpc<>(WritesGrpc.getAddMethod(), KEYS, json("writes/add"), this::add),
                 new UnaryRpc<>(KVGrpc.getCompactMethod(), ROOT, json("kv/compaction"), this::compact));
     }
 
@@ -111,13 +117,23 @@ public final class KvService {
     }
 
     private CompletableFuture<PutResponse> put(PutRequest request, RpcCall call) {
-        checks.put(request);
+        Command.Builder command = commands.put(request, call);
         Ack ack = checks.ack(request.getAck(), request.getPrevKv(), call.dial());
-        checks.size(request);
-        return writes.submit(Command.newBuilder().setPut(request), ack, call)
+        return (command.hasTtlLease() ? submitAfterUpgrade(command, ack, call) : writes.submit(command, ack, call))
                 .thenApply(done -> done.responseOr(PutResponse.getDefaultInstance()).toBuilder()
                         .setHeader(done.header())
                         .build());
+    }
+
+    private CompletableFuture<AddResponse> add(AddRequest request, RpcCall call) {
+        return submitAfterUpgrade(commands.add(request), checks.ack(request.getAck(), true, call.dial()), call)
+                .thenApply(done -> done.responseOr(AddResponse.getDefaultInstance()).toBuilder()
+                        .setHeader(done.header())
+                        .build());
+    }
+
+    private CompletableFuture<AckedWrites.Done> submitAfterUpgrade(Command.Builder command, Ack ack, RpcCall call) {
+        return writes.afterUpgrade(call).thenCompose(ready -> writes.submit(command, ack, call));
     }
 
     private CompletableFuture<DeleteRangeResponse> deleteRange(DeleteRangeRequest request, RpcCall call) {

@@ -18,7 +18,7 @@ import java.util.concurrent.CompletableFuture;
  * an ordinary command. It is proposed as a large deletion only if the ordinary command is rejected, or is certain to be
  * rejected.
  */
-final class LargeDeletions {
+public final class LargeDeletions {
     /** The time limit of a large deletion, unless its client's is shorter. 10,000,000 keys take 30 s of CPU time. */
     private static final Duration PATIENCE = Duration.ofMinutes(5);
 
@@ -47,10 +47,22 @@ final class LargeDeletions {
         this.space = space;
     }
 
+    /** Allows the first write of a batch to become a large deletion. A batch is proposed once, so the apply thread chooses. */
+    public static void allow(Command.Builder deletion, Space space, RpcCall call) {
+        if (mayBeLarge(deletion.getDeleteRange()) && space.isDiskFreeFor(space.diskBytes(deletion.getDeleteRange()))) {
+            call.extend(PATIENCE);
+            deletion.setDeletionBounds(BOUNDS);
+        }
+    }
+
+    /** With prev_kv a deletion can't be large, because all deleted values would have to fit into memory. */
+    private static boolean mayBeLarge(DeleteRangeRequest request) {
+        return !request.getRangeEnd().isEmpty() && !request.getPrevKv();
+    }
+
     CompletableFuture<AckedWrites.Done> delete(DeleteRangeRequest request, Ack ack, RpcCall call) {
         Command.Builder usual = Command.newBuilder().setDeleteRange(request);
-        // With prev_kv a deletion can't be large, because all deleted values would have to fit into memory.
-        if (request.getRangeEnd().isEmpty() || request.getPrevKv()) {
+        if (!mayBeLarge(request)) {
             return writes.submit(usual, ack, call);
         }
         long bytes = space.diskBytes(request);

@@ -80,18 +80,23 @@ public final class LeaseService {
     }
 
     private CompletableFuture<LeaseGrantResponse> grant(LeaseGrantRequest request, RpcCall call) {
-        LeaseGrantRequest wanted = request.toBuilder()
-                .setID(request.getID() == 0 ? anyId() : request.getID())
-                .setTTL(Math.max(request.getTTL(), leases.minTtlSeconds()))
-                .build();
+        LeaseGrantRequest wanted = completed(request, leases);
         return writes.submit(Command.newBuilder().setLeaseGrant(wanted), Ack.ACK_QUORUM, call)
                 .thenApply(done -> done.responseOr(LeaseGrantResponse.getDefaultInstance()).toBuilder()
                         .setHeader(done.header())
                         .build());
     }
 
+    /** Chooses an id if the client has not, and raises the TTL to this member's minimum. */
+    static LeaseGrantRequest completed(LeaseGrantRequest request, Leases leases) {
+        return request.toBuilder()
+                .setID(request.getID() == 0 ? anyId() : request.getID())
+                .setTTL(Math.max(request.getTTL(), leases.minTtlSeconds()))
+                .build();
+    }
+
     /** Returns a random lease id. It is positive, as in etcd, because some clients print ids as signed numbers. */
-    private static long anyId() {
+    static long anyId() {
         return ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
     }
 

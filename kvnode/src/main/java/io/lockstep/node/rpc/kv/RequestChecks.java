@@ -58,6 +58,8 @@ public final class RequestChecks {
         keyGiven(request.getKey());
         refuseIf(request.getIgnoreValue() && !request.getValue().isEmpty(), KvError.VALUE_PROVIDED);
         refuseIf(request.getIgnoreLease() && request.getLease() != 0, KvError.LEASE_PROVIDED);
+        boolean hasLease = request.getLease() != 0 || request.getIgnoreLease();
+        refuseIf(request.getTtl() < 0 || (request.getTtl() > 0 && hasLease), KvError.TTL_INVALID);
     }
 
     public void deleteRange(DeleteRangeRequest request) {
@@ -121,7 +123,10 @@ public final class RequestChecks {
                 range(range);
                 refuseIf(range.hasMaxStalenessMillis() || range.getMinRevision() > 0, KvError.BOUND_IN_TXN);
             }
-            case REQUEST_PUT -> put(op.getRequestPut());
+            case REQUEST_PUT -> {
+                put(op.getRequestPut());
+                refuseIf(op.getRequestPut().getTtl() != 0, KvError.TTL_IN_TXN);
+            }
             case REQUEST_DELETE_RANGE -> deleteRange(op.getRequestDeleteRange());
             case REQUEST_TXN -> txnShape(op.getRequestTxn(), maxNestedOps, maxNested - 1);
             // etcd reports an empty operation with this unrelated error.

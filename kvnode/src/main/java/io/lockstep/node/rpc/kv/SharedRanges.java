@@ -29,6 +29,9 @@ public final class SharedRanges {
     static boolean isWrittenBy(ByteString prefix, CommandOrBuilder command) {
         return (command.hasPut() && command.getPut().getKey().startsWith(prefix))
                 || (command.hasDeleteRange() && isDeletedBy(prefix, command.getDeleteRange()))
+                || (command.hasAdd() && command.getAdd().getKey().startsWith(prefix))
+                || command.getBatch().getWritesList().stream()
+                        .anyMatch(write -> isWrittenBy(prefix, write.getCommand()))
                 || (command.hasResolve() && command.getResolve().getKey().startsWith(prefix))
                 || (command.hasTxn() && isWrittenBy(prefix, command.getTxn()));
     }

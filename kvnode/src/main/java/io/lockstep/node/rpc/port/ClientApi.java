@@ -11,6 +11,7 @@ import io.lockstep.node.rpc.admin.HealthService;
 import io.lockstep.node.rpc.admin.MaintenanceService;
 import io.lockstep.node.rpc.admin.SitesService;
 import io.lockstep.node.rpc.admin.SnapshotService;
+import io.lockstep.node.rpc.batch.BatchService;
 import io.lockstep.node.rpc.intake.OpenCalls;
 import io.lockstep.node.rpc.kv.AckedWrites;
 import io.lockstep.node.rpc.kv.Headers;
@@ -21,6 +22,7 @@ import io.lockstep.node.rpc.kv.ReadMetrics;
 import io.lockstep.node.rpc.kv.Reads;
 import io.lockstep.node.rpc.kv.RequestChecks;
 import io.lockstep.node.rpc.kv.WatchService;
+import io.lockstep.node.rpc.kv.WriteCommands;
 import io.lockstep.node.rpc.lock.ElectionService;
 import io.lockstep.node.rpc.lock.LockService;
 import io.lockstep.node.rpc.lock.Queueing;
@@ -52,6 +54,8 @@ public final class ClientApi {
                 readPool,
                 limits.reads().maxQueueWait());
         AckedWrites writes = new AckedWrites(node, headers, authorization);
+        WriteCommands commands = new WriteCommands(checks, node.leases(), authorization);
+        BatchService batches = new BatchService(node, reads, writes, commands);
         LeaseService leases = new LeaseService(writes, reads, headers, authorization, node);
         Queueing queues = new Queueing(
                 checks,
@@ -62,7 +66,8 @@ public final class ClientApi {
         var resources = new RangeStreamService.Resources(
                 readPool, openCalls, limits.calls().maxAnswerBytes());
         List<Rpc> rpcs = Stream.of(
-                        new KvService(checks, reads, writes, node).rpcs(),
+                        new KvService(commands, reads, writes, node).rpcs(),
+                        batches.rpcs(),
                         new RangeStreamService(checks, reads, node, resources).rpcs(),
                         new WatchService(node.watches(), headers, authorization).rpcs(),
                         leases.rpcs(),
@@ -76,6 +81,7 @@ public final class ClientApi {
                         new SharesService(node, checks, reads, writes).rpcs(),
                         health.rpcs())
                 .flatMap(List::stream)
+                .map(batches::numbering)
                 .map(authorization::guard)
                 .toList();
         return new ServiceTable(rpcs).requireComplete();

@@ -10,6 +10,7 @@ import io.lockstep.node.rpc.ServiceTable;
 import io.lockstep.node.rpc.StreamRpc;
 import io.lockstep.node.rpc.UnaryRpc;
 import io.lockstep.node.rpc.intake.CallIntake;
+import io.lockstep.proto.write.WritesGrpc;
 import io.netty.util.AsciiString;
 import java.util.Collections;
 import java.util.HashMap;
@@ -26,7 +27,12 @@ final class GrpcServices {
     GrpcServices(ServiceTable table, CallIntake intake) {
         this.table = table;
         this.intake = intake;
-        for (MethodDescriptor<?, ?> method : KVGrpc.getServiceDescriptor().getMethods()) {
+        addDirect(KVGrpc.getServiceDescriptor());
+        addDirect(WritesGrpc.getServiceDescriptor());
+    }
+
+    private void addDirect(ServiceDescriptor service) {
+        for (MethodDescriptor<?, ?> method : service.getMethods()) {
             UnaryRpc<?, ?> rpc = table.find(method.getFullMethodName());
             if (rpc != null) {
                 direct.put(AsciiString.of("/" + method.getFullMethodName()), new UnaryMethod<>(rpc, intake));

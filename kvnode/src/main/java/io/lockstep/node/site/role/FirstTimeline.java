@@ -47,6 +47,11 @@ public final class FirstTimeline {
         }
     }
 
+    /** Proposes the timeline at once if it is due. Any thread may call; a second proposal has no effect. */
+    public CompletableFuture<?> now() {
+        return isDue() ? self.propose(self.begin()) : CompletableFuture.completedFuture(null);
+    }
+
     private boolean isDue() {
         SiteRecord record = others.record();
         if (record.getTimelinesCount() > 0) {
