@@ -6,6 +6,7 @@ import io.lockstep.api.RangeRequest;
 import io.lockstep.api.ResponseHeader;
 import io.lockstep.client.internal.call.Caller;
 import io.lockstep.client.internal.call.Delivery;
+import io.lockstep.client.internal.call.Writers;
 import io.lockstep.client.internal.conflict.ConflictCalls;
 import io.lockstep.client.internal.conflict.ConflictFeed;
 import io.lockstep.client.internal.conflict.Resolver;
@@ -18,12 +19,15 @@ import io.lockstep.client.internal.lock.Contest;
 import io.lockstep.client.internal.lock.KeptLease;
 import io.lockstep.client.internal.lock.LeaderFeed;
 import io.lockstep.client.internal.lock.QueuePlace;
+import io.lockstep.client.internal.once.Additions;
 import io.lockstep.client.internal.once.Committing;
 import io.lockstep.client.internal.once.MarkPlaces;
 import io.lockstep.client.internal.once.Updating;
 import io.lockstep.client.internal.stream.WatchEvents;
 import io.lockstep.client.internal.stream.WatchPublisher;
 import io.lockstep.client.internal.stream.WatchStream;
+import io.lockstep.proto.write.AddRequest;
+import io.lockstep.proto.write.AddResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -157,6 +161,35 @@ public final class AsyncKeyspace {
     /** See {@link Keyspace#put(String, Object, Codec)}. */
     public <V> CompletableFuture<Acked> put(String key, V value, Codec<V> codec) {
         return put(key, ByteString.copyFrom(codec.encode(value)), PutOptions.DEFAULT);
+    }
+
+    /** See {@link Keyspace#put(String, String, Duration)}. */
+    public CompletableFuture<Acked> put(String key, String value, Duration ttl) {
+        return put(key, value, PutOptions.DEFAULT.ttl(ttl));
+    }
+
+    /** See {@link Keyspace#add(String, long)}. */
+    public CompletableFuture<Long> add(String key, long delta) {
+        return add(key, AddRequest.newBuilder().setDelta(delta), AddResponse::getValue);
+    }
+
+    /** See {@link Keyspace#add(String, long, long, long)}. */
+    public CompletableFuture<Sum> add(String key, long delta, long min, long max) {
+        if (min > max) {
+            throw new IllegalArgumentException("min is " + min + "; it must not be above max, which is " + max);
+        }
+        return add(
+                key,
+                AddRequest.newBuilder().setDelta(delta).setMin(min).setMax(max),
+                sum -> new Sum(sum.getAdded(), sum.getValue()));
+    }
+
+    private <A> CompletableFuture<A> add(String key, AddRequest.Builder addition, Function<AddResponse, A> form) {
+        Additions.Place place = new Additions.Place(port.prefix().added(ByteString.copyFromUtf8(key)), key, null);
+        return delivery.of(parts.additions().add(parts.once(), place, addition, Writers.Need.NUMBERS), sum -> {
+            port.saw(sum.getHeader().getRevision());
+            return form.apply(sum);
+        });
     }
 
     /** See {@link Keyspace#delete(String)}. */

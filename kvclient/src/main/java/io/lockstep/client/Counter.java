@@ -2,12 +2,15 @@ package io.lockstep.client;
 
 import com.google.protobuf.ByteString;
 import io.lockstep.client.internal.call.Blocking;
+import io.lockstep.client.internal.call.Writers;
 import io.lockstep.client.internal.keys.Port;
 import io.lockstep.client.internal.once.Additions;
+import io.lockstep.proto.write.AddRequest;
+import io.lockstep.proto.write.AddResponse;
 
 /**
- * A number that many clients add to. It is stored as decimal text under its own name, so every client can read it. To
- * add exactly once, a client also writes short-lived keys with the prefix {@code NAME.counter/}. Thread safe.
+ * A number that many clients add to. It is stored as decimal text under its own name, so every client can read it. With etcd, an older Lockstep or a site that has standbys, a client also writes
+ * short-lived keys with the prefix {@code NAME.counter/}. Thread safe.
  */
 public final class Counter {
     private final Keyspace keys;
@@ -34,9 +37,10 @@ public final class Counter {
      * @throws UnknownOutcome if the cluster may have received the addition, and was then unreachable for minutes
      */
     public long add(long delta) {
-        Additions.Sum sum = Blocking.await(() -> parts.additions().add(parts.once(), place, delta));
-        port.saw(sum.revision());
-        return sum.number();
+        AddResponse sum = Blocking.await(() -> parts.additions()
+                .add(parts.once(), place, AddRequest.newBuilder().setDelta(delta), Writers.Need.OUTCOME));
+        port.saw(sum.getHeader().getRevision());
+        return sum.getValue();
     }
 
     /** Reads the number, linearizably. It is 0 if nobody has added to it. */

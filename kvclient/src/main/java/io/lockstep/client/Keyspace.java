@@ -141,6 +141,27 @@ public final class Keyspace {
         return await(keys -> keys.put(key, value, codec));
     }
 
+    /** Writes a key that is deleted after this time: see {@link PutOptions#ttl}. */
+    public Acked put(String key, String value, Duration ttl) {
+        return await(keys -> keys.put(key, value, ttl));
+    }
+
+    /**
+     * Adds to the number that the key holds as decimal text, exactly once, and returns the sum. A missing key counts as 0,
+     * and an existing one keeps its lease.
+     *
+     * @param delta negative to subtract
+     * @throws DefiniteFailure if nothing was added, for example because the value is no number or the sum overflows
+     */
+    public long add(String key, long delta) {
+        return await(keys -> keys.add(key, delta));
+    }
+
+    /** Adds as {@link #add(String, long)} does, unless the sum would be below {@code min} or above {@code max}. */
+    public Sum add(String key, long delta, long min, long max) {
+        return await(keys -> keys.add(key, delta, min, max));
+    }
+
     /** Deletes the key, and returns whether it existed. */
     public boolean delete(String key) {
         return await(keys -> keys.delete(key));

@@ -11,6 +11,7 @@ import io.lockstep.client.internal.call.Durations;
 import io.lockstep.client.internal.call.EventLoop;
 import io.lockstep.client.internal.call.LogIn;
 import io.lockstep.client.internal.call.Slot;
+import io.lockstep.client.internal.call.Writers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -41,6 +42,7 @@ public final class KvClientBuilder {
     private List<Channel> channels = List.of();
     private List<ClientInterceptor> interceptors = List.of();
     private @Nullable CallListener listener;
+    private @Nullable Boolean numberedWrites;
     private @Nullable ClientTls tls;
     private @Nullable LogIn logIn;
     private @Nullable Executor callbackExecutor;
@@ -87,10 +89,20 @@ public final class KvClientBuilder {
 
     /**
      * Sets interceptors for all calls, including the client's own probes. The last one is the outermost. They must pass
-     * on their call options, and must not block.
+     * on their call options, and must not block. With interceptors, {@link #numberedWrites} is off by default.
      */
     public KvClientBuilder interceptors(ClientInterceptor... interceptors) {
         this.interceptors = List.of(interceptors);
+        return this;
+    }
+
+    /**
+     * Sets whether writes are numbered and sent in batches, where the cluster supports that. They then take effect exactly
+     * once and in order, and are repeated if a member dies. The default is true, unless there are {@link #interceptors}:
+     * those would see {@code lockstep.write.v1.Writes/Batch} instead of the puts that they may rely on.
+     */
+    public KvClientBuilder numberedWrites(boolean numberedWrites) {
+        this.numberedWrites = numberedWrites;
         return this;
     }
 
@@ -201,7 +213,8 @@ public final class KvClientBuilder {
             LogIn own = logIn == null ? null : logIn.withoutToken();
             List<Slot> slots = slots(connector, own);
             Channels all = new Channels(slots, connector, eventLoop, limits, own);
-            Caller caller = new Caller(new Call.Setting(all, retries, listener), callbacks, timeout);
+            Writers writers = new Writers(all, numberedWrites == null ? interceptors.isEmpty() : numberedWrites);
+            Caller caller = new Caller(new Call.Setting(all, retries, listener, writers), callbacks, timeout);
             return new KvClient(
                     Parts.of(caller, leaseTtl),
                     slots.stream().map(Slot::endpoint).toList(),

@@ -25,6 +25,10 @@ public final class Op {
     /** Writes the key with these options. Their acknowledgement level is ignored: use {@link Txn#ack} instead. */
     public static Op put(ByteString key, ByteString value, PutOptions options) {
         PutRequest request = options.toRequest(key, value);
+        if (request.getTtl() != 0) {
+            throw new IllegalArgumentException(
+                    "a put in a transaction can't have a TTL: grant a lease, and attach the key to it");
+        }
         return new Op(prefix ->
                 RequestOp.newBuilder().setRequestPut(prefix.added(request)).build());
     }

@@ -2,6 +2,8 @@ package io.lockstep.client;
 
 import com.google.protobuf.ByteString;
 import io.lockstep.api.PutRequest;
+import io.lockstep.client.internal.call.Durations;
+import java.time.Duration;
 
 /** The options of a put. Immutable: each method returns a changed copy. */
 public final class PutOptions {
@@ -27,6 +29,19 @@ public final class PutOptions {
     /** Attaches the key to this lease, so that it is deleted when the lease ends. */
     public PutOptions lease(Lease lease) {
         return lease(lease.id());
+    }
+
+    /**
+     * Deletes the key after this time, which is rounded up to whole seconds. The key gets a lease that other such keys may
+     * share, so do not revoke or renew that lease. Not for the steps of a transaction.
+     */
+    public PutOptions ttl(Duration ttl) {
+        if (ttl.isZero() || ttl.isNegative()) {
+            throw new IllegalArgumentException("the TTL is " + ttl + "; it must be above 0");
+        }
+        return new PutOptions(template.toBuilder()
+                .setTtl(Durations.bounded(ttl).minusNanos(1).toSeconds() + 1)
+                .build());
     }
 
     /** Keeps the key's value. The key must exist, and the given value must be empty. */

@@ -11,6 +11,7 @@ import io.lockstep.api.TxnResponse;
 import io.lockstep.api.WatchCreateRequest;
 import io.lockstep.client.internal.call.Caller;
 import io.lockstep.client.internal.keys.RangeScan;
+import io.lockstep.client.internal.once.TtlPut;
 import io.lockstep.client.internal.stream.WatchStream;
 import io.lockstep.proto.share.ConflictsRequest;
 import io.lockstep.proto.share.ConflictsResponse;
@@ -52,7 +53,7 @@ public final class RawCalls {
 
     /** Writes a key. */
     public CompletableFuture<PutResponse> put(PutRequest request) {
-        return caller.outer(caller.put(request));
+        return caller.outer(TtlPut.send(caller, request));
     }
 
     /** Deletes keys. */

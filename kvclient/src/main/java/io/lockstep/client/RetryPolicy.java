@@ -3,7 +3,8 @@ package io.lockstep.client;
 import java.time.Duration;
 
 /**
- * How often and how soon a call is retried after a definite failure.
+ * How often and how soon a call is retried after a definite failure. A numbered write that may have arrived is repeated
+ * until its deadline, unless {@code maxAttempts} is 1.
  *
  * @param maxAttempts the most attempts of one call, including the first
  * @param maxUnreached the call gives up after this many consecutive attempts that reach no server. Choose a low number

@@ -27,9 +27,33 @@ public final class Attempt<Q, A> extends ClientCall.Listener<A> {
      */
     private static final CallOptions OPTIONS = CallOptions.DEFAULT.withMaxInboundMessageSize(Integer.MAX_VALUE);
 
-    private final Call<Q, A> call;
+    /** The call or batch that makes an attempt. It is notified exactly once of the attempt's end. */
+    interface Owner<Q, A> {
+        Call.Order<Q, A> order();
+
+        Channels channels();
+
+        /** Returns the listener's headers, which each attempt sends. */
+        Metadata headers();
+
+        /** Returns how long the attempt may take from now. */
+        long attemptNanos();
+
+        /** See {@link RetryPlan#insistsOnLeader}. */
+        boolean insistsOnLeader();
+
+        boolean isDone();
+
+        /** Cancels the attempt if the call was cancelled, or the client closed, while it was being sent. */
+        void cancelIfUnwanted();
+
+        void answered(Slot slot, A answer);
+
+        void failed(Slot slot, RetryPlan.Failed attempt);
+    }
+
+    private final Owner<Q, A> call;
     private final Slot slot;
-    private final int number;
     private final HandOverMark mark = new HandOverMark();
     private @Nullable String token;
     private @Nullable A answer;
@@ -37,21 +61,13 @@ public final class Attempt<Q, A> extends ClientCall.Listener<A> {
     /** The gRPC call, once it is sent. Written by the sending thread, read by the cancelling thread. */
     private volatile @Nullable ClientCall<Q, A> sent;
 
-    /**
-     * @param number counts the attempts of the call from 1
-     */
-    Attempt(Call<Q, A> call, Slot slot, int number) {
+    Attempt(Owner<Q, A> call, Slot slot) {
         this.call = call;
         this.slot = slot;
-        this.number = number;
     }
 
     Slot slot() {
         return slot;
-    }
-
-    int number() {
-        return number;
     }
 
     void start() {
@@ -85,7 +101,9 @@ public final class Attempt<Q, A> extends ClientCall.Listener<A> {
             if (!status.isOk()) {
                 // Only the log-in failed. The request itself was not sent, so the failure is definite even for a write.
                 failed(Failure.of(status, false, true), true);
-            } else if (!call.isDone()) {
+            } else if (call.isDone()) {
+                failed(Status.CANCELLED, false);
+            } else {
                 start();
             }
         });
@@ -112,11 +130,11 @@ public final class Attempt<Q, A> extends ClientCall.Listener<A> {
         // Make the gRPC call visible to other threads only now: gRPC throws if one thread sends on a call that another
         // has cancelled.
         sent = own;
-        call.cancelIfUnwanted(this);
+        call.cancelIfUnwanted();
     }
 
     /**
-     * Cancels the gRPC call. Before the request is sent this does nothing, and {@link Call#cancelIfUnwanted} cancels it
+     * Cancels the gRPC call. Before the request is sent this does nothing, and {@link Owner#cancelIfUnwanted} cancels it
      * afterwards.
      */
     void cancel(String why) {

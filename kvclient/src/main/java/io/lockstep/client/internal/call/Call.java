@@ -5,6 +5,7 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.lockstep.api.RangeResponse;
+import io.lockstep.api.ResponseHeader;
 import io.lockstep.api.TxnResponse;
 import io.lockstep.client.CallListener;
 import io.lockstep.client.CallReport;
@@ -14,20 +15,30 @@ import io.lockstep.client.Endpoint;
 import io.lockstep.client.RetryPolicy;
 import io.lockstep.client.Served;
 import io.lockstep.client.UnknownOutcome;
+import io.lockstep.proto.batch.Batches;
+import io.lockstep.proto.write.WriteResult;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * One call of the user. It waits for admission by the {@link Turnstile}, then makes one {@link Attempt} after another
- * until there is an answer or its {@link RetryPlan} gives up.
+ * until there is an answer or its {@link RetryPlan} gives up. A numbered write shares the attempts of its
+ * batch instead: see {@link Writer}.
  *
  * <p>The first attempt may start on the caller's thread; everything after that happens on the event loop. Only one
  * attempt is in flight at a time, so the plan needs no lock.
  */
-public final class Call<Q, A> {
+public final class Call<Q, A> implements Attempt.Owner<Q, A> {
+    /** How long a write with {@link Writers.Need#OUTCOME} is repeated while it is in doubt. */
+    private static final long OUTCOME_NANOS = TimeUnit.MINUTES.toNanos(5);
+
+    private final Writers writers;
     private final Channels channels;
     private final @Nullable CallListener listener;
     private final Order<Q, A> order;
@@ -45,6 +56,17 @@ public final class Call<Q, A> {
 
     /** Written by the thread that starts an attempt, read by the thread that ends or cancels the call. */
     private volatile @Nullable Attempt<Q, A> latest;
+
+    /** Where the latest attempt went, and its number. The same threads use them. */
+    private volatile @Nullable Slot asked;
+
+    private volatile int attempts;
+
+    /** Set before the call enters the turnstile; null for a plain call. */
+    private @Nullable NumberedWrite numbered;
+
+    /** Extended by the event loop, and read by the threads that start attempts. */
+    private volatile long timeoutNanos;
 
     /** The method, the request and the timeout of a call. */
     record Order<Q, A>(MethodDescriptor<Q, A> method, Q request, Kind kind, long timeoutNanos) {}
@@ -66,7 +88,7 @@ public final class Call<Q, A> {
 
     /** What all calls of a client have in common. */
     public record Setting(
-            Channels channels, RetryPolicy policy, @Nullable CallListener listener) {}
+            Channels channels, RetryPolicy policy, @Nullable CallListener listener, Writers writers) {}
 
     /** Creates a call that any endpoint may answer. */
     Call(Setting setting, Order<Q, A> order) {
@@ -80,10 +102,18 @@ public final class Call<Q, A> {
         this.channels = setting.channels();
         this.listener = setting.listener();
         this.order = order;
+        this.writers = setting.writers();
+        this.timeoutNanos = order.timeoutNanos();
         this.only = only;
         RetryPolicy policy = only == null ? setting.policy() : RetryPolicy.NONE;
         this.plan = new RetryPlan(policy, channels.size(), order.kind(), order.timeoutNanos());
         this.bytes = order.request() instanceof MessageLite message ? message.getSerializedSize() : 0;
+    }
+
+    /** Makes this a numbered write, before it starts. Returns false if that is not possible. */
+    boolean number(Writers.Need need) {
+        numbered = writers.number(this, need);
+        return numbered != null;
     }
 
     /**
@@ -113,6 +143,12 @@ public final class Call<Q, A> {
         if (result.isCancelled()) {
             cancelAttempt("cancelled by the caller");
         }
+        if (numbered != null) {
+            if (result.isCancelled()) {
+                numbered.writer().cancelled();
+            }
+            writers.ended(numbered);
+        }
         if (follower != null) {
             follower.onCallEnded(report(answer, error), error instanceof ClientException failure ? failure : null);
         }
@@ -127,11 +163,10 @@ public final class Call<Q, A> {
         Optional<Duration> staleness = answer instanceof RangeResponse range
                 ? Served.of(range).staleness()
                 : answer instanceof TxnResponse txn ? Served.of(txn).staleness() : Optional.empty();
-        Attempt<Q, A> last = latest;
         return new CallReport(
                 order.method().getFullMethodName(),
                 lastAsked().toString(),
-                last == null ? 0 : last.number(),
+                attempts,
                 outcome,
                 System.nanoTime() - startNanos,
                 staleness);
@@ -139,21 +174,23 @@ public final class Call<Q, A> {
 
     /** Returns the endpoint of the latest attempt, or the endpoint that the first attempt would use. */
     private Endpoint lastAsked() {
-        Attempt<Q, A> last = latest;
-        Slot slot = last != null ? last.slot() : only != null ? only : channels.current();
+        Slot last = asked;
+        Slot slot = last != null ? last : only != null ? only : channels.current();
         return slot.endpoint();
     }
 
-    Order<Q, A> order() {
+    @Override
+    public Order<Q, A> order() {
         return order;
     }
 
-    Channels channels() {
+    @Override
+    public Channels channels() {
         return channels;
     }
 
-    /** Returns the listener's headers, which each attempt sends. */
-    Metadata headers() {
+    @Override
+    public Metadata headers() {
         return headers;
     }
 
@@ -162,22 +199,77 @@ public final class Call<Q, A> {
         return bytes;
     }
 
-    boolean isDone() {
+    @Override
+    public boolean isDone() {
         return result.isDone();
     }
 
     long leftNanos() {
-        return order.timeoutNanos() - (System.nanoTime() - startNanos);
+        return deadlineNanos() - System.nanoTime();
     }
 
-    /** Returns how long the next attempt may take. */
-    long attemptNanos() {
+    long deadlineNanos() {
+        return startNanos + timeoutNanos;
+    }
+
+    /** See {@link RetryPlan#repeatableAttemptNanos}. */
+    long repeatableAttemptNanos(long nowNanos) {
+        return plan.repeatableAttemptNanos(deadlineNanos() - nowNanos);
+    }
+
+    @Override
+    public long attemptNanos() {
         return plan.attemptNanos(leftNanos());
     }
 
-    /** See {@link RetryPlan#insistsOnLeader}. */
-    boolean insistsOnLeader() {
+    @Override
+    public boolean insistsOnLeader() {
         return plan.insistsOnLeader();
+    }
+
+    /** Runs under the turnstile's lock, so that numbered writes keep the order in which they were admitted. */
+    void admitted() {
+        if (numbered != null) {
+            numbered.writer().add(numbered);
+        }
+    }
+
+    /** Starts an admitted call. One that has waited starts in a new task, so that the stack does not grow. */
+    void begin(boolean waited) {
+        if (numbered != null) {
+            numbered.writer().wake();
+        } else if (waited) {
+            channels.attemptAfter(0, this);
+        } else {
+            attempt();
+        }
+    }
+
+    /** Continues a numbered write that has certainly not happened, because the cluster can't serve it. */
+    void sendUnnumbered() {
+        if (needs(Writers.Need.NOTHING)) {
+            channels.attemptAfter(0, this);
+        } else {
+            result.completeExceptionally(new Writers.Unmet());
+        }
+    }
+
+    private boolean needs(Writers.Need need) {
+        return numbered != null && numbered.need() == need;
+    }
+
+    /** Returns the endpoint for the next attempt of this call's batch. */
+    Slot nextSlot(@Nullable Endpoint avoided) {
+        return channels.current(
+                avoided == null
+                        ? plan.asked()
+                        : Stream.concat(plan.asked().stream(), Stream.of(avoided))
+                                .toList());
+    }
+
+    void attemptsAt(Slot slot) {
+        asked = slot;
+        attempts = plan.attempts() + 1;
     }
 
     /** Makes the next attempt, unless the call has ended. */
@@ -188,37 +280,85 @@ public final class Call<Q, A> {
         Slot slot = only != null
                 ? only
                 : order.kind() == Kind.NEAR_READ ? channels.nearest(plan.asked()) : channels.current(plan.asked());
-        Attempt<Q, A> next = new Attempt<>(this, slot, plan.attempts() + 1);
+        Attempt<Q, A> next = new Attempt<>(this, slot);
+        attemptsAt(slot);
         latest = next;
         next.start();
     }
 
-    void answered(Slot slot, A answer) {
+    /** Ends a numbered write with its part of the batch's answer. */
+    void answered(WriteResult own, ResponseHeader header) {
+        channels.turnstile().onAnswer();
+        @SuppressWarnings("unchecked") // Each request has one response type.
+        A answer = (A) Batches.response(own, header);
+        if (answer != null) {
+            result.complete(answer);
+            return;
+        }
+        Status error = Batches.error(own);
+        String text = String.valueOf(error.getDescription());
+        plan.answered(lastAsked());
+        fail(
+                own.hasRejected() ? Failure.ofClient(error.getCode(), text) : Failure.unknown(error.getCode(), text),
+                lastAsked());
+    }
+
+    @Override
+    public void answered(Slot slot, A answer) {
         channels.turnstile().onAnswer();
         channels.answered(slot, answer);
         result.complete(answer);
     }
 
-    void failed(Slot slot, RetryPlan.Failed attempt) {
+    @Override
+    public void failed(Slot slot, RetryPlan.Failed attempt) {
         if (result.isDone()) {
             return; // The caller has cancelled the call, so the member does not count as failed.
         }
         channels.failed(slot, attempt.failure(), order.kind());
+        long pauseNanos = pauseAfter(attempt);
+        if (pauseNanos >= 0) {
+            // Schedule the retry even if the pause is zero, so that the stack does not grow.
+            channels.attemptAfter(pauseNanos, this);
+        }
+    }
+
+    /** Returns the pause before the next attempt, or fails the call and returns -1. */
+    long pauseAfter(RetryPlan.Failed attempt) {
+        if (needs(Writers.Need.OUTCOME) && attempt.failure().effect() == Failure.Effect.UNKNOWN) {
+            timeoutNanos = Math.max(order.timeoutNanos(), OUTCOME_NANOS);
+            plan.insist();
+        }
         // A closed client makes no further attempt.
         long left = channels.isClosed() ? 0 : leftNanos();
         double jitter = ThreadLocalRandom.current().nextDouble(0.5, 1.5);
         RetryPlan.Next next = plan.failed(attempt, left, jitter);
-        if (next instanceof RetryPlan.TryAgain again) {
-            // Schedule the retry even if the pause is zero, so that the stack does not grow.
-            channels.attemptAfter(again.waitNanos(), this);
-        } else if (next instanceof RetryPlan.GiveUp end) {
+        if (next instanceof RetryPlan.GiveUp end) {
             fail(end.as().failure(), end.as().endpoint());
         }
+        return next instanceof RetryPlan.TryAgain again ? again.waitNanos() : -1;
     }
 
     private void fail(Failure failure, Endpoint endpoint) {
-        var asked = new Asked(order.method().getFullMethodName(), Duration.ofNanos(order.timeoutNanos()));
-        result.completeExceptionally(failure.toException(plan.made(endpoint), asked));
+        fail(failure, plan.made(endpoint));
+    }
+
+    private void fail(Failure failure, ClientException.Attempts made) {
+        var what = new Asked(order.method().getFullMethodName(), Duration.ofNanos(timeoutNanos));
+        result.completeExceptionally(failure.toException(made, what));
+    }
+
+    void waitedTooLong() {
+        refuse(
+                Status.Code.DEADLINE_EXCEEDED,
+                "the call waited behind other calls until its deadline: nothing was sent");
+    }
+
+    /** Fails a numbered write whose batch may have arrived. The plan may be in use, so this does not touch it. */
+    void abandon(Status.Code code, String why) {
+        fail(
+                Failure.unknown(code, why),
+                new ClientException.Attempts(attempts, lastAsked().toString(), channels.size(), List.of()));
     }
 
     /** Fails the call by the client's own decision. No attempt is in flight. */
@@ -243,12 +383,12 @@ public final class Call<Q, A> {
         }
     }
 
-    /** Cancels an attempt if the call was cancelled, or the client closed, while that attempt was being sent. */
-    void cancelIfUnwanted(Attempt<Q, A> attempt) {
+    @Override
+    public void cancelIfUnwanted() {
         if (result.isCancelled()) {
-            attempt.cancel("cancelled by the caller");
+            cancelAttempt("cancelled by the caller");
         } else if (channels.isClosed()) {
-            attempt.cancel("the client was closed");
+            cancelAttempt("the client was closed");
         }
     }
 }

@@ -17,7 +17,9 @@ import io.lockstep.client.ClientException;
 import io.lockstep.client.Endpoint;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 
 /**
@@ -105,7 +107,26 @@ public record Caller(Call.Setting calls, Callbacks callbacks, Duration timeout) 
     }
 
     private <Q, A> CompletableFuture<A> call(MethodDescriptor<Q, A> method, Q request, Call.Kind kind) {
-        return new Call<>(calls, new Call.Order<>(method, request, kind, timeout.toNanos())).start();
+        Call<Q, A> call = new Call<>(calls, new Call.Order<>(method, request, kind, timeout.toNanos()));
+        if (kind == Call.Kind.WRITE) {
+            call.number(Writers.Need.NOTHING);
+        }
+        return call.start();
+    }
+
+    /** Sends a write that has no plain form. Completes with empty if the cluster does not meet the need. */
+    public <Q, A> CompletableFuture<Optional<A>> numbered(MethodDescriptor<Q, A> method, Q request, Writers.Need need) {
+        Call<Q, A> call = new Call<>(calls, new Call.Order<>(method, request, Call.Kind.WRITE, timeout.toNanos()));
+        if (!call.number(need)) {
+            return CompletableFuture.completedFuture(Optional.empty());
+        }
+        CompletableFuture<A> answer = call.start();
+        return Futures.cancelling(answer, answer.handle((found, failure) -> {
+            if (failure != null && !(failure instanceof Writers.Unmet)) {
+                throw new CompletionException(failure);
+            }
+            return Optional.ofNullable(found);
+        }));
     }
 
     /** Sends a read to this member only, without retries. */

@@ -147,6 +147,20 @@ public record Failure(
         return SENT_BY_GRPC.contains(status.getCode()) && !isServersOwn(text) ? Evidence.NO_ANSWER : Evidence.SERVER;
     }
 
+    /** Returns this failure for a numbered write that may have happened. Such a write is as safe to repeat as a read. */
+    Failure inDoubt() {
+        Retry again = evidence == Evidence.SERVER ? retryOf(code.toStatus(), text, true) : Retry.NEXT_ENDPOINT;
+        return new Failure(code, text, Effect.UNKNOWN, again, evidence, cause);
+    }
+
+    boolean isTimeout() {
+        return code == Status.Code.DEADLINE_EXCEEDED || text.startsWith("etcdserver: request timed out");
+    }
+
+    boolean isServersOwn() {
+        return isServersOwn(text);
+    }
+
     private static boolean isServersOwn(String text) {
         return text.startsWith("etcdserver: ") || text.startsWith("lockstep: ");
     }
@@ -194,7 +208,7 @@ public record Failure(
             return Retry.AFTER_BACKOFF;
         }
         // INTERNAL means that the connection broke inside a frame, and CANCELLED that the server went down. Writes with
-        // these codes have an unknown outcome, so only reads reach this line.
+        // these codes have an unknown outcome, so only reads and numbered writes reach this line.
         boolean broken = handedOver && (code == Status.Code.INTERNAL || code == Status.Code.CANCELLED);
         // DEADLINE_EXCEEDED means only that this attempt's deadline has passed. RetryPlan checks whether the call has
         // time left.

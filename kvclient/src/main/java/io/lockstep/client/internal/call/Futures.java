@@ -1,8 +1,10 @@
 package io.lockstep.client.internal.call;
 
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Fills two gaps of {@link CompletableFuture}: a dependent stage does not pass a cancellation on to its source, and it
@@ -24,6 +26,26 @@ public final class Futures {
             }
         });
         return dependent;
+    }
+
+    /** Returns the first call's answer or, if that is empty, the other call's. Failures are not wrapped. */
+    public static <A> CompletableFuture<A> orElse(
+            CompletableFuture<Optional<A>> first, Supplier<CompletableFuture<A>> other) {
+        CompletableFuture<A> result = cancelling(first, new CompletableFuture<>());
+        first.thenCompose(answer -> answer.map(CompletableFuture::completedFuture)
+                        .orElseGet(() -> {
+                            CompletableFuture<A> second = other.get();
+                            var unused = cancelling(second, result);
+                            return second;
+                        }))
+                .whenComplete((answer, failure) -> {
+                    if (failure == null) {
+                        result.complete(answer);
+                    } else {
+                        result.completeExceptionally(cause(failure));
+                    }
+                });
+        return result;
     }
 
     /** Returns the failure without the wrapper that a dependent stage adds. */

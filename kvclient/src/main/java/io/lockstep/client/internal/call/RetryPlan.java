@@ -32,6 +32,9 @@ final class RetryPlan {
 
     private static final long MIN_ATTEMPT_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
+    /** The longest first attempt of a numbered write. It doubles with each attempt that times out. */
+    private static final long FIRST_REPEATABLE_NANOS = TimeUnit.SECONDS.toNanos(2);
+
     private final RetryPolicy policy;
     private final int endpoints;
     private final Call.Kind kind;
@@ -40,6 +43,11 @@ final class RetryPlan {
     private int attempts;
     private int newTokens;
     private int waits;
+    private long repeatableNanos = FIRST_REPEATABLE_NANOS;
+
+    /** Whether a numbered write in doubt is repeated until its deadline, however many attempts that takes. */
+    private boolean insists;
+
     private int unreachedInARow;
     private boolean firstRound = true;
     /** The standby error with which all endpoints so far have refused the call; null if any failed differently. */
@@ -61,7 +69,11 @@ final class RetryPlan {
      * @param handedOver whether the attempt was handed to a live connection
      * @param tokenRefused whether the attempt may succeed with a new token
      */
-    record Failed(Endpoint endpoint, Failure failure, boolean handedOver, boolean tokenRefused) {}
+    record Failed(Endpoint endpoint, Failure failure, boolean handedOver, boolean tokenRefused) {
+        Failed with(Failure other) {
+            return new Failed(endpoint, other, handedOver, tokenRefused);
+        }
+    }
 
     /** The decision after a failed attempt. */
     sealed interface Next {}
@@ -74,6 +86,7 @@ final class RetryPlan {
 
     RetryPlan(RetryPolicy policy, int endpoints, Call.Kind kind, long timeoutNanos) {
         this.policy = policy;
+        this.insists = policy.maxAttempts() > 1;
         this.endpoints = endpoints;
         this.kind = kind;
         this.timeoutNanos = timeoutNanos;
@@ -93,16 +106,28 @@ final class RetryPlan {
         }
         note(attempt);
         Failure failure = attempt.failure();
-        if (failure.retry() == Failure.Retry.NEVER
-                || refusedByAll
-                || attempts >= policy.maxAttempts()
-                || unreachedInARow >= policy.maxUnreached()) {
+        boolean inDoubt = failure.effect() == Failure.Effect.UNKNOWN;
+        boolean exhausted = attempts >= policy.maxAttempts() || unreachedInARow >= policy.maxUnreached();
+        if (failure.isTimeout()) {
+            repeatableNanos = 2 * Math.min(repeatableNanos, timeoutNanos);
+        }
+        if (failure.retry() == Failure.Retry.NEVER || refusedByAll || (exhausted && !(inDoubt && insists))) {
             return giveUp(attempt);
         }
         boolean atOnce = firstRound && failure.retry() == Failure.Retry.NEXT_ENDPOINT;
         long wait = atOnce ? 0 : backoffNanos(waits++, jitter);
-        long reserve = kind == Call.Kind.WRITE ? timeoutNanos / WRITE_RESERVE_DIVISOR : 0;
+        long reserve = kind == Call.Kind.WRITE && !inDoubt ? timeoutNanos / WRITE_RESERVE_DIVISOR : 0;
         return leftNanos - wait > reserve ? new TryAgain(wait) : giveUp(attempt);
+    }
+
+    void insist() {
+        insists = true;
+    }
+
+    /** Counts the attempt that has brought the error of a numbered write. */
+    void answered(Endpoint endpoint) {
+        attempts++;
+        unreachable.remove(endpoint);
     }
 
     private void note(Failed attempt) {
@@ -136,8 +161,8 @@ final class RetryPlan {
     }
 
     /**
-     * Chooses the failure to report. All earlier attempts failed definitely, or they would not have been retried. If
-     * this attempt failed definitely too, nothing has happened, and the most informative failure is reported: "no
+     * Chooses the failure to report. After one unknown outcome, all further attempts count as unknown too. So if
+     * this attempt failed definitely, nothing has happened, and the most informative failure is reported: "no
      * leader" from the surviving member rather than "connection refused" from a dead member.
      */
     private GiveUp giveUp(Failed attempt) {
@@ -165,10 +190,18 @@ final class RetryPlan {
      * hangs.
      */
     long attemptNanos(long leftNanos) {
-        long left = Math.max(1, leftNanos);
-        return kind != Call.Kind.WRITE && mayGoElsewhere()
-                ? Math.max(left / 2, Math.min(left, MIN_ATTEMPT_NANOS))
-                : left;
+        long left = Math.max(1, Math.min(leftNanos, timeoutNanos));
+        return kind != Call.Kind.WRITE && mayGoElsewhere() ? halfOf(left) : left;
+    }
+
+    /** Returns the timeout of a numbered write's next attempt. Later writes wait for it, so it leaves a silent member soon. */
+    long repeatableAttemptNanos(long leftNanos) {
+        long left = attemptNanos(leftNanos);
+        return endpoints > 1 && insists ? Math.min(halfOf(left), repeatableNanos) : left;
+    }
+
+    private static long halfOf(long leftNanos) {
+        return Math.max(leftNanos / 2, Math.min(leftNanos, MIN_ATTEMPT_NANOS));
     }
 
     private boolean mayGoElsewhere() {

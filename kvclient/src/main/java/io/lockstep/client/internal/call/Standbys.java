@@ -6,6 +6,7 @@ import io.lockstep.api.RangeResponse;
 import io.lockstep.api.ResponseHeader;
 import io.lockstep.api.TxnResponse;
 import io.lockstep.client.Endpoint;
+import io.lockstep.proto.write.BatchResponse;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
@@ -82,6 +83,9 @@ final class Standbys {
 
     /** Returns the answer's header, or null for types of answers whose header does not show the site's role. */
     private static @Nullable ResponseHeader header(Object answer) {
+        if (answer instanceof BatchResponse batch) {
+            return batch.getHeader();
+        }
         return answer instanceof RangeResponse range
                 ? range.getHeader()
                 : answer instanceof TxnResponse txn

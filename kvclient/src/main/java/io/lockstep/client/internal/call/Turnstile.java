@@ -55,7 +55,7 @@ public final class Turnstile {
     /** Starts the call, now or when its turn comes, or refuses it. */
     void enter(Call<?, ?> call) {
         switch (judge(call)) {
-            case GO -> call.attempt();
+            case GO -> call.begin(false);
             case WAIT -> endWaitAtDeadline(call);
             case REFUSED ->
                 call.refuse(
@@ -85,10 +85,8 @@ public final class Turnstile {
 
     private void endWaitAtDeadline(Call<?, ?> call) {
         ScheduledFuture<?> timer = channels.later(call.leftNanos(), () -> {
-            if (isWaiting(call)) {
-                call.refuse(
-                        Status.Code.DEADLINE_EXCEEDED,
-                        "the call waited behind other calls until its deadline: nothing was sent");
+            if (stopsWaiting(call)) {
+                call.waitedTooLong();
             }
         });
         if (timer != null && !keeps(call, timer)) {
@@ -101,8 +99,13 @@ public final class Turnstile {
         return waiting.replace(call, Optional.of(timer)) != null;
     }
 
-    private synchronized boolean isWaiting(Call<?, ?> call) {
-        return waiting.containsKey(call);
+    /** Removes a call that is still waiting, so that no other thread can admit it while it is being failed. */
+    private synchronized boolean stopsWaiting(Call<?, ?> call) {
+        boolean waits = waiting.containsKey(call);
+        if (waits) {
+            remove(call);
+        }
+        return waits;
     }
 
     private boolean hasSpaceFor(Call<?, ?> call) {
@@ -113,6 +116,7 @@ public final class Turnstile {
     private void admit(Call<?, ?> call) {
         inFlight.add(call);
         bytesInFlight += call.bytes();
+        call.admitted();
     }
 
     /**
@@ -135,7 +139,7 @@ public final class Turnstile {
                 notifyAll();
             }
         }
-        next.forEach(first -> channels.attemptAfter(0, first));
+        next.forEach(first -> first.begin(true));
     }
 
     private void remove(Call<?, ?> call) {

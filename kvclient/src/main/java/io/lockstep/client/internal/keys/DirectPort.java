@@ -11,6 +11,7 @@ import io.lockstep.api.TxnResponse;
 import io.lockstep.api.WatchCreateRequest;
 import io.lockstep.client.WatchListener;
 import io.lockstep.client.internal.call.Caller;
+import io.lockstep.client.internal.once.TtlPut;
 import io.lockstep.client.internal.stream.WatchStream;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -30,7 +31,7 @@ public record DirectPort(Caller caller) implements Port {
 
     @Override
     public CompletableFuture<PutResponse> put(PutRequest request) {
-        return caller.put(request);
+        return TtlPut.send(caller, request);
     }
 
     @Override

@@ -1,16 +1,21 @@
 package io.lockstep.client.internal.once;
 
 import com.google.protobuf.ByteString;
+import io.lockstep.api.ResponseHeader;
 import io.lockstep.api.mvcc.KeyValue;
 import io.lockstep.client.Compare;
 import io.lockstep.client.DefiniteFailure;
 import io.lockstep.client.GetOptions;
 import io.lockstep.client.Op;
+import io.lockstep.client.PutOptions;
 import io.lockstep.client.Txn;
 import io.lockstep.client.internal.call.Answers;
 import io.lockstep.client.internal.call.Caller;
+import io.lockstep.proto.batch.Sums;
+import io.lockstep.proto.write.AddResponse;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 
 /**
  * Applies this client's pending additions to one counter, until none is left. Each transaction is conditional on the
@@ -49,12 +54,12 @@ final class Adding {
             if (answer == null) {
                 fail(failure);
             } else {
-                calculate(Answers.key(answer));
+                calculate(Answers.key(answer), answer.getHeader().getRevision());
             }
         });
     }
 
-    private void calculate(KeyValue before) {
+    private void calculate(KeyValue before, long revision) {
         batch.removeIf(each -> each.sum().isDone()); // drop cancelled additions
         long sum;
         try {
@@ -63,34 +68,33 @@ final class Adding {
             fail(notANumber);
             return;
         }
-        List<Long> sums = new ArrayList<>();
+        List<AddResponse> sums = new ArrayList<>();
         for (Additions.Addition each : List.copyOf(batch)) {
-            long next = sum + each.delta();
-            if (((sum ^ next) & (each.delta() ^ next)) < 0) {
+            try {
+                AddResponse next = Sums.add(sum, each.request());
+                sum = next.getValue();
+                sums.add(next);
+            } catch (ArithmeticException overflow) {
                 batch.remove(each);
-                each.sum()
-                        .completeExceptionally(
-                                place.refusal(caller, "is " + sum + ", and can't take " + each.delta() + " more"));
-            } else {
-                sum = next;
-                sums.add(sum);
+                each.sum().completeExceptionally(place.refusal(caller, String.valueOf(overflow.getMessage())));
             }
         }
-        if (batch.isEmpty()) {
-            next();
+        if (sums.stream().noneMatch(AddResponse::getAdded)) {
+            succeed(sums, revision);
         } else {
             write(before, sums);
         }
     }
 
-    private void write(KeyValue before, List<Long> sums) {
-        ByteString sum = ByteString.copyFromUtf8(Long.toString(sums.get(sums.size() - 1)));
+    private void write(KeyValue before, List<AddResponse> sums) {
+        ByteString sum =
+                ByteString.copyFromUtf8(Long.toString(sums.get(sums.size() - 1).getValue()));
         Compare isUnchanged = Compare.modRevision(place.key()).equalTo(before.getModRevision());
-        once.run(
-                        place.marks(),
-                        mark -> Txn.when(mark.isUnchanged(), isUnchanged)
-                                .then(Op.put(place.key(), sum), mark.change(ByteString.EMPTY)),
-                        () -> false)
+        PutOptions options = before.getLease() == 0 ? PutOptions.DEFAULT : PutOptions.DEFAULT.keepLease();
+        Function<Mark, Txn> form = mark -> Txn.when(mark.isUnchanged(), isUnchanged)
+                .then(Op.put(place.key(), sum, options), mark.change(ByteString.EMPTY));
+        ByteString marks = place.marks();
+        (marks == null ? once.runFor(place.key(), form) : once.run(marks, form, () -> false))
                 .whenComplete((written, failure) -> {
                     if (written == null) {
                         fail(failure);
@@ -102,9 +106,13 @@ final class Adding {
                 });
     }
 
-    private void succeed(List<Long> sums, long revision) {
+    private void succeed(List<AddResponse> sums, long revision) {
         for (int i = 0; i < sums.size(); i++) {
-            batch.get(i).sum().complete(new Additions.Sum(sums.get(i), revision));
+            batch.get(i)
+                    .sum()
+                    .complete(sums.get(i).toBuilder()
+                            .setHeader(ResponseHeader.newBuilder().setRevision(revision))
+                            .build());
         }
         conflicts = 0;
         next();

@@ -5,17 +5,29 @@ import io.grpc.Status;
 import io.lockstep.client.ClientException;
 import io.lockstep.client.DefiniteFailure;
 import io.lockstep.client.internal.call.Caller;
+import io.lockstep.client.internal.call.Futures;
+import io.lockstep.client.internal.call.Writers;
+import io.lockstep.proto.batch.Sums;
+import io.lockstep.proto.write.AddRequest;
+import io.lockstep.proto.write.AddResponse;
+import io.lockstep.proto.write.WritesGrpc;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Batches one client's additions to its counters. One transaction at a time is in flight for each counter; additions
+ * Adds to numbers. Where the cluster has no such call, it uses transactions with marker keys.
+ *
+ * <p>One transaction at a time is in flight for each counter; additions
  * that arrive meanwhile wait, and share the next transaction. Thread safe.
  */
 public final class Additions {
+    private static final String CANNOT_ADD = "lockstep: cannot add to the key: its value ";
+
     /** For each counter with a transaction in flight, the additions that wait for the next transaction. */
     private final Map<Place, List<Addition>> waiting = new HashMap<>();
 
@@ -23,17 +35,18 @@ public final class Additions {
      * Where a counter is stored.
      *
      * @param name the counter's name in messages
-     * @param marks the key prefix of the counter's {@link Mark}s
+     * @param marks the key prefix of the counter's {@link Mark}s; null to choose it as for an update
      */
-    public record Place(ByteString key, String name, ByteString marks) {
+    public record Place(
+            ByteString key, String name, @Nullable ByteString marks) {
         /**
          * @throws DefiniteFailure if the stored value is not a number
          */
         public long number(Caller caller, ByteString value) {
             try {
-                return Long.parseLong(value.toStringUtf8());
-            } catch (NumberFormatException other) {
-                throw refusal(caller, "is not a number: \"" + value.toStringUtf8() + "\"");
+                return Sums.number(value);
+            } catch (ArithmeticException other) {
+                throw refusal(caller, String.valueOf(other.getMessage()));
             }
         }
 
@@ -43,16 +56,34 @@ public final class Additions {
     }
 
     /** One pending addition. Its future completes on the event loop. */
-    record Addition(long delta, CompletableFuture<Sum> sum) {}
+    record Addition(AddRequest request, CompletableFuture<AddResponse> sum) {}
 
-    /** The counter's value after an addition, and the revision of that write. */
-    public record Sum(long number, long revision) {}
+    public CompletableFuture<AddResponse> add(
+            OnceCaller once, Place place, AddRequest.Builder addition, Writers.Need need) {
+        AddRequest request = addition.setKey(place.key()).build();
+        CompletableFuture<Optional<AddResponse>> call =
+                once.caller().numbered(WritesGrpc.getAddMethod(), request, need);
+        return Futures.orElse(
+                Futures.cancelling(
+                        call,
+                        call.exceptionallyCompose(
+                                failure -> CompletableFuture.failedFuture(named(failure, once.caller(), place)))),
+                () -> addWithMarks(once, place, request));
+    }
 
-    public CompletableFuture<Sum> add(OnceCaller once, Place place, long delta) {
+    /** Gives the server's error about a value the same words that it has with marker keys. */
+    private static Throwable named(Throwable failure, Caller caller, Place place) {
+        return Futures.cause(failure) instanceof DefiniteFailure refused
+                        && refused.reason().startsWith(CANNOT_ADD)
+                ? place.refusal(caller, refused.reason().substring(CANNOT_ADD.length()))
+                : failure;
+    }
+
+    private CompletableFuture<AddResponse> addWithMarks(OnceCaller once, Place place, AddRequest request) {
         if (once.caller().channels().isClosed()) {
             return CompletableFuture.failedFuture(once.caller().closed());
         }
-        Addition addition = new Addition(delta, new CompletableFuture<>());
+        Addition addition = new Addition(request, new CompletableFuture<>());
         OnceTxn.endWithClient(once.caller(), addition.sum());
         synchronized (this) {
             List<Addition> others = waiting.get(place);

@@ -5,12 +5,16 @@ import io.lockstep.api.mvcc.KeyValue;
 import io.lockstep.client.Compare;
 import io.lockstep.client.Op;
 import io.lockstep.client.PutOptions;
+import java.util.UUID;
 
 /**
  * A key that only this client writes, and that each {@link OnceTxn} changes to prove that it has happened. One
  * transaction at a time borrows it from its {@link MarkLease}.
  */
 public final class Mark {
+    /** Stands in for a mark in a {@link NumberedTxn}. Its key is never sent, and no user can name it. */
+    static final Mark NONE = new Mark(ByteString.copyFromUtf8(UUID.randomUUID().toString()), new MarkLease(0, 0));
+
     private final ByteString key;
     private final MarkLease lease;
     private KeyValue seen = KeyValue.getDefaultInstance();
@@ -18,6 +22,10 @@ public final class Mark {
     Mark(ByteString key, MarkLease lease) {
         this.key = key;
         this.lease = lease;
+    }
+
+    boolean hasKey(ByteString other) {
+        return key.equals(other);
     }
 
     MarkLease lease() {

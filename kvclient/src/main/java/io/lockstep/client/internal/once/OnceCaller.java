@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
-/** Starts transactions that happen at most once; see {@link OnceTxn}. */
+/** Starts transactions that happen at most once: as a {@link NumberedTxn} where that is possible, else as a {@link OnceTxn}. */
 public record OnceCaller(Caller caller, Marks marks) {
     /**
      * Starts a transaction. The future completes on the event loop.
@@ -22,7 +22,9 @@ public record OnceCaller(Caller caller, Marks marks) {
      * @param isNeeded whether to retry after a definite but transient failure
      */
     public CompletableFuture<Outcome> run(ByteString markPrefix, Function<Mark, Txn> form, BooleanSupplier isNeeded) {
-        return new OnceTxn(this, markPrefix, form, isNeeded).start();
+        return Futures.orElse(
+                NumberedTxn.run(caller, form.apply(Mark.NONE), isNeeded),
+                () -> new OnceTxn(this, markPrefix, form, isNeeded).start());
     }
 
     /**
@@ -30,12 +32,15 @@ public record OnceCaller(Caller caller, Marks marks) {
      * write to.
      */
     CompletableFuture<Outcome> runFor(ByteString key, Function<Mark, Txn> form) {
-        return runAt(marks.places().candidates(key), form);
+        return Futures.orElse(
+                NumberedTxn.run(caller, form.apply(Mark.NONE), () -> false),
+                () -> runAt(marks.places().candidates(key), form));
     }
 
     private CompletableFuture<Outcome> runAt(List<ByteString> places, Function<Mark, Txn> form) {
         ByteString place = places.get(0);
-        return run(MarkPlaces.markPrefix(place), form, () -> false)
+        return new OnceTxn(this, MarkPlaces.markPrefix(place), form, () -> false)
+                .start()
                 .thenApply(outcome -> {
                     marks.places().worked(place);
                     return outcome;

@@ -1,0 +1,146 @@
+package io.lockstep.client.internal.call;
+
+import io.grpc.Context;
+import io.grpc.Metadata;
+import io.grpc.Status;
+import io.lockstep.client.Endpoint;
+import io.lockstep.client.internal.batch.WriteSequence;
+import io.lockstep.proto.batch.Batches;
+import io.lockstep.proto.write.BatchRequest;
+import io.lockstep.proto.write.BatchResponse;
+import io.lockstep.proto.write.TicketRequest;
+import io.lockstep.proto.write.TicketResponse;
+import io.lockstep.proto.write.WritesGrpc;
+import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One attempt of a batch, or of the request for its ticket. The first write that still waits chooses the endpoint and
+ * provides the headers.
+ */
+final class BatchAttempt<Q, A> implements Attempt.Owner<Q, A> {
+    /** A write waits this much beyond its deadline for the end of the attempt, which may tell that nothing happened. */
+    private static final long GRACE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+    private final Writer writer;
+    private final List<NumberedWrite> writes;
+    private final Call.Order<Q, A> order;
+    private final Call<?, ?> first;
+    private final Attempt<Q, A> attempt;
+    private final long endNanos;
+
+    private BatchAttempt(Writer writer, List<NumberedWrite> writes, Call.Order<Q, A> order, @Nullable Endpoint silent) {
+        this.writer = writer;
+        this.writes = writes;
+        this.order = order;
+        this.first = writes.stream()
+                .filter(write -> !write.isDone())
+                .findFirst()
+                .orElse(writes.get(0))
+                .call();
+        this.endNanos = System.nanoTime() + order.timeoutNanos();
+        this.attempt = new Attempt<>(this, first.nextSlot(silent));
+        writes.forEach(write -> write.call().attemptsAt(attempt.slot()));
+    }
+
+    /** @param silent an endpoint to avoid */
+    static BatchAttempt<?, ?> of(Writer writer, WriteSequence.Batch<NumberedWrite> batch, @Nullable Endpoint silent) {
+        List<NumberedWrite> writes = batch.writes();
+        long nowNanos = System.nanoTime();
+        LongSummaryStatistics times = writes.stream()
+                .filter(write -> !write.isDone())
+                .mapToLong(write -> write.call().repeatableAttemptNanos(nowNanos))
+                .summaryStatistics();
+        BatchRequest request = batch.request();
+        if (request == null) {
+            // The shortest time, so that no write ends as unknown before it was even sent.
+            long nanos = times.getCount() == 0 ? 1 : times.getMin();
+            return new BatchAttempt<>(
+                    writer,
+                    writes,
+                    new Call.Order<>(
+                            WritesGrpc.getTicketMethod(), TicketRequest.getDefaultInstance(), Call.Kind.READ, nanos),
+                    silent);
+        }
+        // A member waits for other members or sites until the attempt's deadline, so such a write gets all its time.
+        long nanos = Batches.mustBeAlone(writes.get(0).write())
+                ? writes.get(0).call().attemptNanos()
+                : Math.max(1, times.getMax());
+        return new BatchAttempt<>(
+                writer, writes, new Call.Order<>(WritesGrpc.getBatchMethod(), request, Call.Kind.WRITE, nanos), silent);
+    }
+
+    void start() {
+        // The gRPC context of one caller must not cancel the writes of others.
+        Context.ROOT.run(attempt::start);
+    }
+
+    /** Whether the write's time is over before this attempt's. */
+    boolean outlasts(NumberedWrite write) {
+        return endNanos - write.call().deadlineNanos() > GRACE_NANOS
+                && write.need() != Writers.Need.OUTCOME
+                && !write.isDone();
+    }
+
+    @Override
+    public Call.Order<Q, A> order() {
+        return order;
+    }
+
+    @Override
+    public Channels channels() {
+        return first.channels();
+    }
+
+    @Override
+    public Metadata headers() {
+        return first.headers();
+    }
+
+    @Override
+    public long attemptNanos() {
+        return Math.max(1, endNanos - System.nanoTime());
+    }
+
+    @Override
+    public boolean insistsOnLeader() {
+        return first.insistsOnLeader();
+    }
+
+    @Override
+    public boolean isDone() {
+        return writes.stream().allMatch(NumberedWrite::isDone);
+    }
+
+    @Override
+    public void cancelIfUnwanted() {
+        if (channels().isClosed()) {
+            attempt.cancel("the client was closed");
+        } else if (isDone()) {
+            attempt.cancel("cancelled by the caller");
+        }
+    }
+
+    @Override
+    public void answered(Slot slot, A answer) {
+        channels().answered(slot, answer);
+        if (answer instanceof BatchResponse results) {
+            writer.answered(results.getNext(), results);
+        } else {
+            writer.answered((TicketResponse) answer, BatchResponse.getDefaultInstance());
+        }
+    }
+
+    @Override
+    public void failed(Slot slot, RetryPlan.Failed failed) {
+        Failure failure = failed.failure();
+        // A proxy may refuse a method that it does not know with any code.
+        boolean ofProxy = order.kind() == Call.Kind.READ
+                && failure.retry() == Failure.Retry.NEVER
+                && failure.evidence() == Failure.Evidence.SERVER
+                && !failure.isServersOwn();
+        writer.failed(slot, failed, ofProxy || failure.code() == Status.Code.UNIMPLEMENTED);
+    }
+}

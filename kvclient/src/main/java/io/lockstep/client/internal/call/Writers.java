@@ -1,0 +1,104 @@
+package io.lockstep.client.internal.call;
+
+import io.lockstep.api.Ack;
+import io.lockstep.api.TxnRequest;
+import io.lockstep.proto.batch.Batches;
+import io.lockstep.proto.write.TicketResponse;
+import io.lockstep.proto.write.Write;
+import java.util.Deque;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides whether a write is numbered, and chooses its {@link Writer}. All ordinary writes of a client have the same one,
+ * which keeps them in order. A write that waits for all members or sites borrows a writer of its own, so that it delays
+ * no other. Thread safe.
+ */
+public final class Writers {
+    /** A batch adds levels to a message, and one that is too deep to parse would fail all its writes. */
+    private static final int MAX_NESTED_TXNS = 40;
+
+    /** What a write needs of the cluster. */
+    public enum Need {
+        /** Where writes can't be numbered, the write is sent as a plain call. */
+        NOTHING,
+        /** The write has no plain form, so its caller has another way. */
+        NUMBERS,
+        /**
+         * The caller waits for minutes to learn the outcome, also from a standby that takes over. Only marker keys reach
+         * a standby, so the caller uses those if there is one.
+         */
+        OUTCOME
+    }
+
+    /** Ends a write whose {@link Need} the cluster does not meet. Nothing has happened. It never reaches a user. */
+    static final class Unmet extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        Unmet() {
+            super(null, null, false, false);
+        }
+    }
+
+    private final Channels channels;
+    private final boolean enabled;
+    private final Writer ordered;
+
+    /** The writers that are not borrowed now. The {@link Turnstile} bounds their number. */
+    private final Deque<Writer> spare = new ConcurrentLinkedDeque<>();
+
+    /** The event loop writes these two fields, and the calling threads read them. */
+    private volatile long plainUntilNanos = System.nanoTime();
+
+    private volatile boolean hasStandbys;
+
+    public Writers(Channels channels, boolean enabled) {
+        this.channels = channels;
+        this.enabled = enabled;
+        this.ordered = new Writer(channels, this);
+    }
+
+    /** Whether the cluster meets the need, as far as this client knows. */
+    boolean meet(Need need) {
+        return enabled && System.nanoTime() - plainUntilNanos >= 0 && !(need == Need.OUTCOME && hasStandbys);
+    }
+
+    /** Returns null if the call is not to be numbered. */
+    @Nullable
+    NumberedWrite number(Call<?, ?> call, Need need) {
+        Write write = meet(need) ? Batches.write(call.order().request()) : null;
+        if (write == null
+                || Batches.ack(write) == Ack.ACK_ACCEPTED
+                || (write.hasTxn() && isDeeper(write.getTxn(), MAX_NESTED_TXNS))) {
+            return null;
+        }
+        Writer writer = Batches.mustBeAlone(write)
+                ? Objects.requireNonNullElseGet(spare.poll(), () -> new Writer(channels, this))
+                : ordered;
+        return new NumberedWrite(call, write, need, writer);
+    }
+
+    private static boolean isDeeper(TxnRequest txn, int levels) {
+        return levels == 0
+                || Stream.concat(txn.getSuccessList().stream(), txn.getFailureList().stream())
+                        .anyMatch(step -> step.hasRequestTxn() && isDeeper(step.getRequestTxn(), levels - 1));
+    }
+
+    void ended(NumberedWrite write) {
+        if (write.writer() != ordered) {
+            spare.push(write.writer());
+        }
+    }
+
+    void saw(TicketResponse ticket) {
+        hasStandbys = ticket.getHasStandbys();
+    }
+
+    /** Sends plain calls for a while. A member that knows about numbered writes may have them at any moment. */
+    void unsupported(Failure why) {
+        plainUntilNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(why.isServersOwn() ? 1 : 30);
+    }
+}
