@@ -33,6 +33,7 @@ public final class Commands {
                     "Keys",
                     command("get", "keys.GetCommand"),
                     command("put", "keys.PutCommand"),
+                    command("add", "keys.AddCommand"),
                     command("del", "keys.DelCommand"),
                     command("ls", "keys.LsCommand"),
                     command("history", "keys.HistoryCommand"),

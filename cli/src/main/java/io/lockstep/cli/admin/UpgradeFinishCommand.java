@@ -13,7 +13,7 @@ import picocli.CommandLine.Command;
 @Command(
         name = "finish",
         description =
-                "Enables the new release's remaining features, such as site timelines, after all members are upgraded.",
+                "Enables the new release's remaining features, such as exactly-once writes, after all members are upgraded.",
         footer = {
             "",
             "Afterwards no member can go back to an older release. The command is refused until all members are"

@@ -31,6 +31,6 @@ public final class UpgradeNote {
         return status.getKnownFeatureLevel() == level
                 ? ""
                 : "feature level " + level + ", all members know " + status.getKnownFeatureLevel()
-                        + ": members can still go back to the previous version";
+                        + ": members can still go back to the previous version; exactly-once writes start with \"kv upgrade finish\"";
     }
 }

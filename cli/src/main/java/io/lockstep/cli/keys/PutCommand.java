@@ -11,6 +11,7 @@ import io.lockstep.cli.output.Text;
 import io.lockstep.cli.usage.Bytes;
 import io.lockstep.cli.usage.CommandFailed;
 import io.lockstep.cli.usage.LeaseId;
+import io.lockstep.cli.usage.SecondsConverter;
 import io.lockstep.client.KvClient;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -32,6 +33,7 @@ import picocli.CommandLine.Parameters;
             "  kv put greeting hello",
             "  kv put greeting hello --prev-kv        also prints the previous value",
             "  kv put greeting hello --ack all        returns when every member has applied the write",
+            "  kv put session/7 anna --ttl 30m        the key is deleted after 30 minutes",
             "  kv put logo < logo.png                 the value comes from a file",
             "  kv put -- -key -value                  a key and a value that begin with -"
         })
@@ -49,6 +51,14 @@ final class PutCommand extends ClientCommand {
     @Option(names = "--lease", paramLabel = "ID", description = "Attach the key to this lease (id in hexadecimal).")
     @Nullable
     String lease;
+
+    @Option(
+            names = "--ttl",
+            paramLabel = "TIME",
+            converter = SecondsConverter.class,
+            description = "Delete the key after this time: seconds, or a duration such as 30m.")
+    @Nullable
+    Long ttlSeconds;
 
     @Option(names = "--ignore-value", description = "Keep the key's current value.")
     boolean keepValue;
@@ -74,6 +84,12 @@ final class PutCommand extends ClientCommand {
         if (keepLease && lease != null) {
             throw CommandFailed.usage("--ignore-lease keeps the lease the key has: leave --lease out");
         }
+        if (ttlSeconds != null && ttlSeconds <= 0) {
+            throw CommandFailed.usage("--ttl " + ttlSeconds + " must be above 0: leave it out for a key that stays");
+        }
+        if (ttlSeconds != null && (keepLease || lease != null)) {
+            throw CommandFailed.usage("--ttl gives the key a lease: leave --lease and --ignore-lease out");
+        }
         leaseId();
     }
 
@@ -94,6 +110,7 @@ final class PutCommand extends ClientCommand {
                 .setKey(Bytes.of(key))
                 .setValue(keepValue ? ByteString.EMPTY : value == null ? fromInput() : Bytes.of(value))
                 .setLease(leaseId())
+                .setTtl(ttlSeconds == null ? 0 : ttlSeconds)
                 .setPrevKv(previous)
                 .setIgnoreValue(keepValue)
                 .setIgnoreLease(keepLease)

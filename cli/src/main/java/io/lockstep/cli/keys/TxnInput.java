@@ -159,6 +159,10 @@ final class TxnInput {
                 if (put.readsInput()) {
                     throw new IllegalArgumentException("a put inside a transaction needs its value on the line");
                 }
+                if (put.ttlSeconds != null) {
+                    throw new IllegalArgumentException(
+                            "a put inside a transaction can't have --ttl: use \"kv lease grant\" and --lease");
+                }
                 request.setRequestPut(put.request());
             }
             case "get" ->

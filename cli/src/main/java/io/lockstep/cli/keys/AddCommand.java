@@ -1,0 +1,84 @@
+package io.lockstep.cli.keys;
+
+import io.lockstep.cli.command.ClientCommand;
+import io.lockstep.cli.command.Console;
+import io.lockstep.cli.command.Waiting;
+import io.lockstep.cli.output.Format;
+import io.lockstep.cli.output.Text;
+import io.lockstep.cli.usage.Bytes;
+import io.lockstep.cli.usage.CommandFailed;
+import io.lockstep.client.KvClient;
+import io.lockstep.client.Sum;
+import java.math.BigInteger;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "add",
+        description = "Adds to the number in a key, exactly once, and prints the sum.",
+        footer = {
+            "",
+            "The number is stored as decimal text, and a missing key counts as 0. If the sum would be out of bounds, nothing changes and the exit code is 1.",
+            "",
+            "Examples:",
+            "  kv add visits                          adds 1",
+            "  kv add stock/apples -3 --min 0         takes 3, unless fewer are left"
+        })
+final class AddCommand extends ClientCommand {
+    @Parameters(index = "0", paramLabel = "KEY")
+    String key = "";
+
+    @Parameters(
+            index = "1",
+            arity = "0..1",
+            paramLabel = "NUMBER",
+            description = "A whole number; negative to subtract. Default: 1.")
+    long delta = 1;
+
+    @Option(names = "--min", paramLabel = "N", description = "Add nothing if the sum would be below N.")
+    long min = Long.MIN_VALUE;
+
+    @Option(names = "--max", paramLabel = "N", description = "Add nothing if the sum would be above N.")
+    long max = Long.MAX_VALUE;
+
+    AddCommand(Console console) {
+        super(console);
+    }
+
+    @Override
+    public void check() {
+        if (key.isEmpty() || !Bytes.of(key).isValidUtf8()) {
+            throw CommandFailed.usage(
+                    "the key " + Bytes.quoted(key) + " is empty or not UTF-8: give a name, such as visits");
+        }
+        if (min > max) {
+            throw CommandFailed.usage("--min " + min + " is above --max " + max + ": swap them");
+        }
+        if (!prints(output.format)) {
+            throw CommandFailed.usage("-w " + output.format + " is not for \"add\": use simple or json");
+        }
+    }
+
+    @Override
+    public boolean prints(Format format) {
+        return format == Format.simple || format == Format.json;
+    }
+
+    @Override
+    public int run(KvClient client, Text out) {
+        Sum sum = Waiting.on(client.keys().async().add(Bytes.of(key).toStringUtf8(), delta, min, max));
+        if (output.format == Format.json) {
+            out.line("{\"added\":" + sum.added() + ",\"value\":" + sum.value() + "}");
+        } else if (sum.added()) {
+            out.line(Long.toString(sum.value()));
+        }
+        if (!sum.added()) {
+            BigInteger wanted = BigInteger.valueOf(sum.value()).add(BigInteger.valueOf(delta));
+            String bound = wanted.compareTo(BigInteger.valueOf(min)) < 0 ? "below " + min : "above " + max;
+            throw new CommandFailed("nothing was added: " + Bytes.quoted(key) + " is " + sum.value() + ", and " + wanted
+                    + " would be " + bound);
+        }
+        return CommandFailed.DONE;
+    }
+}
