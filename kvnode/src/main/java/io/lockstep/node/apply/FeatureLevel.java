@@ -16,6 +16,9 @@ public final class FeatureLevel {
     /** The level from which a site keeps a list of its timelines. */
     public static final int TIMELINES = 3;
 
+    /** The level from which the log keeps large entries in files of their own. */
+    public static final int LARGE_ENTRIES = 3;
+
     /**
      * The highest level that this software can execute. It is raised once per release, with the first command that
      * needs it.

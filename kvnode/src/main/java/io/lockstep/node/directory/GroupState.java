@@ -1,5 +1,6 @@
 package io.lockstep.node.directory;
 
+import io.lockstep.node.apply.FeatureLevel;
 import io.lockstep.node.apply.ReplicatedState;
 import io.lockstep.node.raft.StateMachine;
 import java.io.IOException;
@@ -69,5 +70,10 @@ public final class GroupState implements StateMachine {
     @Override
     public long flushMark() {
         return state.flushMark();
+    }
+
+    @Override
+    public boolean excludesOldReleases() {
+        return state.level().inUse() >= FeatureLevel.LARGE_ENTRIES;
     }
 }

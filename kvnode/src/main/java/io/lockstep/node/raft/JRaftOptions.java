@@ -19,7 +19,7 @@ final class JRaftOptions {
 
     static RaftOptions raft(RaftConfig config) {
         long electionMillis = config.electionTimeout().toMillis();
-        RaftOptions options = new RaftOptions();
+        RaftOptions options = new FastChecksums();
         options.setSync(true);
         options.setSyncMeta(true);
         options.setEnableLogEntryChecksum(true);

@@ -89,6 +89,7 @@ final class NodeStart implements Lifecycle.Starter {
                     config.limits().truncationLagEntries(),
                     context.metrics(),
                     this::fail);
+            log.storeLargeEntriesApart(context.state()::excludesOldReleases);
             compare(log);
             accepted = true;
             return log;

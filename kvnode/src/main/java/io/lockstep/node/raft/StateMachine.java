@@ -29,6 +29,11 @@ public interface StateMachine {
     /** Makes the applied state durable, so that the next checkpoint is quick. Called by a background thread; blocks. */
     void flush() throws IOException;
 
+    /** Whether no release before 0.3.0 can open this member's data any more. Any thread may call this. */
+    default boolean excludesOldReleases() {
+        return false;
+    }
+
     /** Counts the starts and ends of background flushes, so it is odd during a flush. Any thread may call this. */
     default long flushMark() {
         return 0;

@@ -11,6 +11,7 @@ import io.lockstep.node.raft.Activity;
 import io.lockstep.node.raft.RaftMetrics;
 import io.lockstep.node.raft.RaftStartException;
 import io.lockstep.node.storage.RaftLogTail;
+import io.lockstep.proto.failure.Reason;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -47,7 +48,11 @@ public final class GuardedLogStorage implements LogStorage {
 
     private static final long SIZE_SAMPLES = 64;
 
+    /** With large entries, the lag of the cut is bounded by this size instead of their number. */
+    private static final long LAG_BYTES = 128L << 20;
+
     private final RocksDBLogStorage log;
+    private final LargeEntries large;
     private final LogMark mark;
     private final LongSupplier newestSnapshot;
     private final long truncationLag;
@@ -57,6 +62,12 @@ public final class GuardedLogStorage implements LogStorage {
     private final NewestEntries newest = new NewestEntries();
     private final DurableEnd durable;
     private final Activity writes = new Activity();
+
+    /** Set before JRaft starts. */
+    private BooleanSupplier storesApart = () -> false;
+
+    /** Where JRaft last asked to cut the log. Only its log thread uses this. */
+    private long askedToKeep;
 
     /**
      * Makes the log close only once: JRaft closes it, and so does the thread that stops the node, in case JRaft has not
@@ -101,6 +112,7 @@ public final class GuardedLogStorage implements LogStorage {
         LogStorageSettings.register();
         mark = LogMark.open(directory.resolveSibling("log.mark"));
         removeTornAppend(directory, mark.index());
+        large = new LargeEntries(directory);
         log = new RocksDBLogStorage(directory.toString(), options);
         configurations = new LoggedConfigurations(log);
         LogStorageOptions storageOptions = new LogStorageOptions();
@@ -126,6 +138,11 @@ public final class GuardedLogStorage implements LogStorage {
                             + " its {} bytes are dropped",
                     tail.removedBytes());
         }
+    }
+
+    /** @param allowed whether {@link LargeEntries} may be used now; older releases can't read them */
+    public void storeLargeEntriesApart(BooleanSupplier allowed) {
+        storesApart = allowed;
     }
 
     /** The index up to which {@link LogMark} says the log is durable; 0 if there is no valid mark. */
@@ -171,9 +188,7 @@ public final class GuardedLogStorage implements LogStorage {
         long bytes = 0;
         for (long sample = 1; sample <= samples; sample++) {
             LogEntry entry = log.getEntry(after + count * sample / samples);
-            bytes += entry == null || entry.getData() == null
-                    ? 0
-                    : entry.getData().remaining();
+            bytes += entry == null ? 0 : LargeEntries.dataBytes(entry);
         }
         return bytes * count / samples;
     }
@@ -202,12 +217,22 @@ public final class GuardedLogStorage implements LogStorage {
         if (recent != null) {
             return recent;
         }
-        LogEntry entry = log.getEntry(index);
+        LogEntry entry = read(index);
         if (entry == null ? index >= log.getFirstLogIndex() && index <= durable.index() : entry.isCorrupted()) {
             fail("entry " + index + " of the log can't be read: the disk or the file is damaged");
             return entry;
         }
         return entry == null ? null : new NewestEntries.IntactEntry(entry);
+    }
+
+    private @Nullable LogEntry read(long index) {
+        LogEntry stored = log.getEntry(index);
+        try {
+            return stored == null ? null : large.load(stored);
+        } catch (IOException e) {
+            LOG.error("the data of entry {} of the log can't be read: {}", index, Reason.of(e));
+            return null;
+        }
     }
 
     @Override
@@ -245,9 +270,9 @@ public final class GuardedLogStorage implements LogStorage {
         return count;
     }
 
-    private boolean write(List<LogEntry> entries) {
+    private boolean write(List<LogEntry> entries) throws IOException {
         long startNanos = System.nanoTime();
-        if (log.appendEntries(entries) != entries.size()) {
+        if (log.appendEntries(storesApart.getAsBoolean() ? large.store(entries) : entries) != entries.size()) {
             return false;
         }
         metrics.logWrite(System.nanoTime() - startNanos, entries.size());
@@ -255,14 +280,27 @@ public final class GuardedLogStorage implements LogStorage {
         return true;
     }
 
+    private interface Change {
+        boolean make() throws IOException;
+    }
+
+    private static boolean made(Change change) {
+        try {
+            return change.make();
+        } catch (IOException e) {
+            LOG.error("a file of the Raft log can't be changed: {}", Reason.of(e));
+            return false;
+        }
+    }
+
     /**
      * Runs a change to the log, and stops the log if it fails. JRaft writes nothing after a failure, so the apply
      * thread must not wait for further entries.
      */
-    private boolean must(String what, BooleanSupplier change) {
+    private boolean must(String what, Change change) {
         boolean done = false;
         try {
-            done = writes.step(change);
+            done = writes.step(() -> made(change));
         } finally {
             if (!done) {
                 fail("the log can't be " + what + ": is the disk full or broken? The lines above say more");
@@ -276,14 +314,32 @@ public final class GuardedLogStorage implements LogStorage {
         newest.clear();
         if (firstIndexKept > durable.index() + 1) {
             // A snapshot was installed that ends after the log: nothing of the log is kept.
-            boolean done = must("cut", () -> log.truncatePrefix(firstIndexKept));
+            boolean done = must("cut", () -> cutBefore(firstIndexKept));
             durable.restartAfter(firstIndexKept - 1);
             return done;
         }
         // JRaft treats its StartingPoint as a snapshot and may ask to cut up to it. Never cut past the real snapshot.
-        long kept = Math.min(firstIndexKept - truncationLag, newestSnapshot.getAsLong() + 1);
+        long kept = Math.min(lagging(firstIndexKept), newestSnapshot.getAsLong() + 1);
         durable.forgetBefore(kept);
-        return kept <= log.getFirstLogIndex() || must("cut", () -> log.truncatePrefix(kept));
+        return kept <= log.getFirstLogIndex() || must("cut", () -> cutBefore(kept));
+    }
+
+    private long lagging(long firstIndexKept) {
+        long before = askedToKeep;
+        askedToKeep = firstIndexKept;
+        long byCount = firstIndexKept - truncationLag;
+        return before > Math.max(0, byCount) && estimateBytes(before, firstIndexKept - 1) >= LAG_BYTES
+                ? before
+                : byCount;
+    }
+
+    private boolean cutBefore(long firstIndexKept) throws IOException {
+        return log.truncatePrefix(firstIndexKept) && dropLargeBefore(firstIndexKept);
+    }
+
+    private boolean dropLargeBefore(long firstIndexKept) throws IOException {
+        large.dropBefore(firstIndexKept);
+        return true;
     }
 
     @Override
@@ -300,7 +356,11 @@ public final class GuardedLogStorage implements LogStorage {
         writes.run(() -> mark.lower(0));
         // JRaft leaves an entry at the next index: a placeholder of term 0, or an entry of the old log. After a crash
         // it would count as the last entry, and this member would vote for a candidate that lacks committed entries.
-        boolean done = must("restarted", () -> log.reset(nextLogIndex) && log.truncateSuffix(nextLogIndex - 1));
+        boolean done = must(
+                "restarted",
+                () -> log.reset(nextLogIndex)
+                        && log.truncateSuffix(nextLogIndex - 1)
+                        && dropLargeBefore(Long.MAX_VALUE));
         durable.restartAfter(nextLogIndex - 1);
         return done;
     }
@@ -311,6 +371,11 @@ public final class GuardedLogStorage implements LogStorage {
             durable.stop();
             log.shutdown();
             mark.close();
+            try {
+                large.close();
+            } catch (IOException e) {
+                LOG.warn("a file of the Raft log can't be closed: {}", Reason.of(e));
+            }
         }
     }
 

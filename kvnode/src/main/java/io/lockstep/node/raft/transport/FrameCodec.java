@@ -4,6 +4,7 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
+import com.google.protobuf.UnsafeByteOperations;
 import com.google.protobuf.WireFormat;
 import io.grpc.Drainable;
 import io.grpc.MethodDescriptor;
@@ -86,7 +87,13 @@ final class FrameCodec {
         if (type == null) {
             throw new InvalidProtocolBufferException("unknown message type " + typeNumber);
         }
-        return new Inbound(id, type, type.prototype().getParserForType().parseFrom(bytes, bodyOffset, bodySize));
+        // The message points into the array instead of copying its entries. Nothing else has the array.
+        CodedInputStream body =
+                UnsafeByteOperations.unsafeWrap(bytes, bodyOffset, bodySize).newCodedInput();
+        body.enableAliasing(true);
+        Message message = type.prototype().getParserForType().parseFrom(body);
+        body.checkLastTagWas(0);
+        return new Inbound(id, type, message);
     }
 
     private static final class OutboundMarshaller implements MethodDescriptor.Marshaller<byte[]> {

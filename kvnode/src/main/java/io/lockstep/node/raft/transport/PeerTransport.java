@@ -61,7 +61,7 @@ public final class PeerTransport implements AutoCloseable {
      * The tick interval while all peers are connected. It is longer, because a tick then only looks for overdue
      * requests, and an idle node should sleep.
      */
-    private static final long CALM_TICK_MILLIS = 60;
+    private static final long CALM_TICK_MILLIS = 150;
     /** A single event loop handles all peers' messages in one wake-up, so a second is added only with many cores. */
     private static final int EVENT_LOOPS = Runtime.getRuntime().availableProcessors() < 8 ? 1 : 2;
 
