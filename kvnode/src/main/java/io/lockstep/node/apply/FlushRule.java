@@ -53,11 +53,13 @@ final class FlushRule {
                                 >= share * limits.interval().toNanos());
     }
 
-    /** Notes that a flush is starting. Later writes count towards the next flush. */
-    synchronized void flushing() {
+    /** Notes that a flush is starting, and returns its size. Later writes count towards the next flush. */
+    synchronized long flushing() {
+        long flushed = bytes;
         dirty = false;
         bytes = 0;
         commands = 0;
         share = nextShare();
+        return flushed;
     }
 }

@@ -84,10 +84,11 @@ final class Housekeeping implements AutoCloseable {
     }
 
     void flush() {
-        flushRule.flushing();
+        long bytes = flushRule.flushing();
         LiveState state = views.live();
         state.use(() -> {
             state.database().flush();
+            state.database().adaptMerges(bytes);
             history.mergeIfScattered();
         });
     }

@@ -58,6 +58,8 @@ final class TxnExecution {
                 TxnResponse.Builder nested = run(plan.nested().get(nestedPlan++));
                 // As in etcd, the header of a nested transaction is empty.
                 response.addResponsesBuilder().setResponseTxn(nested.setHeader(ResponseHeader.getDefaultInstance()));
+            } else if (!answer && op.hasRequestPut()) {
+                keys.checkedPut(op.getRequestPut(), false);
             } else {
                 response.addResponses(step(op));
             }

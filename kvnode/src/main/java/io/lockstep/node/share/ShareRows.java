@@ -110,7 +110,7 @@ final class ShareRows {
 
     /** @param visible the value that the key had when its row was stored, or null if it was absent */
     KeyRow row(ByteString key, @Nullable ByteString visible) {
-        byte[] stored = reader.get(Family.META, rowKey(key));
+        byte[] stored = reader.getFrequent(rowKey(key));
         return KeyRow.of(
                 key, stored == null ? StoredRow.getDefaultInstance() : parse(StoredRow.parser(), stored), visible);
     }
@@ -119,7 +119,11 @@ final class ShareRows {
     @Nullable
     ByteString value(ByteString key) {
         byte[] stored = reader.get(Family.CURRENT, key.toByteArray());
-        return stored == null ? null : parse(KeyValue.parser(), stored).getValue();
+        return stored == null ? null : valueIn(stored);
+    }
+
+    static ByteString valueIn(byte[] keyValue) {
+        return parse(KeyValue.parser(), keyValue).getValue();
     }
 
     /** Visits the entries of an index from a number and key on, for as long as the visitor returns true. */

@@ -7,9 +7,8 @@ import io.lockstep.node.storage.Family;
 import io.lockstep.node.storage.Reader;
 import io.lockstep.proto.share.Row;
 import io.lockstep.proto.share.Share;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Objects;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -38,14 +37,15 @@ final class Tending {
     /** Adopts the next keys from before the sharing, or discards them if the site has joined as a copy. */
     private void treatKeysWithoutRows() {
         Share.Builder share = prefix.share();
-        List<ByteString> keys = new ArrayList<>();
+        Map<ByteString, byte[]> keys = new LinkedHashMap<>();
         ByteString next = nextKeys(keys);
-        for (ByteString key : keys) {
+        for (Map.Entry<ByteString, byte[]> stored : keys.entrySet()) {
+            ByteString key = stored.getKey();
             if (prefix.rows().hasRow(key)) {
                 continue;
             }
             if (share.getStage() == Share.Stage.ADOPTING) {
-                prefix.adopt(key, Objects.requireNonNull(prefix.rows().value(key)));
+                prefix.adopt(key, ShareRows.valueIn(stored.getValue()));
             } else {
                 prefix.discard(key);
             }
@@ -58,7 +58,7 @@ final class Tending {
     }
 
     /** Collects the keys of one step. Returns the key after them, or null if there is none. */
-    private @Nullable ByteString nextKeys(List<ByteString> keys) {
+    private @Nullable ByteString nextKeys(Map<ByteString, byte[]> keys) {
         Share.Builder share = prefix.share();
         ByteString from = share.getNextKey().isEmpty() ? share.getPrefix() : share.getNextKey();
         long bytes = 0;
@@ -68,8 +68,9 @@ final class Tending {
                 if (keys.size() >= ShareLimits.STEP_ROWS || bytes >= ShareLimits.STEP_BYTES) {
                     return key;
                 }
-                keys.add(key);
-                bytes += rows.copyValue(new byte[0]);
+                byte[] stored = rows.value();
+                keys.put(key, stored);
+                bytes += stored.length;
             }
         }
         return null;

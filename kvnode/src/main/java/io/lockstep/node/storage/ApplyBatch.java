@@ -32,6 +32,7 @@ public final class ApplyBatch implements Reader {
     private final Database database;
     private final Map<Family, NavigableMap<byte[], byte[]>> changes = new EnumMap<>(Family.class);
     private final RecentRows recent;
+    private final FrequentRows frequent = new FrequentRows();
 
     private final Deque<Undo> undo = new ArrayDeque<>();
     private final List<DeletedRange> deletedRanges = new ArrayList<>();
@@ -61,6 +62,13 @@ public final class ApplyBatch implements Reader {
         return family == Family.CURRENT
                 ? recent.get(key, recent.writes(), wanted -> database.get(family, wanted))
                 : database.get(family, key);
+    }
+
+    @Override
+    public byte @Nullable [] getFrequent(byte[] key) {
+        byte[] changed = changesOf(Family.META).get(key);
+        byte[] value = changed != null ? changed : frequent.get(key, database);
+        return value == DELETED ? null : value;
     }
 
     @Override
@@ -173,7 +181,7 @@ public final class ApplyBatch implements Reader {
             }
         });
         sortedRows.forEach(SortedRows::bringIn);
-        try (Mutations mutations = database.newMutations()) {
+        try (Mutations mutations = new Mutations(database, Math.toIntExact(sizeBytes))) {
             deletedRanges.forEach(range -> mutations.deleteRange(range.family(), range.from(), range.to()));
             changes.forEach((family, rows) -> rows.forEach((key, value) -> {
                 if (value == DELETED) {
@@ -184,6 +192,10 @@ public final class ApplyBatch implements Reader {
             }));
             database.write(mutations);
         }
+        if (mustBeWritten()) {
+            frequent.clear();
+        }
+        changesOf(Family.META).forEach(frequent::written);
         List<DeletedRange> ofCurrent = deletedRanges.stream()
                 .filter(range -> range.family() == Family.CURRENT)
                 .toList();

@@ -34,6 +34,8 @@ public final class Database implements Reader, AutoCloseable {
     /** The size of the cache of recently used rows. */
     private static final long RECENT_BYTES = 16 << 20;
 
+    private static final long LARGE_FLUSH_BYTES = 24 << 20;
+
     /** The upper bound for size estimates. The few keys that could sort after it are ignored. */
     private static final byte[] LAST_KEY = new byte[64];
 
@@ -62,6 +64,9 @@ public final class Database implements Reader, AutoCloseable {
 
     /** The ranges of {@link Family#CURRENT} that contain only tombstones. */
     private final DeletedStretches deleted;
+
+    /** The size of the largest recent flush; it fades with each smaller one. The flushing threads share the lock. */
+    private long recentFlushBytes;
 
     /**
      * The task to run once the database has closed. The closing thread sets it before it releases its reference; the
@@ -184,7 +189,7 @@ public final class Database implements Reader, AutoCloseable {
     }
 
     public Mutations newMutations() {
-        return new Mutations(this);
+        return new Mutations(this, 0);
     }
 
     /** Writes the rows atomically. They are visible on return, and become durable together with a later flush. */
@@ -226,6 +231,15 @@ public final class Database implements Reader, AutoCloseable {
                 rocks.flush(how, handles);
             }
         });
+    }
+
+    /** Adapts the merges to the size of the flushes. Call it after each one. */
+    public synchronized void adaptMerges(long bytes) {
+        boolean wereLarge = recentFlushBytes >= LARGE_FLUSH_BYTES;
+        recentFlushBytes = Math.max(bytes, recentFlushBytes / 10 * 9);
+        if (wereLarge != (recentFlushBytes >= LARGE_FLUSH_BYTES)) {
+            withReference(() -> rocks.setOptions(handle(Family.CURRENT), DatabaseOptions.mergesOfCurrent(!wereLarge)));
+        }
     }
 
     /** Creates a checkpoint of the database, made of hard links, in a directory that does not exist yet. */

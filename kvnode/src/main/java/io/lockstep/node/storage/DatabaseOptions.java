@@ -11,6 +11,7 @@ import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.CompressionType;
 import org.rocksdb.DBOptions;
 import org.rocksdb.InfoLogLevel;
+import org.rocksdb.MutableColumnFamilyOptions;
 import org.rocksdb.Options;
 import org.rocksdb.RocksObject;
 import org.rocksdb.TablePropertiesCollectorFactory;
@@ -48,6 +49,15 @@ final class DatabaseOptions implements AutoCloseable {
      * is written in order, and its compaction took a quarter longer with them.
      */
     private static final long SMALLEST_LEVEL_OF_CURRENT_BYTES = 32 << 20;
+
+    /**
+     * The same two settings while flushes are large. Each of them would fill the smallest level by itself, and merges would
+     * take a third of the CPU time. Blob files would avoid those merges too. But their garbage collection copies a fixed
+     * share of the blobs at every merge, even of values that never change.
+     */
+    private static final int LARGE_FLUSHES_A_MERGE = 8;
+
+    private static final long SMALLEST_LEVEL_WITH_LARGE_FLUSHES_BYTES = 256 << 20;
 
     /** The size ratio between neighbouring levels. */
     private static final double LEVEL_GROWTH_OF_CURRENT = 5;
@@ -101,9 +111,7 @@ final class DatabaseOptions implements AutoCloseable {
             // The landmarks get no deletion collector. Compacting history deletes landmarks all over that family, so
             // the collector would make RocksDB rewrite the family after each flush.
             if (family != Family.LANDMARKS) {
-                options.setTablePropertiesCollectorFactory(
-                        List.of(own(TablePropertiesCollectorFactory.NewCompactOnDeletionCollectorFactory(
-                                DELETION_WINDOW_ROWS, DELETION_TRIGGER_ROWS, 0))));
+                options.setTablePropertiesCollectorFactory(List.of(own(deletionCollector(family))));
             }
             ColumnFamilyOptions how = own(new ColumnFamilyOptions(options)
                     .setTableFormatConfig(table)
@@ -121,6 +129,26 @@ final class DatabaseOptions implements AutoCloseable {
             }
             return how;
         }
+    }
+
+    /**
+     * Each put of a shared key deletes one row of an index, and those rows are neighbours. So a table of the metadata is
+     * compacted early only if half of all its rows are deletions.
+     */
+    private static TablePropertiesCollectorFactory deletionCollector(Family family) {
+        return family == Family.META
+                ? TablePropertiesCollectorFactory.NewCompactOnDeletionCollectorFactory(0, 0, 0.5)
+                : TablePropertiesCollectorFactory.NewCompactOnDeletionCollectorFactory(
+                        DELETION_WINDOW_ROWS, DELETION_TRIGGER_ROWS, 0);
+    }
+
+    /** Returns the settings for merges of the current versions. */
+    static MutableColumnFamilyOptions mergesOfCurrent(boolean largeFlushes) {
+        return MutableColumnFamilyOptions.builder()
+                .setLevel0FileNumCompactionTrigger(largeFlushes ? LARGE_FLUSHES_A_MERGE : FLUSHES_A_MERGE_OF_CURRENT)
+                .setMaxBytesForLevelBase(
+                        largeFlushes ? SMALLEST_LEVEL_WITH_LARGE_FLUSHES_BYTES : SMALLEST_LEVEL_OF_CURRENT_BYTES)
+                .build();
     }
 
     private static boolean isHistory(Family family) {

@@ -6,9 +6,11 @@ import org.rocksdb.WriteBatch;
 /** Changes of rows that {@link Database#write} applies atomically. One thread uses an instance. */
 public final class Mutations implements AutoCloseable {
     private final Database database;
-    private final WriteBatch batch = new WriteBatch();
+    private final WriteBatch batch;
 
-    Mutations(Database database) {
+    /** @param expectedBytes reserved at once, because a batch that grows is copied again and again */
+    Mutations(Database database, int expectedBytes) {
+        this.batch = new WriteBatch(expectedBytes);
         this.database = database;
     }
 

@@ -8,6 +8,11 @@ public interface Reader {
     /** Returns the value, or null if the row is absent. The caller must not modify the array. */
     byte @Nullable [] get(Family family, byte[] key);
 
+    /** Returns a row of {@link Family#META} that is read often, and that only the apply thread changes. */
+    default byte @Nullable [] getFrequent(byte[] key) {
+        return get(Family.META, key);
+    }
+
     /**
      * Opens a cursor at the first row of {@code [from, to)}, in unsigned order. A null {@code to} means no upper bound.
      */
