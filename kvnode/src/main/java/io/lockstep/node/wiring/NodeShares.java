@@ -31,6 +31,9 @@ final class NodeShares implements SharingSite, ShareLinks {
     private static final Duration ANSWER = Duration.ofSeconds(1);
     private static final long PROPOSAL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
+    /** A member that is down or far behind delays each step of bulk work by at most this much. */
+    private static final long OTHERS_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
     final Links links;
 
     private final ReplicatedState state;
@@ -89,7 +92,19 @@ final class NodeShares implements SharingSite, ShareLinks {
         return replication
                 .writes
                 .propose(command.setByCluster(true), deadlineNanos)
-                .thenAccept(CommandResult::requireAccepted);
+                .thenAccept(CommandResult::requireAccepted)
+                .thenCompose(applied -> afterOthers(command));
+    }
+
+    /**
+     * Makes bulk work go at the pace of the slowest member. At the leader's pace, a slower member would fall ever further
+     * behind, and refuse its own clients' writes.
+     */
+    private CompletableFuture<List<Long>> afterOthers(Command.Builder command) {
+        boolean isBulk = command.hasTendShare() || !command.getMergePage().getComplete();
+        return isBulk
+                ? replication.writes.appliedEverywhere(0, System.nanoTime() + OTHERS_NANOS)
+                : CompletableFuture.completedFuture(List.of());
     }
 
     private boolean isRaised(AlarmType kind) {
