@@ -21,6 +21,9 @@ import org.slf4j.LoggerFactory;
 public final class MemberKeeper implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MemberKeeper.class);
     private static final long LOOK_MILLIS = 50;
+
+    /** While no member is joining or leaving, and the last plan found nothing to do, plans are this far apart. */
+    private static final long CALM_LOOK_MILLIS = 250;
     /** The pause after a failed change of Raft's configuration. */
     private static final long PAUSE_MILLIS = 500;
     /**
@@ -76,11 +79,15 @@ public final class MemberKeeper implements AutoCloseable {
     }
 
     public void start() {
-        var unused = thread.scheduleWithFixedDelay(this::look, LOOK_MILLIS, LOOK_MILLIS, TimeUnit.MILLISECONDS);
+        thread.execute(this::look);
     }
 
     private void look() {
+        CompletableFuture<?> before = underway;
+        boolean calm = false;
         try {
+            calm = before.isDone()
+                    && cluster.list().stream().allMatch(member -> member.getStage() == MemberRecord.Stage.SETTLED);
             if (!cluster.leads()) {
                 offeredNanos.clear();
             } else if (underway.isDone()) {
@@ -89,6 +96,8 @@ public final class MemberKeeper implements AutoCloseable {
         } catch (RuntimeException e) {
             LOG.error("a membership change failed", e);
         }
+        var unused = thread.schedule(
+                this::look, calm && underway == before ? CALM_LOOK_MILLIS : LOOK_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     private void step() {

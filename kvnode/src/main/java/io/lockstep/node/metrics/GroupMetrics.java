@@ -23,6 +23,7 @@ public final class GroupMetrics implements RaftMetrics {
                 .help("Writes to the Raft log, fsync included.")
                 .classicOnly()
                 .classicExponentialUpperBounds(0.000_25, 2, 15)
+                .withoutExemplars()
                 .register(registry);
         snapshotSaves = seconds(registry, "lockstep_snapshot_save_duration_seconds", "Snapshots saved.");
         snapshotInstalls = seconds(
@@ -30,6 +31,7 @@ public final class GroupMetrics implements RaftMetrics {
         installedBytes = Counter.builder()
                 .name("lockstep_snapshot_installed_bytes_total")
                 .help("Bytes of the snapshots that replaced the state here.")
+                .withoutExemplars()
                 .register(registry);
     }
 
@@ -39,6 +41,7 @@ public final class GroupMetrics implements RaftMetrics {
                 .help(help)
                 .classicOnly()
                 .classicExponentialUpperBounds(0.01, 2, 14)
+                .withoutExemplars()
                 .register(registry);
     }
 

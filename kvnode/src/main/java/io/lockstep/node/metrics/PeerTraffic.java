@@ -34,6 +34,7 @@ final class PeerTraffic {
                 .name("etcd_network_peer_sent_failures_total")
                 .help("Requests that a member did not answer in time, and failed attempts to connect to it.")
                 .labelNames("To")
+                .withoutExemplars()
                 .register(registry);
         roundTrips = Histogram.builder()
                 .name("etcd_network_peer_round_trip_time_seconds")
@@ -41,6 +42,7 @@ final class PeerTraffic {
                 .labelNames("To")
                 .classicOnly()
                 .classicExponentialUpperBounds(0.000_1, 2, 16)
+                .withoutExemplars()
                 .register(registry);
     }
 

@@ -36,13 +36,18 @@ public final class BoundProbe implements Staleness {
         lastAskedNanos = System.nanoTime();
     }
 
+    /** Whether a client has asked for the bound recently. */
+    public boolean isWanted(long nowNanos) {
+        return nowNanos - lastAskedNanos < WANTED_NANOS;
+    }
+
     /** Starts a probe round if one is due. The clock thread calls this on every tick. */
     public void onTick(long nowNanos) {
         if (nowNanos - lastExaminedNanos >= IDLE_NANOS) {
             lastExaminedNanos = nowNanos;
             bound.examine();
         }
-        long interval = nowNanos - lastAskedNanos < WANTED_NANOS ? BUSY_NANOS : IDLE_NANOS;
+        long interval = isWanted(nowNanos) ? BUSY_NANOS : IDLE_NANOS;
         if (nowNanos - gate.proofBegunNanos() >= interval) {
             gate.probe();
         }

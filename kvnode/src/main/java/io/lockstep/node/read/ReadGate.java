@@ -245,6 +245,12 @@ public final class ReadGate implements ReadBarrier, AutoCloseable {
         return here.appliedIndex();
     }
 
+    public boolean hasWaitingReads() {
+        synchronized (rounds) {
+            return rounds.waiting() > 0;
+        }
+    }
+
     public long roundsTotal() {
         synchronized (rounds) {
             return rounds.begunTotal();

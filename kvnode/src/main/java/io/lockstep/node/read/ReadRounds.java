@@ -392,4 +392,8 @@ final class ReadRounds {
     long failedTotal() {
         return failedTotal;
     }
+
+    int waiting() {
+        return waiting;
+    }
 }

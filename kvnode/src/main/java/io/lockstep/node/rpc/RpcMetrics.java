@@ -33,11 +33,13 @@ public final class RpcMetrics {
                 .name("grpc_server_started_total")
                 .help("Calls that began, by method.")
                 .labelNames("grpc_type", "grpc_service", "grpc_method")
+                .withoutExemplars()
                 .register(registry);
         handled = Counter.builder()
                 .name("grpc_server_handled_total")
                 .help("Calls that ended, by method and code.")
                 .labelNames("grpc_type", "grpc_service", "grpc_method", "grpc_code")
+                .withoutExemplars()
                 .register(registry);
         handling = Histogram.builder()
                 .name("grpc_server_handling_seconds")

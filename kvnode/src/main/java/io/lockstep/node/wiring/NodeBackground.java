@@ -59,7 +59,7 @@ final class NodeBackground {
                 sites::onTick,
                 writers::onTick,
                 nowNanos -> links.onTick()));
-        clock.start(ticked);
+        clock.start(ticked, new Idleness(storage.state, replication));
         lag.register(setup.metrics());
         LiveMetrics metrics = new LiveMetrics(setup.metrics());
         members.register(metrics);

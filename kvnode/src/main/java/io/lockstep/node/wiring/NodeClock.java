@@ -10,10 +10,11 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The clock thread, which ticks every 20 ms for all parts of the node that have deadlines. */
+/** The clock thread, which ticks every 20 ms for all parts of the node that have deadlines. An idle node ticks more slowly. */
 final class NodeClock implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeClock.class);
     private static final long TICK_MILLIS = 20;
+    private static final long IDLE_TICK_MILLIS = 100;
 
     private final ScheduledExecutorService thread =
             Executors.newSingleThreadScheduledExecutor(task -> DaemonThreads.newThread(task, "lockstep-clock"));
@@ -23,8 +24,14 @@ final class NodeClock implements AutoCloseable {
         void onTick(long nowNanos);
     }
 
-    void start(List<Ticked> all) {
-        thread.scheduleWithFixedDelay(() -> all.forEach(NodeClock::tick), 0, TICK_MILLIS, TimeUnit.MILLISECONDS);
+    void start(List<Ticked> all, Idleness idleness) {
+        thread.execute(() -> tickAll(all, idleness));
+    }
+
+    private void tickAll(List<Ticked> all, Idleness idleness) {
+        all.forEach(NodeClock::tick);
+        long pauseMillis = idleness.isIdle(System.nanoTime()) ? IDLE_TICK_MILLIS : TICK_MILLIS;
+        var unused = thread.schedule(() -> tickAll(all, idleness), pauseMillis, TimeUnit.MILLISECONDS);
     }
 
     private static void tick(Ticked one) {

@@ -67,6 +67,7 @@ public final class HttpSide implements AutoCloseable {
                 .name("lockstep_http_ended_connections_total")
                 .help("HTTP/1 connections that were closed because their clients were too slow, by reason.")
                 .labelNames("reason")
+                .withoutExemplars()
                 .register(services.metrics());
         this.callLimitNanos = intake.limitNanos();
     }

@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Serialises a range's answer by copying the stored bytes, without parsing or building any KeyValue. */
 final class RangeAnswerMarshaller implements Marshaller<RangeAnswer> {
+    /** Small, because only a value that exceeds the buffer reaches the target without passing through it. */
+    private static final int BUFFER_BYTES = 1024;
+
     @Override
     public InputStream stream(RangeAnswer answer) {
         return new AnswerStream(answer);
@@ -55,8 +58,7 @@ final class RangeAnswerMarshaller implements Marshaller<RangeAnswer> {
                 return 0;
             }
             drained = true;
-            CodedOutputStream out =
-                    CodedOutputStream.newInstance(target, Math.min(sizeBytes, CodedOutputStream.DEFAULT_BUFFER_SIZE));
+            CodedOutputStream out = CodedOutputStream.newInstance(target, Math.min(sizeBytes, BUFFER_BYTES));
             write(answer, out);
             out.flush();
             return sizeBytes;

@@ -21,6 +21,7 @@ public final class ReadMetrics {
                 .name("lockstep_reads_total")
                 .help("Reads answered, by how they were served.")
                 .labelNames("served")
+                .withoutExemplars()
                 .register(services.metrics());
         for (ReadPath path : ReadPath.values()) {
             if (path != ReadPath.READ_PATH_UNSET && path != ReadPath.UNRECOGNIZED) {
@@ -30,6 +31,7 @@ public final class ReadMetrics {
         tooStale = Counter.builder()
                 .name("lockstep_reads_too_stale_total")
                 .help("Reads refused because the bound they asked for could not be proven.")
+                .withoutExemplars()
                 .register(services.metrics());
         new LiveMetrics(services.metrics())
                 .gauge(

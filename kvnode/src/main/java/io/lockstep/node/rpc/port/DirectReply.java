@@ -122,7 +122,7 @@ final class DirectReply<R> implements Reply<R> {
         }
         if (large != null) {
             sendHeaders();
-            var unused = connection.write(stream.id(), large);
+            connection.writeLarge(stream.id(), large);
         }
         connection.write(
                 stream.id(),

@@ -7,6 +7,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.WriteBufferWaterMark;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Headers;
@@ -24,8 +25,11 @@ final class GrpcConnection {
 
     private static final Attributes.Key<GrpcConnection> KEY = Attributes.Key.create("lockstep-connection");
 
+    private static final WriteBufferWaterMark WHILE_LARGE = new WriteBufferWaterMark(512 << 10, 1 << 20);
+
     private final Channel channel;
     private final GrpcHttp2ConnectionHandler handler;
+    private int largeAnswers;
     private int startingStream;
     private boolean flushScheduled;
     private boolean pinged;
@@ -96,6 +100,20 @@ final class GrpcConnection {
             return channel.newFailedFuture(new IllegalStateException("the connection is closed"));
         }
         return handler.encoder().writeData(context, stream, piece, 0, false, channel.newPromise());
+    }
+
+    /**
+     * Writes a whole answer with the next flush. Until it is sent, one system call may take more than netty's usual 64 KiB.
+     * That needs no more memory, since the answer has its buffer already.
+     */
+    void writeLarge(int stream, ByteBuf answer) {
+        largeAnswers++;
+        channel.config().setWriteBufferWaterMark(WHILE_LARGE);
+        write(stream, answer).addListener(sent -> {
+            if (--largeAnswers == 0) {
+                channel.config().setWriteBufferWaterMark(WriteBufferWaterMark.DEFAULT);
+            }
+        });
     }
 
     /** Writes headers with the next flush. If that fails, netty resets the stream or closes the connection. */
