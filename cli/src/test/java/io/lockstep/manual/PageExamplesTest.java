@@ -17,18 +17,21 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** Runs the examples of two pages. Each page shows revisions, so each needs a new cluster. */
+/** Runs the examples of some pages. Each page needs a new cluster. */
 @Tag("cluster")
 @Timeout(300)
 final class PageExamplesTest {
     private final HttpClient http =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
-    @Test
-    void dataModel_typedInOrder_printsWhatThePageShows(@TempDir Path folder) throws Exception {
-        List<Step> steps = Step.of("data-model.md");
-        assertThat(steps).hasSizeGreaterThan(10);
+    @ParameterizedTest
+    @CsvSource({"data-model.md, 10", "exactly-once.md, 2"})
+    void page_typedInOrder_printsWhatItShows(String page, int fewest, @TempDir Path folder) throws Exception {
+        List<Step> steps = Step.of(page);
+        assertThat(steps).hasSizeGreaterThan(fewest);
         try (EmbeddedCluster cluster = EmbeddedCluster.start(1)) {
             KvSession session = new KvSession(folder, Map.of("LOCKSTEP_ENDPOINTS", cluster.endpoint(0)));
             for (Step step : steps) {

@@ -9,6 +9,7 @@ import io.lockstep.api.WatchResponse;
 import io.lockstep.api.auth.Permission;
 import io.lockstep.node.embedded.EmbeddedCluster;
 import io.lockstep.node.junit.Lockstep;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -170,5 +171,34 @@ class AuthTest {
                 told.add(reason);
             }
         };
+    }
+
+    @Test
+    void numberedWrites_ofOneBatch_eachNeedTheirOwnPermission(EmbeddedCluster cluster) throws Exception {
+        try (KvClient root = as(cluster, "root", "r");
+                KvClient ann = as(cluster, "ann", "p")) {
+            ann.keys().add("a/n", 1);
+            Auth auth = root.auth();
+            done(auth.userAdd("root", "r"));
+            done(auth.userGrantRole("root", "root"));
+            done(auth.userAdd("ann", "p"));
+            done(auth.roleAdd("letters"));
+            done(auth.roleGrantPermission("letters", Permission.Type.READWRITE, KeyRange.prefix("a/")));
+            done(auth.roleGrantPermission("letters", Permission.Type.WRITE, KeyRange.prefix("w/")));
+            done(auth.userGrantRole("ann", "letters"));
+            done(auth.enable());
+
+            AsyncKeyspace keys = ann.keys().async();
+            CompletableFuture<Long> first = keys.add("a/n", 1);
+            CompletableFuture<Long> unreadable = keys.add("w/n", 1);
+            CompletableFuture<Acked> expiring = keys.put("w/t", "", Duration.ofHours(1));
+            assertThat(done(first)).isEqualTo(2);
+            assertThatThrownBy(unreadable::join)
+                    .hasCauseInstanceOf(DefiniteFailure.class)
+                    .hasMessageContaining("permission denied");
+            assertThat(done(expiring).revision()).isPresent();
+            done(auth.disable());
+            assertThat(ann.keys().add("a/n", 1)).isEqualTo(3);
+        }
     }
 }

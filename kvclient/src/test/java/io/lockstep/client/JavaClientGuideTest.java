@@ -24,7 +24,8 @@ final class JavaClientGuideTest {
     Path directory;
 
     @ParameterizedTest
-    @ValueSource(strings = {"java-client.md", "java-locks.md", "java-queues.md", "java-conflicts.md"})
+    @ValueSource(
+            strings = {"java-client.md", "java-locks.md", "java-queues.md", "java-conflicts.md", "exactly-once.md"})
     void everyBlock_ofThePage_compiles(String page) throws IOException {
         Matcher block = BLOCK.matcher(Files.readString(Path.of("../docs/use", page)));
         List<String> methods = new ArrayList<>();

@@ -27,6 +27,7 @@ final class MarksTest {
 
     private static KvClientBuilder builder(EmbeddedCluster cluster) {
         return KvClient.builder()
+                .numberedWrites(false)
                 .endpoints(cluster.endpoints().toArray(String[]::new))
                 .timeout(LONG);
     }

@@ -66,6 +66,9 @@ class CommandKindTest {
         MERGE_PAGE              anybody  KEYS       0 3
         TEND_SHARE              anybody  KEYS       0 3
         RESOLVE                 keys     KEYS     258 3
+        BATCH                   user     KEYS       0 3
+        FORGET_WRITERS          anybody  OTHER      0 3
+        ADD                     keys     KEYS     257 3
         """;
 
     @TempDir
@@ -84,6 +87,9 @@ class CommandKindTest {
         Command.Builder command = Command.newBuilder();
         if (field.getType() == FieldDescriptor.Type.BYTES) {
             return command.setField(field, bytes("k"));
+        }
+        if (field.getType() == FieldDescriptor.Type.INT64) {
+            return command.setField(field, 1L);
         }
         Message.Builder request = command.newBuilderForField(field);
         request.getDescriptorForType().getFields().stream()

@@ -219,7 +219,7 @@ public final class Call<Q, A> implements Attempt.Owner<Q, A> {
 
     @Override
     public long attemptNanos() {
-        return plan.attemptNanos(leftNanos());
+        return plan.attemptNanos(Math.min(leftNanos(), order.timeoutNanos()));
     }
 
     @Override

@@ -190,13 +190,13 @@ final class RetryPlan {
      * hangs.
      */
     long attemptNanos(long leftNanos) {
-        long left = Math.max(1, Math.min(leftNanos, timeoutNanos));
+        long left = Math.max(1, leftNanos);
         return kind != Call.Kind.WRITE && mayGoElsewhere() ? halfOf(left) : left;
     }
 
     /** Returns the timeout of a numbered write's next attempt. Later writes wait for it, so it leaves a silent member soon. */
     long repeatableAttemptNanos(long leftNanos) {
-        long left = attemptNanos(leftNanos);
+        long left = attemptNanos(Math.min(leftNanos, timeoutNanos));
         return endpoints > 1 && insists ? Math.min(halfOf(left), repeatableNanos) : left;
     }
 
