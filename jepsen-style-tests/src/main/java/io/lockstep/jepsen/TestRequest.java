@@ -30,6 +30,7 @@ final class TestRequest {
                 "lock: no client gets a lock too early, and holders write in order",
                 "recipes: the Java client's locks, semaphores, barriers, counters and queues are correct",
                 "managed: the Java client's mutex, latch, worker and update are correct on a bad network",
+                "once: the Java client's writes happen exactly once and in order, and their outcomes are known",
                 "compaction: compacted revisions can't be read, and all others can",
                 "mix: all kinds of reads and writes on the same keys, with watches, leases and locks",
                 "sites: a cluster and its standby behave like one store",

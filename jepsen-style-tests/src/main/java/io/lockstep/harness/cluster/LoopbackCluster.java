@@ -1,5 +1,7 @@
 package io.lockstep.harness.cluster;
 
+import io.lockstep.client.Endpoint;
+import io.lockstep.client.KvClient;
 import io.lockstep.harness.network.SlowLinks;
 import io.lockstep.harness.process.ProcessUsage;
 import io.lockstep.harness.process.RunFolder;
@@ -14,8 +16,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -131,12 +136,15 @@ public final class LoopbackCluster implements AutoCloseable {
         }
         for (ServerKind.Address address : addresses) {
             Path data = dataFolders.isEmpty() ? folder.resolve(address.name()) : dataFolders.get(servers.size());
-            RunFolder.deleteTree(data); // an earlier attempt may have left data with other ports
-            ServerKind.Launch launch = new ServerKind.Launch(address, addresses, "bench", data, false);
-            servers.add(ServerProcess.start(
-                    new ProcessBuilder(system.command(launch)).directory(folder.toFile()),
-                    folder.resolve(address.name() + ".log")));
+            servers.add(startEmpty(new ServerKind.Launch(address, addresses, "bench", data, false)));
         }
+    }
+
+    private ServerProcess startEmpty(ServerKind.Launch launch) throws IOException {
+        RunFolder.deleteTree(launch.dataFolder()); // an earlier attempt may have left data with other ports
+        return ServerProcess.start(
+                new ProcessBuilder(system.command(launch)).directory(folder.toFile()),
+                folder.resolve(launch.member().name() + ".log"));
     }
 
     private static List<Integer> freePorts(int count) throws IOException {
@@ -155,9 +163,14 @@ public final class LoopbackCluster implements AutoCloseable {
 
     /** Waits until every member answers a linearizable read. */
     public void awaitReady() throws IOException, InterruptedException {
+        awaitReady(START);
+    }
+
+    /** Like {@link #awaitReady()}, for members that need longer. */
+    public void awaitReady(Duration timeout) throws IOException, InterruptedException {
         for (int i = 0; i < servers.size(); i++) {
             String endpoint = addresses.get(i).client();
-            if (!servers.get(i).awaitReady(() -> system.answers(endpoint), START)) {
+            if (!servers.get(i).awaitReady(() -> system.answers(endpoint), timeout)) {
                 throw new Failure(system.label() + " does not answer; its log ends with:\n"
                         + servers.get(i).logTail());
             }
@@ -222,6 +235,52 @@ public final class LoopbackCluster implements AutoCloseable {
     /** Restarts a stopped member on its existing data. */
     public void restart(int member) throws IOException {
         servers.set(member, servers.get(member).restart());
+    }
+
+    /** Sends a signal, such as STOP or CONT, to a member. */
+    public void signal(int member, String name) throws IOException, InterruptedException {
+        if (new ProcessBuilder(
+                                "sh",
+                                "-c",
+                                "kill -" + name + " "
+                                        + servers.get(member).handle().pid())
+                        .start()
+                        .waitFor()
+                != 0) {
+            throw new Failure("member n" + (member + 1) + " of " + system.label() + " did not get SIG" + name);
+        }
+    }
+
+    /** Removes a member, and starts an empty one at its address. The client must use another member. */
+    public void replace(int member, KvClient client) throws IOException, InterruptedException {
+        ServerKind.Address address = addresses.get(member);
+        long id = client.maintenance()
+                .status(Endpoint.parse(address.client()))
+                .join()
+                .getHeader()
+                .getMemberId();
+        kill(member);
+        change(() -> client.cluster().remove(id));
+        change(() -> client.cluster().add(List.of(address.peerUrl()), false));
+        servers.set(
+                member,
+                startEmpty(new ServerKind.Launch(address, addresses, "bench", folder.resolve(address.name()), true)));
+    }
+
+    /** Repeats a change of the members, which a cluster refuses for a while after the one before. */
+    private void change(Supplier<CompletableFuture<?>> request) throws InterruptedException {
+        long endNanos = System.nanoTime() + START.toNanos();
+        while (true) {
+            try {
+                request.get().join();
+                return;
+            } catch (CompletionException refused) {
+                if (System.nanoTime() - endNanos > 0) {
+                    throw new Failure(system.label() + " refuses to change its members: " + refused.getMessage());
+                }
+                TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+            }
+        }
     }
 
     /** Waits until the members have finished background work, such as merging files, that would slow the next load. */

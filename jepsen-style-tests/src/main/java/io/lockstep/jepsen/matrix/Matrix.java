@@ -28,6 +28,7 @@ public final class Matrix {
             Cell.of("recipes", "kill-leader,clock-ahead", 16, 111).by(Driver.KVCLIENT),
             Cell.of("mix", "away-follower,link-flap", 15, 112),
             Cell.of("set", "damage-log,crash-after-sync", 17, 113),
+            Cell.of("once", "kill-leader", 9, 118),
             Cell.of("lease", "disk-hung", 9, 116),
             Cell.of("sites", "cable-cut,site-switch", 19, 114),
             Cell.of("shared", "peers-apart", 8, 117).withNodes(1));

@@ -2,6 +2,7 @@ package io.lockstep.jepsen.participant;
 
 import io.lockstep.jepsen.recipe.RecipeUsers;
 import io.lockstep.jepsen.recipe.managed.ManagedUsers;
+import io.lockstep.jepsen.recipe.numbered.NumberedUsers;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
@@ -32,6 +33,11 @@ public final class Recipes implements Participant {
         var users = new ManagedUsers(
                 hosts.stream().map(host -> new InetSocketAddress(host, port)).toList(), prefix, seed);
         return new Recipes(users::settle, () -> Seen.ofManaged(users.history()), users::close);
+    }
+
+    /** Takes over users of numbered writes. See {@link NumberedUsers#history} for the flag. */
+    public static Recipes numbered(NumberedUsers users, boolean newTimelines) {
+        return new Recipes(users::settle, () -> Seen.ofNumbered(users.history(newTimelines)), users::close);
     }
 
     @Override

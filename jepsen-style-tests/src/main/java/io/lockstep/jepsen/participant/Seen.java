@@ -13,6 +13,7 @@ import io.lockstep.jepsen.check.CheckResult;
 import io.lockstep.jepsen.check.EventLog;
 import io.lockstep.jepsen.recipe.RecipeHistory;
 import io.lockstep.jepsen.recipe.managed.ManagedHistory;
+import io.lockstep.jepsen.recipe.numbered.NumberedHistory;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.OutputStreamWriter;
@@ -37,6 +38,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param recipes null unless the kind is {@code RECIPES}
  * @param managed null unless the kind is {@code MANAGED}
+ * @param numbered null unless the kind is {@code NUMBERED}
  */
 public record Seen(
         Kind kind,
@@ -44,14 +46,16 @@ public record Seen(
         List<LeaseLife> leases,
         List<LockHold> locks,
         @Nullable RecipeHistory recipes,
-        @Nullable ManagedHistory managed) {
+        @Nullable ManagedHistory managed,
+        @Nullable NumberedHistory numbered) {
     /** The kind of participant. */
     public enum Kind {
         WATCHES,
         LEASES,
         LOCKS,
         RECIPES,
-        MANAGED
+        MANAGED,
+        NUMBERED
     }
 
     public Seen {
@@ -61,15 +65,19 @@ public record Seen(
     }
 
     Seen(Kind kind, List<WatchRecord> watches, List<LeaseLife> leases, List<LockHold> locks) {
-        this(kind, watches, leases, locks, null, null);
+        this(kind, watches, leases, locks, null, null, null);
     }
 
     static Seen ofRecipes(RecipeHistory recipes) {
-        return new Seen(Kind.RECIPES, List.of(), List.of(), List.of(), recipes, null);
+        return new Seen(Kind.RECIPES, List.of(), List.of(), List.of(), recipes, null, null);
     }
 
     static Seen ofManaged(ManagedHistory managed) {
-        return new Seen(Kind.MANAGED, List.of(), List.of(), List.of(), null, managed);
+        return new Seen(Kind.MANAGED, List.of(), List.of(), List.of(), null, managed, null);
+    }
+
+    static Seen ofNumbered(NumberedHistory numbered) {
+        return new Seen(Kind.NUMBERED, List.of(), List.of(), List.of(), null, null, numbered);
     }
 
     /** The content of the saved file. */
@@ -86,6 +94,7 @@ public record Seen(
                 List.of(LeaseChecker.check(leases, watches, log, leeway), WatchChecker.check(watches, log, leeway));
             case LOCKS -> List.of(LockChecker.check(locks, log, leeway));
             case RECIPES -> Objects.requireNonNull(recipes).check(log, leeway::shortest);
+            case NUMBERED -> List.of(Objects.requireNonNull(numbered).check(log, leeway::calmNanos));
             case MANAGED -> Objects.requireNonNull(managed).check(log, leeway::shortest);
         };
     }

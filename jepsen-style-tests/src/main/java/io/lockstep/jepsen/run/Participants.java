@@ -10,10 +10,13 @@ import io.lockstep.jepsen.participant.Participant;
 import io.lockstep.jepsen.participant.Recipes;
 import io.lockstep.jepsen.participant.Seen;
 import io.lockstep.jepsen.participant.Watchers;
+import io.lockstep.jepsen.recipe.numbered.NumberedUsers;
 import io.lockstep.jepsen.workload.BackgroundWorkload;
 import io.lockstep.jepsen.workload.MixWorkload;
 import io.lockstep.jepsen.workload.SitesWorkload;
 import io.lockstep.jepsen.workload.WatchWorkload;
+import io.lockstep.jepsen.workload.Workloads;
+import java.net.InetSocketAddress;
 import java.util.List;
 
 /** The participants that a workload runs alongside its client threads: watches, leases, locks or recipes. */
@@ -28,12 +31,16 @@ record Participants(List<Participant> all) implements AutoCloseable {
                     case SitesWorkload.NAME ->
                         losesWrites
                                 ? List.of()
-                                : List.of(watchers(hosts, SitesWorkload.SOME_KEY, cluster, seed), leases(hosts, seed));
+                                : List.of(
+                                        watchers(hosts, SitesWorkload.SOME_KEY, cluster, seed),
+                                        leases(hosts, seed),
+                                        numbered(hosts, options));
                     case WatchWorkload.NAME -> List.of(watchers(hosts, WatchWorkload.SOME_KEY, cluster, seed));
                     case BackgroundWorkload.LEASE -> List.of(leases(hosts, seed));
                     case BackgroundWorkload.LOCK -> List.of(locks(hosts, seed));
                     case BackgroundWorkload.RECIPES -> List.of(recipes(hosts, seed));
                     case BackgroundWorkload.MANAGED -> List.of(managed(hosts, seed));
+                    case BackgroundWorkload.ONCE -> List.of(numbered(hosts, options));
                     case MixWorkload.NAME ->
                         List.of(
                                 watchers(hosts, MixWorkload.SOME_KEY, cluster, seed),
@@ -58,6 +65,16 @@ record Participants(List<Participant> all) implements AutoCloseable {
 
     private static Participant recipes(List<String> hosts, long seed) {
         return Recipes.withOwnLeases(hosts, Cluster.CLIENT_PORT, BackgroundWorkload.OTHERS_PREFIX, seed);
+    }
+
+    private static Participant numbered(List<String> hosts, TestOptions options) {
+        var members = hosts.stream()
+                .map(host -> new InetSocketAddress(host, Cluster.CLIENT_PORT))
+                .toList();
+        boolean newTimelines = Workloads.hasSites(options.workload())
+                || options.faults().stream().anyMatch(fault -> fault.group() == FaultKind.Group.OPERATOR);
+        return Recipes.numbered(
+                new NumberedUsers(members, BackgroundWorkload.OTHERS_PREFIX, options.seed()), newTimelines);
     }
 
     private static Participant managed(List<String> hosts, long seed) {

@@ -14,6 +14,7 @@ public final class BackgroundWorkload implements Workload {
     public static final String LOCK = "lock";
     public static final String RECIPES = "recipes";
     public static final String MANAGED = "managed";
+    public static final String ONCE = "once";
     /** The prefix of the keys that only participants change. */
     public static final String OTHERS_PREFIX = "l/";
 

@@ -22,7 +22,8 @@ public final class Workloads {
             SitesWorkload.NAME,
             BackgroundWorkload.RECIPES,
             BackgroundWorkload.MANAGED,
-            SharedWorkload.NAME);
+            SharedWorkload.NAME,
+            BackgroundWorkload.ONCE);
 
     private Workloads() {}
 
@@ -33,7 +34,8 @@ public final class Workloads {
                     SessionWorkload.NAME,
                     AckWorkload.NAME,
                     SitesWorkload.NAME,
-                    SharedWorkload.NAME -> true;
+                    SharedWorkload.NAME,
+                    BackgroundWorkload.ONCE -> true;
             default -> false;
         };
     }
@@ -84,7 +86,7 @@ public final class Workloads {
 
     /** Returns whether watches, leases, locks or recipes run alongside the client threads. */
     public static boolean hasParticipants(String name) {
-        return hasLeases(name) || name.equals(WatchWorkload.NAME);
+        return hasLeases(name) || name.equals(WatchWorkload.NAME) || name.equals(BackgroundWorkload.ONCE);
     }
 
     /**
@@ -105,7 +107,8 @@ public final class Workloads {
             case BackgroundWorkload.LEASE,
                     BackgroundWorkload.LOCK,
                     BackgroundWorkload.RECIPES,
-                    BackgroundWorkload.MANAGED -> new BackgroundWorkload(name);
+                    BackgroundWorkload.MANAGED,
+                    BackgroundWorkload.ONCE -> new BackgroundWorkload(name);
             case CompactionWorkload.NAME -> new CompactionWorkload();
             case MixWorkload.NAME -> new MixWorkload();
             case SitesWorkload.NAME -> new SitesWorkload(threads);

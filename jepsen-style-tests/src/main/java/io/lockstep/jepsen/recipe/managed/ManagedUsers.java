@@ -57,6 +57,8 @@ public final class ManagedUsers implements AutoCloseable {
         KvClient client = KvClient.builder()
                 .endpoints(uplink.endpoints().toArray(String[]::new))
                 .leaseTtl(Workplace.TTL)
+                // Half of the instances use marker keys, as they would with etcd.
+                .numberedWrites(clients.size() % 2 == 0)
                 .nativeTransport(false)
                 .build();
         String instance = "c" + clients.size() + ".";
