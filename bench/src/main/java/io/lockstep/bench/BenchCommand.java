@@ -15,10 +15,13 @@ import picocli.CommandLine.Spec;
         subcommands = {
             LoadCommand.class,
             CompareCommand.class,
+            JavaClientCommand.class,
+            OutcomesCommand.class,
             OverloadCommand.class,
             WatchCommand.class,
             LeasesCommand.class,
             GrowthCommand.class,
+            LargeCommand.class,
             ListCommand.class,
             UpkeepCommand.class,
             FailoverCommand.class,
@@ -39,7 +42,7 @@ public final class BenchCommand implements Runnable {
     public void run() {
         throw new ParameterException(
                 command.commandLine(),
-                "name a benchmark: load, compare, overload, watch, leases, growth, list, upkeep, failover, hung-disk, restarts, standby, sharing, profile, micro or null-server");
+                "name a benchmark: load, compare, client, outcomes, overload, watch, leases, growth, large, list, upkeep, failover, hung-disk, restarts, standby, sharing, profile, micro or null-server");
     }
 
     /** Runs the benchmarks without the rest of {@code kv}. The null server's process starts here. */

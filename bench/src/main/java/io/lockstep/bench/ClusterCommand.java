@@ -63,8 +63,8 @@ abstract class ClusterCommand implements Callable<Integer> {
     }
 
     final LoadSpec load(Mix mix, int clients, int ratePerSecond, int warmupSeconds, int seconds, LoadOptions options) {
-        return checked(() ->
-                new LoadSpec(mix, clients, ratePerSecond, warmupSeconds, seconds, options.keySpec(), options.seed));
+        return checked(() -> new LoadSpec(
+                mix, clients, ratePerSecond, warmupSeconds, seconds, mix.keys(options.keySpec()), options.seed));
     }
 
     /** Builds a value from the options, and turns an invalid option into a usage error. */

@@ -44,8 +44,9 @@ final class LoadCommand implements Callable<Integer> {
             split = ",",
             defaultValue = "put",
             paramLabel = "MIX",
-            description = "Loads to run: put, get, stale-get, txn-cas, range-100, stale-range-100 or mixed."
-                    + " Default: ${DEFAULT-VALUE}.")
+            description =
+                    "Loads to run: put, get, stale-get, txn-cas, range-100, stale-range-100, mixed, txn-100, put-4k, put-100k or list-500."
+                            + " Default: ${DEFAULT-VALUE}.")
     List<String> mixes = List.of();
 
     @Option(
@@ -110,7 +111,8 @@ final class LoadCommand implements Callable<Integer> {
             if (!noPreload && specs.stream().anyMatch(spec -> spec.mix().reads())) {
                 out.println("writing " + options.keys + " keys");
                 out.flush();
-                generator.preload(specs.get(0));
+                generator.preload(
+                        specs.stream().filter(spec -> spec.mix().reads()).toList());
             }
             for (LoadSpec spec : specs) {
                 results.add(generator.run(spec));

@@ -54,11 +54,11 @@ final class LoadOptions {
         List<LoadSpec> loads = new ArrayList<>();
         for (String mix : mixes) {
             for (int count : ratePerSecond > 0 ? List.of(1) : clients) {
-                loads.add(
-                        new LoadSpec(Mix.ofLabel(mix), count, ratePerSecond, warmupSeconds, seconds, keySpec(), seed));
+                Mix kind = Mix.ofLabel(mix);
+                loads.add(new LoadSpec(kind, count, ratePerSecond, warmupSeconds, seconds, kind.keys(keySpec()), seed));
             }
         }
-        return loads;
+        return loads.stream().distinct().toList();
     }
 
     LoadSpec.KeySpec keySpec() {

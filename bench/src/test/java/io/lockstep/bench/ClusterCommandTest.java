@@ -61,6 +61,33 @@ class ClusterCommandTest {
     }
 
     @Test
+    void large_ofFewKeys_measuresLoadsAndTasks() {
+        assertThat(execute("large --keys 600 --seconds 1"))
+                .as(out + err.toString())
+                .isZero();
+        assertThat(out.toString()).contains("list-500: ", "backup: ", "compaction: ", "new member: ");
+    }
+
+    @Test
+    void client_ofOneRound_comparesWithJetcd() {
+        execute("client --peer null --rounds 1 --seconds 1 --first-warmup 0");
+        assertThat(out.toString())
+                .as(err.toString())
+                .contains("put, jetcd on null")
+                .containsPattern("(?m)^put, numbered +1 +[1-9].* 0$");
+    }
+
+    @Test
+    void outcomes_ofOneRound_countsTheAdditions() {
+        // The exit code depends on the client's default timeout, and so on the speed of the machine.
+        execute("outcomes --rounds 1");
+        assertThat(out.toString())
+                .as(err.toString())
+                .contains("was killed", "was frozen")
+                .containsPattern("stored sum\\s+[1-9]");
+    }
+
+    @Test
     void failover_ofOneRound_losesNothing() {
         int exit = execute("failover --rounds 1 --wanted 60000");
 

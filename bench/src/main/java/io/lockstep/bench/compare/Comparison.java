@@ -126,7 +126,7 @@ public final class Comparison {
             LoadSpec first = loads.get(0).withAtLeast(WARM_UP_CLIENTS);
             LoadSpec.Target target = LoadSpec.Target.of(cluster.endpoints(), first.clients());
             try (Caller caller = system.connect(target)) {
-                new LoadGenerator(caller).preload(first);
+                new LoadGenerator(caller).preload(loads);
             }
             long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(firstWarmUpSeconds);
             int seconds = Math.max(1, firstWarmUpSeconds / loads.size());

@@ -3,6 +3,9 @@ package io.lockstep.bench.load;
 import com.sun.management.OperatingSystemMXBean;
 import io.grpc.Status;
 import java.lang.management.ManagementFactory;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -14,6 +17,8 @@ public final class LoadGenerator {
     private static final int PRELOAD_OUTSTANDING = 8;
     /** The number of keys in one transaction of the preload, below etcd's limit of 128. */
     private static final int PRELOAD_KEYS = 100;
+
+    private static final int PRELOAD_BYTES = 512 << 10;
 
     private static final long PRELOAD_STEP_TIMEOUT_SECONDS = 30;
 
@@ -29,13 +34,31 @@ public final class LoadGenerator {
      * @throws LoadFailedException if a write fails, or none completes for 30 s
      */
     public void preload(LoadSpec spec) throws InterruptedException {
+        preload(spec, 0);
+    }
+
+    /** Writes the keys of several loads, each set of keys once. */
+    public void preload(List<LoadSpec> loads) throws InterruptedException {
+        Set<LoadSpec.KeySpec> written = new HashSet<>();
+        for (LoadSpec load : loads) {
+            if (written.add(load.keys())) {
+                preload(load);
+            }
+        }
+    }
+
+    /** Like {@link #preload(LoadSpec)}, but starts at the key with this number. */
+    public void preload(LoadSpec spec, int from) throws InterruptedException {
         OperationSource source = OperationSource.of(spec, 1).get(0);
         Semaphore free = new Semaphore(PRELOAD_OUTSTANDING);
         AtomicReference<@Nullable Status> firstFailure = new AtomicReference<>();
         int count = spec.keys().count();
-        for (int key = 0; key < count && firstFailure.get() == null; key += PRELOAD_KEYS) {
+        int step = Math.max(
+                1,
+                Math.min(PRELOAD_KEYS, PRELOAD_BYTES / Math.max(1, spec.keys().valueBytes())));
+        for (int key = from; key < count && firstFailure.get() == null; key += step) {
             take(free, 1);
-            caller.start(source.puts(key, Math.min(key + PRELOAD_KEYS, count)), (response, status) -> {
+            caller.start(source.puts(key, Math.min(key + step, count)), (response, status) -> {
                 if (!status.isOk()) {
                     firstFailure.compareAndSet(null, status);
                 }

@@ -22,6 +22,7 @@ public record LoadSpec(
 
     public LoadSpec {
         within("clients", clients, 1, MAX_CLIENTS);
+        clients = Math.min(clients, mix.maxClients());
         within("rate", ratePerSecond, 0, MAX_RATE_PER_SECOND);
         within("warm-up seconds", warmupSeconds, 0, MAX_SECONDS);
         within("seconds", seconds, 1, MAX_SECONDS);

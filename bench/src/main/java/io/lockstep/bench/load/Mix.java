@@ -19,7 +19,15 @@ public enum Mix {
     /** Stale reads of 100 neighbouring keys. */
     STALE_RANGE_100(true),
     /** Half puts, half linearizable reads of one key. */
-    MIXED(true);
+    MIXED(true),
+    /** Transactions of 100 puts of neighbouring keys. */
+    TXN_100(false),
+    /** Puts of 4 KiB, the size of a Kubernetes object. */
+    PUT_4K(false),
+    /** Puts of 100 KiB, on a tenth of the keys. */
+    PUT_100K(false),
+    /** Linearizable reads of 500 neighbouring values of 4 KiB. */
+    LIST_500(true);
 
     private final boolean reads;
 
@@ -30,6 +38,22 @@ public enum Mix {
     /** Whether the load reads keys, which must then be written first. */
     public boolean reads() {
         return reads;
+    }
+
+    /** Returns the keys for this load. Those with values of a fixed size have a prefix of their own. */
+    public LoadSpec.KeySpec keys(LoadSpec.KeySpec usual) {
+        return switch (this) {
+            case PUT_4K, LIST_500 -> new LoadSpec.KeySpec(usual.count(), usual.zipf(), 4 << 10, usual.prefix() + "k4/");
+            case PUT_100K ->
+                new LoadSpec.KeySpec(
+                        Math.max(1, usual.count() / 10), usual.zipf(), 100 << 10, usual.prefix() + "k100/");
+            case PUT, GET, STALE_GET, TXN_CAS, RANGE_100, STALE_RANGE_100, MIXED, TXN_100 -> usual;
+        };
+    }
+
+    /** The most calls in flight. More large calls would only measure a server's limits. */
+    int maxClients() {
+        return this == TXN_100 || this == PUT_100K || this == LIST_500 ? 12 : LoadSpec.MAX_CLIENTS;
     }
 
     /** The name on command lines and in reports. */

@@ -14,25 +14,32 @@ import java.util.stream.IntStream;
 /** Generates the operations of one client. Not thread-safe: a client has one operation at a time. */
 final class OperationSource {
     private static final int RANGE_KEYS = 100;
-    /** Values come from a pool of this size, so that generating them does not distort the measurement. */
-    private static final int VALUE_POOL = 16;
+    private static final int LIST_KEYS = 500;
+
+    /** Values are pieces of this much random data, so that generating them does not distort the measurement. */
+    private static final int NOISE_BYTES = 4 << 20;
 
     private final Mix mix;
     private final SplittableRandom random;
     private final KeyPicker keys;
     private final int keyCount;
     private final String prefix;
-    private final List<ByteString> values;
+    private final ByteString noise;
+    private final int valueBytes;
     private final KnownRevisions known;
 
-    private OperationSource(LoadSpec spec, SplittableRandom random, KeyPicker.Zipf zipf, KnownRevisions known) {
+    private record Tables(KeyPicker.Zipf zipf, KnownRevisions known, ByteString noise) {}
+
+    private OperationSource(LoadSpec spec, SplittableRandom random, Tables shared) {
         this.mix = spec.mix();
         this.random = random;
         this.keyCount = spec.keys().count();
         this.prefix = spec.keys().prefix();
-        this.keys = new KeyPicker(random.split(), keyCount, zipf, !spec.keys().zipf());
-        this.values = randomValues(random.split(), spec.keys().valueBytes());
-        this.known = known;
+        this.keys = new KeyPicker(
+                random.split(), keyCount, shared.zipf(), !spec.keys().zipf());
+        this.noise = shared.noise();
+        this.valueBytes = spec.keys().valueBytes();
+        this.known = shared.known();
     }
 
     /** Returns a source for each client. The sources share their large tables. */
@@ -41,32 +48,27 @@ final class OperationSource {
         KnownRevisions known =
                 new KnownRevisions(spec.mix() == Mix.TXN_CAS ? spec.keys().count() : 0);
         SplittableRandom random = new SplittableRandom(spec.seed());
+        byte[] noise = new byte[NOISE_BYTES];
+        random.nextBytes(noise);
+        Tables shared = new Tables(zipf, known, ByteString.copyFrom(noise));
         List<OperationSource> sources = new ArrayList<>(clients);
         for (int i = 0; i < clients; i++) {
-            sources.add(new OperationSource(spec, random.split(), zipf, known));
+            sources.add(new OperationSource(spec, random.split(), shared));
         }
         return sources;
-    }
-
-    private static List<ByteString> randomValues(SplittableRandom random, int bytes) {
-        List<ByteString> values = new ArrayList<>(VALUE_POOL);
-        for (int i = 0; i < VALUE_POOL; i++) {
-            byte[] value = new byte[bytes];
-            random.nextBytes(value);
-            values.add(ByteString.copyFrom(value));
-        }
-        return values;
     }
 
     Operation next() {
         int number = keys.next();
         return switch (mix) {
-            case PUT -> put(number);
+            case PUT, PUT_4K, PUT_100K -> put(number);
+            case TXN_100 -> puts(first(number, RANGE_KEYS), first(number, RANGE_KEYS) + RANGE_KEYS);
+            case LIST_500 -> range(number, LIST_KEYS, false);
             case GET -> get(key(number), false);
             case STALE_GET -> get(key(number), true);
             case TXN_CAS -> cas(number);
-            case RANGE_100 -> range(number, false);
-            case STALE_RANGE_100 -> range(number, true);
+            case RANGE_100 -> range(number, RANGE_KEYS, false);
+            case STALE_RANGE_100 -> range(number, RANGE_KEYS, true);
             case MIXED -> random.nextInt(2) == 0 ? put(number) : get(key(number), false);
         };
     }
@@ -94,11 +96,15 @@ final class OperationSource {
                 RangeRequest.newBuilder().setKey(key).setSerializable(stale).build());
     }
 
-    private Operation range(int number, boolean stale) {
-        int first = Math.max(0, Math.min(number, keyCount - RANGE_KEYS));
+    private int first(int number, int count) {
+        return Math.max(0, Math.min(number, keyCount - count));
+    }
+
+    private Operation range(int number, int count, boolean stale) {
+        int first = first(number, count);
         return new Operation.Range(RangeRequest.newBuilder()
                 .setKey(key(first))
-                .setRangeEnd(key(first + RANGE_KEYS))
+                .setRangeEnd(key(first + count))
                 .setSerializable(stale)
                 .build());
     }
@@ -123,6 +129,7 @@ final class OperationSource {
     }
 
     private ByteString value() {
-        return values.get(random.nextInt(VALUE_POOL));
+        int from = random.nextInt(NOISE_BYTES - valueBytes);
+        return noise.substring(from, from + valueBytes);
     }
 }

@@ -34,8 +34,8 @@ public final class ZooKeeperSessions extends Caller {
     /** Whether ZooKeeper supports all operations of this load. */
     public static boolean serves(Mix mix) {
         return switch (mix) {
-            case PUT, GET, STALE_GET, MIXED -> true;
-            case TXN_CAS, RANGE_100, STALE_RANGE_100 -> false;
+            case PUT, GET, STALE_GET, MIXED, PUT_4K, PUT_100K -> true;
+            case TXN_CAS, RANGE_100, STALE_RANGE_100, TXN_100, LIST_500 -> false;
         };
     }
 

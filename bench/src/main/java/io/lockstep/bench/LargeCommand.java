@@ -1,0 +1,167 @@
+package io.lockstep.bench;
+
+import io.lockstep.api.StatusResponse;
+import io.lockstep.bench.compare.Comparison;
+import io.lockstep.bench.compare.ServerSystem;
+import io.lockstep.bench.load.Connections;
+import io.lockstep.bench.load.LoadGenerator;
+import io.lockstep.bench.load.LoadResult;
+import io.lockstep.bench.load.LoadSpec;
+import io.lockstep.bench.load.Mix;
+import io.lockstep.client.Endpoint;
+import io.lockstep.client.KvClient;
+import io.lockstep.harness.cluster.LoopbackCluster;
+import io.lockstep.harness.server.ServerKind;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** Fills one cluster to several sizes, and measures loads and an operator's tasks at each. */
+@Command(
+        name = "large",
+        description = {
+            "Fill a cluster with far more data than its heap holds, and measure it on the way.",
+            "",
+            "At each size: gets, lists, puts, a restart, a backup, a compaction and a new member. The defaults need 60 GB of disk."
+        },
+        mixinStandardHelpOptions = true,
+        sortOptions = false)
+final class LargeCommand extends ClusterCommand {
+    private static final int CLIENTS = 64;
+    private static final int VALUE_BYTES = 4096;
+    private static final Duration TIMEOUT = Duration.ofMinutes(30);
+
+    @Option(
+            names = "--keys",
+            split = ",",
+            defaultValue = "250000,2500000",
+            paramLabel = "N",
+            description = "Numbers of keys of 4 KiB at which to measure. Default: ${DEFAULT-VALUE}.")
+    List<Integer> sizes = List.of();
+
+    @Option(
+            names = "--seconds",
+            defaultValue = "15",
+            paramLabel = "S",
+            description = "Measured time of each load, after as long a warm-up. Default: ${DEFAULT-VALUE}.")
+    int seconds;
+
+    private interface Task {
+        void run() throws IOException, InterruptedException;
+    }
+
+    /** The system with a quota that the data can't reach. */
+    private record Roomy(ServerSystem system) implements LoopbackCluster.Servers {
+        @Override
+        public String label() {
+            return system.label();
+        }
+
+        @Override
+        public int members() {
+            return system.members();
+        }
+
+        @Override
+        public boolean answers(String endpoint) throws IOException {
+            return system.answers(endpoint);
+        }
+
+        @Override
+        public List<String> command(ServerKind.Launch launch) {
+            return Stream.concat(system.command(launch).stream(), Stream.of("--quota-backend-bytes=" + (100L << 30)))
+                    .toList();
+        }
+    }
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        List<LoadSpec> fills =
+                sizes.stream().sorted().map(keys -> load(Mix.PUT, keys)).toList();
+        ServerSystem system = servers.system(command);
+        return measure(system, () -> LoopbackCluster.start(new Roomy(system), servers.folder()), cluster -> {
+            int filled = 0;
+            for (LoadSpec fill : fills) {
+                fill(cluster, fill, filled);
+                filled = fill.keys().count();
+                loads(cluster, filled);
+                tasks(cluster);
+            }
+            return true;
+        });
+    }
+
+    private LoadSpec load(Mix mix, int keys) {
+        return checked(() ->
+                new LoadSpec(mix, CLIENTS, 0, seconds, seconds, new LoadSpec.KeySpec(keys, false, VALUE_BYTES), keys));
+    }
+
+    private void fill(LoopbackCluster cluster, LoadSpec load, int from) throws IOException, InterruptedException {
+        say("%,d keys", load.keys().count());
+        try (Connections connections = new Connections(LoadSpec.Target.of(cluster.endpoints(), CLIENTS))) {
+            time(
+                    cluster,
+                    "writing " + figure(load.keys().count() - from) + " new keys in order",
+                    () -> new LoadGenerator(connections).preload(load, from));
+        }
+    }
+
+    private void loads(LoopbackCluster cluster, int keys) throws IOException, InterruptedException {
+        for (Mix mix : List.of(Mix.GET, Mix.LIST_500, Mix.PUT)) {
+            Comparison.Measured measured = Comparison.measure(cluster, load(mix, keys));
+            LoadResult result = measured.load();
+            say(
+                    "  %s: %,.0f a second, p99 %,.0f ms, %,d failed; a member has %,d MiB",
+                    mix,
+                    result.perSecond(),
+                    result.latencyMicros().p99() / 1_000,
+                    result.failed(),
+                    measured.serverResidentMiB() / cluster.endpoints().size());
+        }
+    }
+
+    private void tasks(LoopbackCluster cluster) throws IOException, InterruptedException {
+        int leader = cluster.leader();
+        int follower = (leader + 1) % cluster.endpoints().size();
+        try (KvClient client = KvClient.builder()
+                .endpoints(cluster.endpoints().get(leader))
+                .timeout(TIMEOUT)
+                .build()) {
+            Endpoint member = client.endpoints().get(0);
+            StatusResponse status = client.maintenance().status(member).join();
+            say("  the state takes %,d MiB", status.getDbSize() >> 20);
+            time(cluster, "restart after SIGKILL", () -> {
+                cluster.kill(follower);
+                cluster.restart(follower);
+                cluster.awaitReady(TIMEOUT);
+            });
+            time(
+                    cluster,
+                    "backup",
+                    () -> client.maintenance().snapshot(member, OutputStream.nullOutputStream(), left -> {}));
+            time(
+                    cluster,
+                    "compaction",
+                    () -> client.maintenance()
+                            .compact(status.getHeader().getRevision(), true)
+                            .join());
+            cluster.replace(follower, client);
+            time(cluster, "new member", () -> cluster.awaitReady(TIMEOUT));
+        }
+    }
+
+    private void time(LoopbackCluster cluster, String what, Task task) throws IOException, InterruptedException {
+        long beginNanos = System.nanoTime();
+        task.run();
+        say(
+                "  %s: %,.1f s; a member has %,d MiB",
+                what,
+                (System.nanoTime() - beginNanos) / 1e9,
+                cluster.usage().residentMiB() / cluster.endpoints().size());
+        cluster.settle();
+    }
+}
