@@ -6,11 +6,13 @@ import io.lockstep.api.WatchCreateRequest;
 import io.lockstep.api.WatchResponse;
 import io.lockstep.cli.command.Waiting;
 import io.lockstep.cli.usage.Bytes;
+import io.lockstep.client.AsyncKeyspace;
 import io.lockstep.client.Compare;
 import io.lockstep.client.Consistency;
 import io.lockstep.client.GetOptions;
 import io.lockstep.client.KeyRange;
 import io.lockstep.client.KvClient;
+import io.lockstep.client.KvClientBuilder;
 import io.lockstep.client.Op;
 import io.lockstep.client.PutOptions;
 import io.lockstep.client.Txn;
@@ -27,6 +29,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** The workload of {@link NodeRehearsal}: mostly puts, and some of every other common call. */
@@ -42,7 +45,10 @@ final class RehearsalClients {
     private static final ByteString PREFIX = Bytes.of("rehearsal/");
     private static final ByteString VALUE = ByteString.copyFrom(new byte[128]);
 
+    /** Sends plain calls, as the clients of etcd do. */
     private final KvClient client;
+
+    private final KvClient numbering;
     private final String member;
     private final Puts puts;
 
@@ -58,7 +64,9 @@ final class RehearsalClients {
     }
 
     private RehearsalClients(String member, Puts puts) {
-        this.client = KvClient.builder().endpoints(member).timeout(TIMEOUT).build();
+        KvClientBuilder builder = KvClient.builder().endpoints(member).timeout(TIMEOUT);
+        this.numbering = builder.build();
+        this.client = builder.numberedWrites(false).build();
         this.member = member;
         this.puts = puts;
     }
@@ -104,6 +112,7 @@ final class RehearsalClients {
             do {
                 read(key(number));
                 change(key(number));
+                bulk(number);
                 if (number % 100 == 0) {
                     monitor();
                 }
@@ -132,6 +141,21 @@ final class RehearsalClients {
         Waiting.on(client.raw().put(PutOptions.DEFAULT.lease(lease).toRequest(key, VALUE)));
         Waiting.on(client.leases().keepAliveOnce(lease));
         Waiting.on(client.leases().revoke(lease));
+    }
+
+    /** Makes numbered writes, and calls with many keys or large values. */
+    private void bulk(int number) {
+        AsyncKeyspace keys = numbering.keys().async();
+        IntStream.range(0, 100).forEach(each -> {
+            var unused = keys.put("batch/" + each, VALUE, PutOptions.DEFAULT);
+        });
+        Waiting.on(keys.add("sum", 1));
+        client.keys()
+                .commit(Txn.of(IntStream.range(0, 100)
+                        .mapToObj(each -> Op.put(Bytes.of("batch/" + each), VALUE))
+                        .toArray(Op[]::new)));
+        client.keys().put("large/" + number % 100, "x".repeat(number % 10 == 0 ? 100_000 : 4_000));
+        client.keys().list("large/");
     }
 
     /** Makes the calls of a monitoring system. */
