@@ -2,7 +2,6 @@ package io.lockstep.client;
 
 import com.google.protobuf.ByteString;
 import io.lockstep.api.PutRequest;
-import io.lockstep.client.internal.call.Durations;
 import java.time.Duration;
 
 /** The options of a put. Immutable: each method returns a changed copy. */
@@ -39,9 +38,8 @@ public final class PutOptions {
         if (ttl.isZero() || ttl.isNegative()) {
             throw new IllegalArgumentException("the TTL is " + ttl + "; it must be above 0");
         }
-        return new PutOptions(template.toBuilder()
-                .setTtl(Durations.bounded(ttl).minusNanos(1).toSeconds() + 1)
-                .build());
+        return new PutOptions(
+                template.toBuilder().setTtl(ttl.minusNanos(1).toSeconds() + 1).build());
     }
 
     /** Keeps the key's value. The key must exist, and the given value must be empty. */

@@ -236,6 +236,19 @@ class NumberedWritesTest extends OnThreeNodes {
     }
 
     @Test
+    void add_withMarks_keepsItsOwnTimeout() {
+        try (KvClient plain = builder().numberedWrites(false).build()) {
+            IntStream.range(0, 3).forEach(cluster::pause);
+            CompletableFuture<Long> patient = plain.keys().async().add("timeouts", 1);
+            assertThatThrownBy(() ->
+                            plain.keys().withTimeout(Duration.ofMillis(100)).add("timeouts", 1))
+                    .isInstanceOf(DefiniteFailure.class);
+            cluster.recover();
+            assertThat(patient.join()).isEqualTo(1);
+        }
+    }
+
+    @Test
     void putsWithTtl_startedTogether_shareLeases() {
         IntStream.range(0, 500)
                 .mapToObj(key -> client.keys().async().put("ttl/" + key, "", Duration.ofMinutes(9)))
@@ -253,6 +266,8 @@ class NumberedWritesTest extends OnThreeNodes {
         String add = "{\"key\":\"anNvbg==\",\"delta\":5}";
         assertThat(post(0, "writes/add", id, add)).contains("\"value\":\"5\"");
         assertThat(post(1, "writes/add", id, add)).contains("\"value\":\"5\"");
+        assertThat(post(1, "writes/batch", id, "{\"writes\":[{\"add\":" + add + "}]}"))
+                .contains("\"repeated\":true");
         assertThat(post(1, "kv/put", id, "{\"key\":\"anNvbg==\"}")).contains("used for a different write");
         assertThat(post(2, "writes/add", id + "/2", add)).contains("\"value\":\"10\"");
         assertThat(post(2, "writes/add", id, add)).contains("higher sequence number");

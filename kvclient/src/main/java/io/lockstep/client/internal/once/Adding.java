@@ -25,6 +25,7 @@ import java.util.function.Function;
 final class Adding {
     private final OnceCaller once;
     private final Caller caller;
+    private final Additions.Lane lane;
     private final Additions.Place place;
     private final Additions additions;
 
@@ -36,10 +37,11 @@ final class Adding {
 
     private long attemptedNanos;
 
-    Adding(OnceCaller once, Additions.Place place, Additions additions) {
+    Adding(OnceCaller once, Additions.Lane lane, Additions additions) {
         this.once = once;
         this.caller = once.caller();
-        this.place = place;
+        this.lane = lane;
+        this.place = lane.place();
         this.additions = additions;
     }
 
@@ -121,7 +123,7 @@ final class Adding {
     private void pause() {
         long pauseNanos = Conflicts.pauseNanos(++conflicts, System.nanoTime() - attemptedNanos);
         Runnable again = () -> {
-            batch.addAll(additions.take(place));
+            batch.addAll(additions.take(lane));
             read();
         };
         if (caller.channels().later(pauseNanos, again) == null) {
@@ -139,7 +141,7 @@ final class Adding {
 
     private void next() {
         batch.clear();
-        batch.addAll(additions.takeOrEnd(place));
+        batch.addAll(additions.takeOrEnd(lane));
         if (!batch.isEmpty()) {
             read();
         }

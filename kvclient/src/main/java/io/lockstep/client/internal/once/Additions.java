@@ -5,12 +5,14 @@ import io.grpc.Status;
 import io.lockstep.client.ClientException;
 import io.lockstep.client.DefiniteFailure;
 import io.lockstep.client.internal.call.Caller;
+import io.lockstep.client.internal.call.Failure;
 import io.lockstep.client.internal.call.Futures;
 import io.lockstep.client.internal.call.Writers;
 import io.lockstep.proto.batch.Sums;
 import io.lockstep.proto.write.AddRequest;
 import io.lockstep.proto.write.AddResponse;
 import io.lockstep.proto.write.WritesGrpc;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -29,7 +31,7 @@ public final class Additions {
     private static final String CANNOT_ADD = "lockstep: cannot add to the key: its value ";
 
     /** For each counter with a transaction in flight, the additions that wait for the next transaction. */
-    private final Map<Place, List<Addition>> waiting = new HashMap<>();
+    private final Map<Lane, List<Addition>> waiting = new HashMap<>();
 
     /**
      * Where a counter is stored.
@@ -51,9 +53,16 @@ public final class Additions {
         }
 
         ClientException refusal(Caller caller, String why) {
-            return caller.refusal(Status.Code.FAILED_PRECONDITION, "the counter " + name + " " + why);
+            return caller.refusal(Status.Code.FAILED_PRECONDITION, sentence(why));
+        }
+
+        private String sentence(String why) {
+            return "the counter " + name + " " + why;
         }
     }
+
+    /** Additions share a transaction only if they have the same timeout. */
+    record Lane(Place place, Duration timeout) {}
 
     /** One pending addition. Its future completes on the event loop. */
     record Addition(AddRequest request, CompletableFuture<AddResponse> sum) {}
@@ -66,16 +75,17 @@ public final class Additions {
         return Futures.orElse(
                 Futures.cancelling(
                         call,
-                        call.exceptionallyCompose(
-                                failure -> CompletableFuture.failedFuture(named(failure, once.caller(), place)))),
+                        call.exceptionallyCompose(failure -> CompletableFuture.failedFuture(named(failure, place)))),
                 () -> addWithMarks(once, place, request));
     }
 
     /** Gives the server's error about a value the same words that it has with marker keys. */
-    private static Throwable named(Throwable failure, Caller caller, Place place) {
+    private static Throwable named(Throwable failure, Place place) {
         return Futures.cause(failure) instanceof DefiniteFailure refused
                         && refused.reason().startsWith(CANNOT_ADD)
-                ? place.refusal(caller, refused.reason().substring(CANNOT_ADD.length()))
+                ? Failure.ofClient(
+                                refused.code(), place.sentence(refused.reason().substring(CANNOT_ADD.length())))
+                        .toException(refused.made())
                 : failure;
     }
 
@@ -85,22 +95,23 @@ public final class Additions {
         }
         Addition addition = new Addition(request, new CompletableFuture<>());
         OnceTxn.endWithClient(once.caller(), addition.sum());
+        Lane lane = new Lane(place, once.caller().timeout());
         synchronized (this) {
-            List<Addition> others = waiting.get(place);
+            List<Addition> others = waiting.get(lane);
             if (others != null) {
                 others.add(addition);
                 return addition.sum();
             }
-            waiting.put(place, new ArrayList<>());
+            waiting.put(lane, new ArrayList<>());
         }
-        new Adding(once, place, this).start(List.of(addition));
+        new Adding(once, lane, this).start(List.of(addition));
         return addition.sum();
     }
 
     /** Removes and returns the additions that are waiting for this counter. */
-    synchronized List<Addition> take(Place place) {
-        List<Addition> taken = waiting.getOrDefault(place, List.of());
-        waiting.put(place, new ArrayList<>());
+    synchronized List<Addition> take(Lane lane) {
+        List<Addition> taken = waiting.getOrDefault(lane, List.of());
+        waiting.put(lane, new ArrayList<>());
         return taken;
     }
 
@@ -108,10 +119,10 @@ public final class Additions {
      * Like {@link #take}. If no addition is waiting, the counter becomes idle, and the next addition starts a new
      * batch.
      */
-    synchronized List<Addition> takeOrEnd(Place place) {
-        List<Addition> taken = take(place);
+    synchronized List<Addition> takeOrEnd(Lane lane) {
+        List<Addition> taken = take(lane);
         if (taken.isEmpty()) {
-            waiting.remove(place);
+            waiting.remove(lane);
         }
         return taken;
     }
