@@ -134,7 +134,8 @@ public enum KvError {
     BATCH_INVALID(Code.INVALID_ARGUMENT, "lockstep: invalid numbered write"),
     TICKET_EXPIRED(
             Code.FAILED_PRECONDITION,
-            "lockstep: the ticket has expired, or is of another site: this attempt changed nothing; if an earlier one got no answer, read the keys before you write with a new ticket"),
+            "lockstep: the ticket has expired, by its age, a change of the leading site or a restore: an earlier"
+                    + " attempt without an answer may have happened, so read the keys before you write with a new ticket"),
     WRITER_OF_OTHER_USER(
             Code.FAILED_PRECONDITION, "lockstep: the writer belongs to another user: use a new random name"),
     SEQUENCE_PASSED(

@@ -68,7 +68,18 @@ public final class BatchService {
     public List<Rpc> rpcs() {
         return List.of(
                 new UnaryRpc<>(WritesGrpc.getTicketMethod(), USER, json("writes/ticket"), this::ticket),
-                new UnaryRpc<>(WritesGrpc.getBatchMethod(), USER, json("writes/batch"), this::batch));
+                new UnaryRpc<>(
+                        WritesGrpc.getBatchMethod(),
+                        USER,
+                        json("writes/batch"),
+                        (request, call) -> batch(withId(request, call), call)));
+    }
+
+    private static BatchRequest withId(BatchRequest request, RpcCall call) {
+        String header = call.requestId();
+        return request.hasId() || header == null
+                ? request
+                : request.toBuilder().setId(RequestIds.parse(header)).build();
     }
 
     private CompletableFuture<TicketResponse> ticket(TicketRequest request, RpcCall call) {

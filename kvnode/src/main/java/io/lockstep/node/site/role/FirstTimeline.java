@@ -23,6 +23,12 @@ public final class FirstTimeline {
      */
     private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+    /** After this time, a member without a version is taken to be down, and no client waits for it. */
+    private static final long YOUNG_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+    private static final long POLL_MILLIS = 20;
+
+    private final long startedNanos = System.nanoTime();
     private final BooleanSupplier isLeader;
     private final ThisSite self;
     private final FollowedSite others;
@@ -49,6 +55,15 @@ public final class FirstTimeline {
 
     /** Proposes the timeline at once if it is due. Any thread may call; a second proposal has no effect. */
     public CompletableFuture<?> now() {
+        return now(System.nanoTime() + PAUSE_NANOS);
+    }
+
+    /** The members publish their versions right after the first election. The first client should not overtake them. */
+    private CompletableFuture<?> now(long endNanos) {
+        long nowNanos = System.nanoTime();
+        if (self.awaitsVersions() && nowNanos - endNanos < 0 && nowNanos - startedNanos < YOUNG_NANOS) {
+            return CompletableFuture.runAsync(() -> {}, self.after(POLL_MILLIS)).thenCompose(later -> now(endNanos));
+        }
         return isDue() ? self.propose(self.begin()) : CompletableFuture.completedFuture(null);
     }
 

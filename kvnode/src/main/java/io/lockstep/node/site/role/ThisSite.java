@@ -91,6 +91,14 @@ public record ThisSite(
                 : Software.UPGRADED;
     }
 
+    /** Whether this cluster is new, and some of its members have yet to publish their version. */
+    boolean awaitsVersions() {
+        ClusterLevel level = setup.level().get();
+        return setup.bootstrapRevision() > 0
+                && !level.allows(FeatureLevel.TIMELINES)
+                && !level.hasStartedWithout(FeatureLevel.TIMELINES);
+    }
+
     public boolean hasFinishedUpgrade() {
         return software() == Software.CURRENT;
     }
