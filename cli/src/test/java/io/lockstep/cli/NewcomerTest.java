@@ -53,7 +53,7 @@ final class NewcomerTest {
         member delete 1           | did you mean "remove"?
         get a --prefx             | there is no option --prefx, did you mean "--prefix"?
         get a --pasword=secret    | there is no option --pasword, did you mean "--password"?
-        put a b --ttl 10          | "kv lease grant SECONDS"
+        put a b --ttl 10 --lease 1 | --ttl gives the key a lease
         get --prefix              | or "" for all keys
         del --from-key            | or "" for all keys
         get a --recursive         | use --prefix

@@ -33,8 +33,8 @@ final class AddCommand extends ClientCommand {
             index = "1",
             arity = "0..1",
             paramLabel = "NUMBER",
-            description = "A whole number; negative to subtract. Default: 1.")
-    long delta = 1;
+            description = "A whole number; negative to subtract. Default: 1; standard input is not read.")
+    String number = "1";
 
     @Option(names = "--min", paramLabel = "N", description = "Add nothing if the sum would be below N.")
     long min = Long.MIN_VALUE;
@@ -52,11 +52,22 @@ final class AddCommand extends ClientCommand {
             throw CommandFailed.usage(
                     "the key " + Bytes.quoted(key) + " is empty or not UTF-8: give a name, such as visits");
         }
+        delta();
         if (min > max) {
             throw CommandFailed.usage("--min " + min + " is above --max " + max + ": swap them");
         }
         if (!prints(output.format)) {
             throw CommandFailed.usage("-w " + output.format + " is not for \"add\": use simple or json");
+        }
+    }
+
+    /** Parses the number after the options, so that the value of an unknown option is not mistaken for it. */
+    private long delta() {
+        try {
+            return Long.parseLong(number);
+        } catch (NumberFormatException other) {
+            throw CommandFailed.usage(
+                    "NUMBER " + Bytes.quoted(number) + " is not a whole number of 64 bits: write 5 or -5");
         }
     }
 
@@ -67,14 +78,14 @@ final class AddCommand extends ClientCommand {
 
     @Override
     public int run(KvClient client, Text out) {
-        Sum sum = Waiting.on(client.keys().async().add(Bytes.of(key).toStringUtf8(), delta, min, max));
+        Sum sum = Waiting.on(client.keys().async().add(Bytes.of(key).toStringUtf8(), delta(), min, max));
         if (output.format == Format.json) {
             out.line("{\"added\":" + sum.added() + ",\"value\":" + sum.value() + "}");
         } else if (sum.added()) {
             out.line(Long.toString(sum.value()));
         }
         if (!sum.added()) {
-            BigInteger wanted = BigInteger.valueOf(sum.value()).add(BigInteger.valueOf(delta));
+            BigInteger wanted = BigInteger.valueOf(sum.value()).add(BigInteger.valueOf(delta()));
             String bound = wanted.compareTo(BigInteger.valueOf(min)) < 0 ? "below " + min : "above " + max;
             throw new CommandFailed("nothing was added: " + Bytes.quoted(key) + " is " + sum.value() + ", and " + wanted
                     + " would be " + bound);

@@ -52,10 +52,6 @@ public final class Misuse {
     }
 
     private static String unknown(String typed, CommandSpec command) {
-        if (typed.equals("--ttl") && command.findOption("--lease") != null) {
-            return "there is no option --ttl: a key expires with its lease, so run \"kv lease grant SECONDS\", and give"
-                    + " its id to --lease";
-        }
         if (typed.equals("--recursive") && command.findOption("--from-key") != null) {
             return "there is no option --recursive: use --prefix for all keys that begin with KEY";
         }

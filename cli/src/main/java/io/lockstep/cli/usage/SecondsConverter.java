@@ -1,5 +1,6 @@
 package io.lockstep.cli.usage;
 
+import io.lockstep.proto.time.GoDuration;
 import java.time.Duration;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
@@ -13,6 +14,9 @@ public final class SecondsConverter implements ITypeConverter<Long> {
         }
         if (text.matches("[+-]?\\d+")) {
             throw new TypeConversionException("is too large");
+        }
+        if (GoDuration.parse(Bytes.text(text)).filter(time -> !time.isZero()).isEmpty()) {
+            throw new TypeConversionException("is not a duration above 0: write 10, 10s, 5m or 24h");
         }
         Duration duration = new DurationConverter().convert(text);
         if (duration.toNanosPart() != 0) {

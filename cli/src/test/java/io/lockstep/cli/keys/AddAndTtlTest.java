@@ -46,6 +46,8 @@ final class AddAndTtlTest {
         assertThat(refused.err()).contains("\"n\" is -2, and -3 would be below -2");
         assertThat(kv.run("add", "word").err()).contains("word is not a number: \"12\\n\"");
 
+        assertThat(kv.run("add", "n", "--ttl", "5s").err()).contains("--ttl");
+        assertThat(kv.run("put", "n", "1", "--ttl", "1d").err()).contains("24h");
         assertThat(kv.run("put", "n", "1", "--ttl", "0").err()).contains("must be above 0");
         assertThat(kv.runWithInput("\nput n 1 --ttl 5\n\n\n", "txn").err()).contains("can't have --ttl");
         assertThat(kv.run("put", "n", "1", "--ttl", "2s").out()).isEqualTo("OK\n");
