@@ -70,6 +70,7 @@ public final class NodeProbe implements AutoCloseable {
                 response.getLeader(),
                 response.getHeader().getRaftTerm(),
                 response.getHeader().getRevision(),
+                response.getRaftIndex(),
                 response.getErrorsList().stream().anyMatch(error -> error.contains("alarm:CORRUPT")));
     }
 

@@ -6,7 +6,7 @@ package io.lockstep.harness.cluster;
  * @param leader the id of the member that this node believes to be the leader, or 0
  * @param corrupt whether the alarm CORRUPT is raised, which blocks writes until an operator clears it
  */
-public record NodeStatus(long member, long leader, long term, long revision, boolean corrupt) {
+public record NodeStatus(long member, long leader, long term, long revision, long logIndex, boolean corrupt) {
 
     public boolean leads() {
         return leader != 0 && leader == member;

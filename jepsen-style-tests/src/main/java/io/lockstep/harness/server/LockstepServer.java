@@ -14,7 +14,7 @@ public record LockstepServer(List<String> program, List<String> extraFlags, Stri
     /**
      * JRaft keeps the log back to the second newest snapshot. These settings keep the log short enough that a
      * partitioned member soon needs a snapshot, but long enough that the member needs no second snapshot after
-     * installing the first. Several writes may share a log entry.
+     * installing the first.
      */
     private static final Snapshots SNAPSHOTS = new Snapshots(
             List.of("--snapshot-count=200", "--log-margin=100"),

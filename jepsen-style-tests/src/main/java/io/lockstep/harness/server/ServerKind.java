@@ -47,10 +47,10 @@ public interface ServerKind {
 
     /**
      * @param flags make members take snapshots often and keep little of their logs
-     * @param revisions how many writes a member must miss before the others have truncated the entries that it needs
+     * @param entries how many log entries a member must miss before the others have truncated those that it needs
      * @param installed the metric that counts the snapshots that a member has received
      */
-    record Snapshots(List<String> flags, long revisions, String installed) {
+    record Snapshots(List<String> flags, long entries, String installed) {
         public Snapshots {
             flags = List.copyOf(flags);
         }

@@ -365,7 +365,7 @@ final class ClusterFaults {
         @Override
         public final String last(long millis) throws IOException {
             long behind =
-                    cluster.health().status(node).map(NodeStatus::revision).orElse(0L);
+                    cluster.health().status(node).map(NodeStatus::logIndex).orElse(0L);
             Pause.millis(millis);
             return within(
                     TIMEOUT,
@@ -373,7 +373,7 @@ final class ClusterFaults {
                     () -> cluster.health()
                             .leader()
                             .flatMap(cluster.health()::status)
-                            .filter(status -> status.revision() >= behind + snapshots.revisions())
+                            .filter(status -> status.logIndex() >= behind + snapshots.entries())
                             .isPresent());
         }
 
