@@ -6,6 +6,7 @@ import java.lang.management.ManagementFactory;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -19,6 +20,7 @@ public final class LoadGenerator {
     private static final int PRELOAD_KEYS = 100;
 
     private static final int PRELOAD_BYTES = 512 << 10;
+    private static final int PRELOAD_RETRIES = 20;
 
     private static final long PRELOAD_STEP_TIMEOUT_SECONDS = 30;
 
@@ -58,7 +60,7 @@ public final class LoadGenerator {
                 Math.min(PRELOAD_KEYS, PRELOAD_BYTES / Math.max(1, spec.keys().valueBytes())));
         for (int key = from; key < count && firstFailure.get() == null; key += step) {
             take(free, 1);
-            caller.start(source.puts(key, Math.min(key + step, count)), (response, status) -> {
+            startPatiently(source.puts(key, Math.min(key + step, count)), PRELOAD_RETRIES, (response, status) -> {
                 if (!status.isOk()) {
                     firstFailure.compareAndSet(null, status);
                 }
@@ -71,6 +73,18 @@ public final class LoadGenerator {
             throw new LoadFailedException(
                     "writing the keys before the load failed: " + failure.getCode() + " " + failure.getDescription());
         }
+    }
+
+    /** Repeats an operation that a busy server has refused, after a pause. */
+    private void startPatiently(Operation operation, int retries, Caller.Completion completion) {
+        caller.start(operation, (response, status) -> {
+            if (retries > 0 && "etcdserver: too many requests".equals(status.getDescription())) {
+                CompletableFuture.delayedExecutor(250, TimeUnit.MILLISECONDS)
+                        .execute(() -> startPatiently(operation, retries - 1, completion));
+            } else {
+                completion.done(response, status);
+            }
+        });
     }
 
     private static void take(Semaphore free, int permits) throws InterruptedException {
