@@ -13,7 +13,7 @@ final class JRaftOptions {
     /** The limit on the bytes of entries in one AppendEntries request. The last entry may exceed it by any amount. */
     static final int MAX_BODY_BYTES = 1 << 20;
 
-    private static final int SNAPSHOT_CHUNK_BYTES = 1 << 20;
+    static final int SNAPSHOT_CHUNK_BYTES = 1 << 20;
 
     private JRaftOptions() {}
 

@@ -4,7 +4,7 @@ import java.util.Map;
 
 /**
  * The system properties that JRaft and protobuf read once, when their classes load. They are set here unless they are
- * set already. Another value is an error, because the safety of this package depends on these.
+ * set already. Another value of a required one is an error, because the safety of this package depends on it.
  */
 final class SystemProperties {
     private static final Map<String, String> REQUIRED = Map.of(
@@ -17,9 +17,16 @@ final class SystemProperties {
             "jraft.rpc.closure.threadpool.size.max", "1024",
             "jraft.internal.closure.threadpool.size.max", "1024");
 
+    /**
+     * The step by which JRaft grows the buffer for a chunk of a snapshot, copying it each time. Its default of 1 KiB copies
+     * 512 MiB for a chunk of 1 MiB. Another value costs only speed, so it is accepted.
+     */
+    private static final String BUFFER_STEP = "jraft.byte_buf.size";
+
     private SystemProperties() {}
 
     static void apply() throws RaftStartException {
+        System.getProperties().putIfAbsent(BUFFER_STEP, Integer.toString(JRaftOptions.SNAPSHOT_CHUNK_BYTES));
         for (Map.Entry<String, String> property : REQUIRED.entrySet()) {
             String now = System.getProperty(property.getKey());
             if (now == null) {
