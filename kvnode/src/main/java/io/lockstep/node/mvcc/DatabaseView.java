@@ -222,9 +222,11 @@ public final class DatabaseView implements ReadView {
     public HashResult hashKv(long requested, Runnable nowAndThen) {
         long revision = revisions.resolve(requested);
         return use(() -> {
-            int hash = KvHash.of(new Versions(snapshot, revisions), revision, () -> {
+            int hash = KvHash.of(new Versions(snapshot.uncached(), revisions), revision, () -> {
                 nowAndThen.run();
-                requireNotCutOff();
+                if (Thread.currentThread().isInterrupted()) {
+                    throw new KvException.Failed(KvError.STOPPED);
+                }
             });
             return new HashResult(hash, revisions.compact(), revision);
         });
@@ -295,7 +297,7 @@ public final class DatabaseView implements ReadView {
         }
     }
 
-    /** Ends the view for all holders. Running calls stop soon, and later ones fail with VIEW_TOO_OLD. */
+    /** Ends the view for all holders. Running calls other than hashes stop soon, and later ones fail with VIEW_TOO_OLD. */
     public void cutOff() {
         dropBaseUse();
     }

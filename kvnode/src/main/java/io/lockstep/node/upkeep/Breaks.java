@@ -6,7 +6,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Throttles long background work to a quarter of a core, by pausing when the work calls it. It stops pausing after 20
- * s, so that the work finishes before its view of the state expires.
+ * s, because the work holds a view of the state, which keeps replaced rows on disk.
  */
 final class Breaks implements Runnable {
     private static final long WORK_NANOS = TimeUnit.MILLISECONDS.toNanos(5);

@@ -28,10 +28,9 @@ import org.slf4j.LoggerFactory;
 public final class CorruptionCheck {
     private static final Logger LOG = LoggerFactory.getLogger(CorruptionCheck.class);
     /**
-     * The timeout for a member's hash. It allows the member to wait for an earlier hash, and then to hash for as long
-     * as a view may be held.
+     * The timeout for a member's hash. It allows the member to wait for an earlier hash, and then to hash tens of gigabytes.
      */
-    private static final Duration ANSWER_TIMEOUT = Duration.ofMinutes(3);
+    private static final Duration ANSWER_TIMEOUT = Duration.ofMinutes(15);
 
     /**
      * How long after a member's start the states are compared. Members often start together, and one comparison then

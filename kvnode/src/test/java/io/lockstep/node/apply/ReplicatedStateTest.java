@@ -8,6 +8,7 @@ import static io.lockstep.node.apply.StateHarness.put;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import io.lockstep.api.RangeRequest;
@@ -312,6 +313,29 @@ class ReplicatedStateTest {
             node.nowNanos += Duration.ofSeconds(20).toNanos();
             node.state.tick();
             assertThat(node.background).isEmpty();
+        }
+    }
+
+    @Test
+    void runningHash_outlastsItsView_butNotAnInterrupt() {
+        try (StateHarness node = open()) {
+            for (int key = 0; key < 1100; key++) {
+                node.run(put("k" + key, "1"));
+            }
+            try (ReadView view = node.state.acquireView()) {
+                ReadView.HashResult quick = view.hashKv(0);
+                Throwable stopped = catchThrowable(() -> view.hashKv(0, Thread.currentThread()::interrupt));
+                assertThat(Thread.interrupted()).isTrue();
+
+                ReadView.HashResult slow = view.hashKv(0, () -> {
+                    node.run(put("k999", "2"));
+                    node.nowNanos += Duration.ofSeconds(100).toNanos();
+                    node.state.tick();
+                });
+
+                assertThat(slow).isEqualTo(quick);
+                assertThat(stopped).hasMessage(KvError.STOPPED.text());
+            }
         }
     }
 
