@@ -1,7 +1,6 @@
 package io.lockstep.node.storage;
 
 import java.util.Arrays;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Function;
@@ -47,7 +46,9 @@ final class RecentRows {
     private final long maxBytes;
     private final AtomicReferenceArray<Row> places;
     private final AtomicLong bytes = new AtomicLong();
-    private final AtomicInteger nextToForget = new AtomicInteger();
+
+    /** Set by any thread that evicts. Two of them may visit the same slots, which does no harm. */
+    private volatile int nextToForget;
 
     /** Incremented by the writing thread, and read by the threads that take snapshots. */
     private volatile long writes;
@@ -136,11 +137,13 @@ final class RecentRows {
 
     /** Evicts rows in slot order until the cache fits its limit, continuing where the last eviction stopped. */
     private void makeRoom() {
+        int first = nextToForget;
         for (int tried = 0; tried < PLACES && bytes.get() > maxBytes; tried++) {
-            int place = Math.floorMod(nextToForget.getAndIncrement(), PLACES);
+            int place = (first + tried) % PLACES;
             Row row = places.get(place);
             if (row.value != null) {
                 replace(place, row, row.forgotten());
+                nextToForget = place + 1;
             }
         }
     }

@@ -67,4 +67,31 @@ final class ApplyBatchTest {
             assertThat(read(key)).as("step %d", step).isEqualTo(model.get(key));
         }
     }
+
+    @Test
+    void getFrequent_afterAnyHistory_equalsTheUncachedRow() {
+        SplittableRandom random = new SplittableRandom(2);
+        for (int step = 0; step < 5_000; step++) {
+            byte[] key = bytes("k" + random.nextInt(10));
+            switch (random.nextInt(6)) {
+                case 0 -> batch.delete(Family.META, key);
+                case 1 -> {
+                    batch.put(Family.META, key, bytes("taken back"));
+                    assertThat(batch.getFrequent(key)).isEqualTo(bytes("taken back"));
+                    batch.dropCommand();
+                }
+                case 2 -> batch.write();
+                case 3 -> {
+                    batch.write();
+                    batch.deleteRange(Family.META, key, bytes("l"));
+                    batch.keepCommand();
+                    batch.write();
+                }
+                default -> batch.put(Family.META, key, bytes("v" + step));
+            }
+            batch.keepCommand();
+
+            assertThat(batch.getFrequent(key)).as("step %d", step).isEqualTo(batch.get(Family.META, key));
+        }
+    }
 }

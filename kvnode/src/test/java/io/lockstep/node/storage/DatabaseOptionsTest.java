@@ -1,10 +1,12 @@
 package io.lockstep.node.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -20,6 +22,13 @@ final class DatabaseOptionsTest {
             mutations.put(family, new byte[] {(byte) row}, new byte[100]);
             database.write(mutations);
         }
+    }
+
+    /** With two rows, the tables overlap. Otherwise RocksDB would move them instead of merging them. */
+    private static void flushTable(Database database) {
+        put(database, Family.CURRENT, 1);
+        put(database, Family.CURRENT, 2);
+        database.flush();
     }
 
     private Set<String> tables() throws IOException {
@@ -51,6 +60,25 @@ final class DatabaseOptionsTest {
             database.merge(Family.CURRENT);
             assertThat(history).hasSize(1);
             assertThat(tables()).containsAll(history);
+        }
+    }
+
+    @Test
+    void mergesOfCurrent_waitForMoreTables_onlyWhileFlushesAreLarge() throws IOException {
+        try (OpenDatabase opened = OpenDatabase.in(temp)) {
+            Database database = opened.database();
+            database.adaptMerges(32 << 20);
+            for (int flush = 0; flush < 6; flush++) {
+                flushTable(database);
+            }
+            await().during(Duration.ofMillis(200)).until(() -> tables().size() == 6);
+
+            for (int flush = 0; flush < 5; flush++) {
+                database.adaptMerges(100);
+            }
+            flushTable(database);
+
+            await().untilAsserted(() -> assertThat(tables()).hasSizeLessThan(3));
         }
     }
 }
