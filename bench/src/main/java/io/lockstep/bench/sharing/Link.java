@@ -48,9 +48,9 @@ public record Link(LoadedSite a, LoadedSite b, String prefix) {
         return results;
     }
 
-    /** Returns the bytes of the pages that both sites have received. A change of leader restarts the count. */
+    /** Returns the bytes of the pages that both sites have received. */
     long receivedBytes() {
-        return peer(a.status(prefix)).receivedBytes() + peer(b.status(prefix)).receivedBytes();
+        return a.receivedBytes(prefix) + b.receivedBytes(prefix);
     }
 
     /**

@@ -18,6 +18,8 @@ import io.lockstep.proto.share.SharesGrpc;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.zip.CRC32C;
@@ -30,6 +32,7 @@ public final class LoadedSite implements AutoCloseable {
     private final LoopbackCluster cluster;
     private final Connections connections;
     private final KvClient client;
+    private final Map<String, RunningTotal> received = new HashMap<>();
     private long failedPuts;
 
     /** What a site has below a prefix. The checksum covers the keys, their values and all versions of conflicts. */
@@ -88,10 +91,22 @@ public final class LoadedSite implements AutoCloseable {
     }
 
     SharedPrefix status(String prefix) {
-        return client.shares().status().join().stream()
+        SharedPrefix status = client.shares().status().join().stream()
                 .filter(shared -> shared.prefix().toStringUtf8().equals(prefix))
                 .findFirst()
                 .orElseThrow(() -> new LoadFailedException("a site does not share " + prefix));
+        receivedBelow(prefix).sample(status.peers().get(0).receivedBytes());
+        return status;
+    }
+
+    /** Returns the bytes of the pages that this site has received. Each of its leaders counts them from zero. */
+    long receivedBytes(String prefix) {
+        var unused = status(prefix);
+        return receivedBelow(prefix).total();
+    }
+
+    private RunningTotal receivedBelow(String prefix) {
+        return received.computeIfAbsent(prefix, first -> new RunningTotal());
     }
 
     Content content(String prefix) {
