@@ -51,7 +51,7 @@ public final class LoopbackCluster implements AutoCloseable {
     private final List<ServerProcess> servers = new CopyOnWriteArrayList<>();
 
     private final List<ServerKind.Address> addresses = new ArrayList<>();
-    private final Thread killAtExit = new Thread(() -> servers.forEach(ServerProcess::kill));
+    private final Thread killAtExit = new Thread(this::killAndRemove);
 
     /** The kind of server that the members are. */
     public interface Servers {
@@ -319,12 +319,17 @@ public final class LoopbackCluster implements AutoCloseable {
 
     @Override
     public void close() {
-        servers.forEach(ServerProcess::kill);
         try {
             Runtime.getRuntime().removeShutdownHook(killAtExit);
         } catch (IllegalStateException e) {
             // The JVM is shutting down, and runs the hook.
         }
+        killAndRemove();
+    }
+
+    /** Also runs after Ctrl-C, because a benchmark's data may take tens of gigabytes. */
+    private synchronized void killAndRemove() {
+        servers.forEach(ServerProcess::kill);
         if (links != null) {
             links.close();
         }
