@@ -103,10 +103,12 @@ final class LargeCommand extends ClusterCommand {
     private void fill(LoopbackCluster cluster, LoadSpec load, int from) throws IOException, InterruptedException {
         say("%,d keys", load.keys().count());
         try (Connections connections = new Connections(LoadSpec.Target.of(cluster.endpoints(), CLIENTS))) {
+            LoadGenerator generator = new LoadGenerator(connections);
             time(
                     cluster,
                     "writing " + figure(load.keys().count() - from) + " new keys in order",
-                    () -> new LoadGenerator(connections).preload(load, from));
+                    () -> generator.preload(load, from));
+            say("  transactions that were refused or timed out: %,d", generator.repeatedTransactions());
         }
     }
 

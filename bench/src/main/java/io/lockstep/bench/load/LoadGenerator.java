@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
@@ -21,10 +22,13 @@ public final class LoadGenerator {
 
     private static final int PRELOAD_BYTES = 512 << 10;
     private static final int PRELOAD_RETRIES = 20;
+    private static final List<String> BUSY = List.of("etcdserver: too many requests", "etcdserver: request timed out");
 
     private static final long PRELOAD_STEP_TIMEOUT_SECONDS = 30;
 
     private final Caller caller;
+    /** gRPC's threads count, and the caller reads. */
+    private final AtomicInteger repeated = new AtomicInteger();
 
     public LoadGenerator(Caller caller) {
         this.caller = caller;
@@ -75,10 +79,17 @@ public final class LoadGenerator {
         }
     }
 
-    /** Repeats an operation that a busy server has refused, after a pause. */
+    /** Returns how often a preload has repeated a transaction. */
+    public int repeatedTransactions() {
+        return repeated.get();
+    }
+
+    /** Repeats an operation after a pause, if a busy server has refused it or has timed out. */
     private void startPatiently(Operation operation, int retries, Caller.Completion completion) {
         caller.start(operation, (response, status) -> {
-            if (retries > 0 && "etcdserver: too many requests".equals(status.getDescription())) {
+            String text = String.valueOf(status.getDescription());
+            if (retries > 0 && BUSY.stream().anyMatch(text::startsWith)) {
+                repeated.incrementAndGet();
                 CompletableFuture.delayedExecutor(250, TimeUnit.MILLISECONDS)
                         .execute(() -> startPatiently(operation, retries - 1, completion));
             } else {

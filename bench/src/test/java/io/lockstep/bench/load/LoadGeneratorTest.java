@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grpc.Server;
+import io.grpc.Status;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
 import io.lockstep.api.KVGrpc;
@@ -11,6 +12,7 @@ import io.lockstep.api.PutRequest;
 import io.lockstep.api.PutResponse;
 import io.lockstep.bench.ceiling.NullServer;
 import java.net.InetSocketAddress;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -115,6 +117,30 @@ class LoadGeneratorTest {
                     .isInstanceOf(LoadFailedException.class)
                     .hasMessageContaining("UNAVAILABLE");
         }
+    }
+
+    @Test
+    void preload_thatTimesOutOnce_repeatsAndCountsTheTransaction() throws Exception {
+        List<Operation> sent = new ArrayList<>();
+        Status timeout = Status.UNAVAILABLE.withDescription("etcdserver: request timed out");
+        LoadGenerator generator = new LoadGenerator(new Caller() {
+            @Override
+            int connections() {
+                return 1;
+            }
+
+            @Override
+            void start(int connection, Operation operation, Completion completion) {
+                sent.add(operation);
+                completion.done(null, sent.size() == 1 ? timeout : Status.OK);
+            }
+
+            @Override
+            public void close() {}
+        });
+        generator.preload(new LoadSpec(Mix.GET, 1, 0, 0, 1, new LoadSpec.KeySpec(100, false, 32), 1));
+        assertThat(sent).hasSize(2).containsOnly(sent.get(0));
+        assertThat(generator.repeatedTransactions()).isOne();
     }
 
     @Test
