@@ -26,7 +26,8 @@ import picocli.CommandLine.Option;
         description = {
             "Fill a cluster with far more data than its heap holds, and measure it on the way.",
             "",
-            "At each size: gets, lists, puts, a restart, a backup, a compaction and a new member. The defaults need 60 GB of disk."
+            "At each size: gets, lists, puts, a restart, a backup, a compaction and a new member. The defaults need 60 GB of disk.",
+            "Exits with 1 if a measured call fails."
         },
         mixinStandardHelpOptions = true,
         sortOptions = false)
@@ -85,13 +86,14 @@ final class LargeCommand extends ClusterCommand {
         ServerSystem system = servers.system(command);
         return measure(system, () -> LoopbackCluster.start(new Roomy(system), servers.folder()), cluster -> {
             int filled = 0;
+            long failed = 0;
             for (LoadSpec fill : fills) {
                 fill(cluster, fill, filled);
                 filled = fill.keys().count();
-                loads(cluster, filled);
+                failed += loads(cluster, filled);
                 tasks(cluster);
             }
-            return true;
+            return failed == 0;
         });
     }
 
@@ -112,10 +114,13 @@ final class LargeCommand extends ClusterCommand {
         }
     }
 
-    private void loads(LoopbackCluster cluster, int keys) throws IOException, InterruptedException {
+    /** Returns how many calls failed. */
+    private long loads(LoopbackCluster cluster, int keys) throws IOException, InterruptedException {
+        long failed = 0;
         for (Mix mix : List.of(Mix.GET, Mix.LIST_500, Mix.PUT)) {
             Comparison.Measured measured = Comparison.measure(cluster, load(mix, keys));
             LoadResult result = measured.load();
+            failed += result.failed();
             say(
                     "  %s: %,.0f a second, p99 %,.0f ms, %,d failed; a member has %,d MiB",
                     mix,
@@ -124,6 +129,7 @@ final class LargeCommand extends ClusterCommand {
                     result.failed(),
                     measured.serverResidentMiB() / cluster.endpoints().size());
         }
+        return failed;
     }
 
     private void tasks(LoopbackCluster cluster) throws IOException, InterruptedException {

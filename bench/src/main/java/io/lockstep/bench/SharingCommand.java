@@ -154,9 +154,15 @@ final class SharingCommand extends ClusterCommand {
             }
             say("%s", link.verify());
         }
-        failed += a.failedPuts() + b.failedPuts();
+        failed += reportFailures("a", a) + reportFailures("b", b);
         say("%nfailed puts: %,d", failed);
         return failed == 0;
+    }
+
+    /** Prints the status codes of a site's failed puts, and returns how many failed. */
+    private long reportFailures(String name, LoadedSite site) {
+        site.failedPuts().forEach((code, count) -> say("%,d puts at %s failed with %s", count, name, code));
+        return site.failedPuts().values().stream().mapToLong(Long::longValue).sum();
     }
 
     /** Returns how many puts failed at the cluster that shares nothing. */
@@ -171,7 +177,7 @@ final class SharingCommand extends ClusterCommand {
             }
             say("");
             say(cost.rates(highest, rounds));
-            return alone.failedPuts();
+            return reportFailures("the cluster that shares nothing", alone);
         }
     }
 

@@ -2,6 +2,7 @@ package io.lockstep.bench.load;
 
 import com.sun.management.OperatingSystemMXBean;
 import io.grpc.Status;
+import io.lockstep.node.error.KvError;
 import java.lang.management.ManagementFactory;
 import java.util.HashSet;
 import java.util.List;
@@ -22,12 +23,12 @@ public final class LoadGenerator {
 
     private static final int PRELOAD_BYTES = 512 << 10;
     private static final int PRELOAD_RETRIES = 20;
-    private static final List<String> BUSY = List.of("etcdserver: too many requests", "etcdserver: request timed out");
+    private static final List<String> BUSY = List.of(KvError.TOO_MANY_REQUESTS.text(), KvError.TIMEOUT.text());
 
     private static final long PRELOAD_STEP_TIMEOUT_SECONDS = 30;
 
     private final Caller caller;
-    /** gRPC's threads count, and the caller reads. */
+    /** Incremented by gRPC's threads, and read by the caller's thread. */
     private final AtomicInteger repeated = new AtomicInteger();
 
     public LoadGenerator(Caller caller) {

@@ -20,6 +20,7 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.zip.CRC32C;
@@ -33,7 +34,7 @@ public final class LoadedSite implements AutoCloseable {
     private final Connections connections;
     private final KvClient client;
     private final Map<String, RunningTotal> received = new HashMap<>();
-    private long failedPuts;
+    private final Map<String, Long> failedPuts = new TreeMap<>();
 
     /** What a site has below a prefix. The checksum covers the keys, their values and all versions of conflicts. */
     record Content(long keys, long conflicts, long checksum) {}
@@ -61,13 +62,13 @@ public final class LoadedSite implements AutoCloseable {
 
     LoadResult runBeside(LoadSpec load, LoadGenerator.Work work) throws InterruptedException {
         LoadResult result = new LoadGenerator(connections).runBeside(load, work);
-        failedPuts += result.failed();
+        result.errors().forEach((code, count) -> failedPuts.merge(code, count, Long::sum));
         return result;
     }
 
-    /** Returns how many puts of all loads so far have failed. */
-    public long failedPuts() {
-        return failedPuts;
+    /** Returns how many puts of all loads so far have failed, by status code. */
+    public Map<String, Long> failedPuts() {
+        return new TreeMap<>(failedPuts);
     }
 
     void settle() throws IOException, InterruptedException {
