@@ -19,11 +19,14 @@ public final class FeatureLevel {
     /** The level from which the log keeps large entries in files of their own. */
     public static final int LARGE_ENTRIES = 3;
 
+    /** The level from which a store marks each term in its history, and a standby inherits shared prefixes. */
+    public static final int MARKS = 4;
+
     /**
      * The highest level that this software can execute. It is raised once per release, with the first command that
      * needs it.
      */
-    public static final int SUPPORTED = 3;
+    public static final int SUPPORTED = 4;
 
     private FeatureLevel() {}
 
