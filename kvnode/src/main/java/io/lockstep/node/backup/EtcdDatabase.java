@@ -2,8 +2,10 @@ package io.lockstep.node.backup;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.util.JsonFormat;
 import io.lockstep.api.AlarmMember;
 import io.lockstep.api.LeaseGrantRequest;
+import io.lockstep.api.Member;
 import io.lockstep.api.auth.Role;
 import io.lockstep.api.auth.User;
 import io.lockstep.api.mvcc.Event;
@@ -15,7 +17,9 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.security.MessageDigest;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 
@@ -29,7 +33,7 @@ import java.util.zip.CRC32C;
  * auth                  authEnabled, authRevision
  * authUsers, authRoles  name: a User, a Role
  * alarm                 an AlarmMember: nothing
- * members               id: a description
+ * members               id in hex: JSON with the field names of a Member
  * </pre>
  */
 public final class EtcdDatabase implements Closeable {
@@ -179,10 +183,20 @@ public final class EtcdDatabase implements Closeable {
         rows("alarm", (alarm, nothing) -> alarms.accept(AlarmMember.parseFrom(alarm)));
     }
 
-    int members() throws IOException {
-        int[] members = new int[1];
-        rows("members", (id, description) -> members[0]++);
-        return members[0];
+    /** Returns the members. A change of members that is only in etcd's log is missing. */
+    public List<Member> members() throws IOException {
+        List<Member> members = new ArrayList<>();
+        rows("members", (id, description) -> {
+            Member.Builder member = Member.newBuilder();
+            JsonFormat.parser().ignoringUnknownFields().merge(description.toStringUtf8(), member);
+            try {
+                members.add(member.setID(Long.parseUnsignedLong(id.toStringUtf8(), 16))
+                        .build());
+            } catch (NumberFormatException e) {
+                throw bolt.damaged("the row of a member holds something else");
+            }
+        });
+        return members;
     }
 
     /** Reads the whole database to compute its summary. */

@@ -49,7 +49,9 @@ final class EtcdLog {
     private final Deque<Overwrite> overwrites = new ArrayDeque<>();
 
     private long clusterId;
+    private long memberId;
     private long entries;
+    private long lastTerm;
     private long lastIndex;
     private long commitIndex;
     private long snapshotIndex;
@@ -119,9 +121,11 @@ final class EtcdLog {
     private void note(long kind, Fields data) throws BackupException {
         if (kind == ENTRY) {
             noteEntry(data.number(3));
+            lastTerm = data.number(2);
         } else if (kind == STATE) {
             commitIndex = Math.max(commitIndex, data.number(3));
         } else if (kind == METADATA) {
+            memberId = data.number(1);
             clusterId = data.number(2);
         } else if (kind != SNAPSHOT) {
             throw new BackupException(
@@ -148,6 +152,27 @@ final class EtcdLog {
 
     long clusterId() {
         return clusterId;
+    }
+
+    long memberId() {
+        return memberId;
+    }
+
+    /** Returns the last entry. A snapshot from the leader stands for its last entry, if the database contains it. */
+    EtcdStore.LogEnd end() throws IOException {
+        boolean snapshotIsNewer = snapshotTerm > lastTerm || (snapshotTerm == lastTerm && snapshotIndex > lastIndex);
+        if (snapshotIsNewer && snapshotIndex <= appliedIndex && (entries > 0 || snapshotIndex >= lastIndex)) {
+            return new EtcdStore.LogEnd(snapshotTerm, snapshotIndex);
+        }
+        if (entries > 0 || lastIndex <= 0) {
+            return new EtcdStore.LogEnd(lastTerm, Math.max(0, lastIndex));
+        }
+        // etcd has just begun a file, so the last entry is in an earlier one.
+        EtcdLog longer = new EtcdLog(directory, lastIndex - 1);
+        if (longer.entries == 0) {
+            throw missing("lacks the file before " + files.get(0).getFileName());
+        }
+        return longer.end();
     }
 
     /** Passes the requests that the database lacks to the consumer, in log order. */

@@ -28,6 +28,9 @@ public final class EtcdStore implements Closeable {
         IGNORED
     }
 
+    /** The last entry of a log. Of two logs, Raft prefers the one with the higher term, and then the higher index. */
+    public record LogEnd(long term, long index) {}
+
     private final Path path;
     private final EtcdDatabase database;
     private @Nullable EtcdLog log;
@@ -113,11 +116,11 @@ public final class EtcdStore implements Closeable {
     private void openLog(ReadListener listener) throws IOException {
         listener.progress("checking the log", 0, 0);
         log = new EtcdLog(memberIn(path).resolve("wal"), database.appliedIndex());
-        int members = database.members();
+        int members = database.members().size();
         if (members > 1) {
             listener.warning(path + " is from one of " + members + " members of etcd, and lacks what the others"
-                    + " accepted without it: restore all new members from the directory with the highest revision, and"
-                    + " name them all in --initial-cluster");
+                    + " accepted without it: let \"kv recover\" choose among the directories, restore all new"
+                    + " members from that one, and name them all in --initial-cluster");
         }
     }
 
@@ -145,6 +148,16 @@ public final class EtcdStore implements Closeable {
     /** Returns etcd's cluster id, or 0 for a snapshot file, which does not contain it. */
     public long clusterId() {
         return log == null ? 0 : log.clusterId();
+    }
+
+    /** Returns the id of the member that wrote the directory, or 0 for a snapshot file. */
+    public long memberId() {
+        return log == null ? 0 : log.memberId();
+    }
+
+    /** Returns where the directory's log ends. Both numbers are 0 for a snapshot file. */
+    public LogEnd logEnd() throws IOException {
+        return log == null ? new LogEnd(0, 0) : log.end();
     }
 
     /**

@@ -70,6 +70,43 @@ class EtcdLogTest {
     }
 
     @Test
+    void end_afterAnOverwrite_isTheShorterLogOfTheLaterTerm() throws IOException {
+        log.entry(1, 1, "a").entry(1, 2, "b").entry(1, 3, "c").entry(2, 2, "d").end();
+        assertThat(new EtcdLog(directory, 1).end()).isEqualTo(new EtcdStore.LogEnd(2, 2));
+    }
+
+    @Test
+    void end_afterASnapshotFromTheLeader_isTheSnapshot() throws IOException {
+        log.entry(1, 1, "a").entry(1, 2, "b").entry(1, 3, "c").snapshot(2, 2).end();
+        assertThat(new EtcdLog(directory, 2).end()).isEqualTo(new EtcdStore.LogEnd(2, 2));
+    }
+
+    @Test
+    void end_newestFileWithoutEntries_isInTheFileBefore() throws IOException {
+        log.entry(1, 1, "a").entry(3, 2, "b").cut(3);
+        log.snapshot(1, 1).end();
+        assertThat(new EtcdLog(directory, 2).end()).isEqualTo(new EtcdStore.LogEnd(3, 2));
+    }
+
+    @Test
+    void directory_ofARealEtcd_namesItsMemberAndItsLastEntry() throws IOException {
+        for (String version : List.of("3.4.23", "3.5.30")) {
+            Path killed =
+                    EtcdSamples.unpack(version, directory.resolve(version)).resolve("killed");
+            try (EtcdStore store = EtcdStore.open(killed, EtcdStore.Digest.REQUIRED, ReadListener.NONE)) {
+                assertThat(store.database().members()).singleElement().satisfies(member -> {
+                    assertThat(member.getID()).isEqualTo(store.memberId()).isNotZero();
+                    assertThat(member.getName()).isNotEmpty();
+                    assertThat(member.getPeerURLsList()).isNotEmpty();
+                });
+                assertThat(store.logEnd().term()).isPositive();
+                assertThat(store.logEnd().index())
+                        .isGreaterThan(store.database().appliedIndex());
+            }
+        }
+    }
+
+    @Test
     void files_thatTheDatabaseContains_areNotNeeded() throws IOException {
         Files.delete(log.entry(1, 1, "a").cut(2));
         log.entry(1, 2, "b").entry(1, 3, "c").cut(4);
