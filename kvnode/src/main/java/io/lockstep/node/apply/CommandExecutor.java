@@ -1,5 +1,6 @@
 package io.lockstep.node.apply;
 
+import com.google.common.hash.Hashing;
 import com.google.protobuf.Message;
 import io.lockstep.api.PutRequest;
 import io.lockstep.api.PutResponse;
@@ -15,6 +16,7 @@ import io.lockstep.node.share.ShareTable;
 import io.lockstep.node.storage.ApplyBatch;
 import io.lockstep.node.writer.WriterTable;
 import io.lockstep.proto.log.Command;
+import io.lockstep.proto.log.Origin;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -50,6 +52,7 @@ final class CommandExecutor {
     private final List<TxnReads> reads = new ArrayList<>();
 
     private long changedBytes;
+    private int level;
 
     CommandExecutor(StateSetup setup, ApplyBatch batch, MvccWriter writer) {
         LeaseTable leaseTable =
@@ -70,6 +73,17 @@ final class CommandExecutor {
         this.leaseKeys = leaseTable.reader()::nextKey;
         this.writers = new WriterTable(batch, setup.limits().writers());
         this.batch = batch;
+        useLevel(StateMeta.levelInUse(batch));
+    }
+
+    /** Returns the feature level in use. */
+    int level() {
+        return level;
+    }
+
+    void useLevel(int inUse) {
+        level = inUse;
+        shares.table().useLevel(inUse);
     }
 
     /**
@@ -79,6 +93,9 @@ final class CommandExecutor {
     Outcome execute(Command command, long entryTerm, boolean wantsAnswer) {
         term = entryTerm;
         answered = wantsAnswer;
+        if (level >= FeatureLevel.MARKS && sites.needsMark(term)) {
+            beginMark(command.getOrigin());
+        }
         try {
             Message response = atomically(command);
             return isAnswerLost(command)
@@ -88,6 +105,26 @@ final class CommandExecutor {
             String detail = e.error().detailIn(String.valueOf(e.getMessage()));
             return new Outcome(null, e.error(), detail, takeReads());
         }
+    }
+
+    /**
+     * Derives the term's mark from its first command, whose origin has a random number that the proposer drew at
+     * startup. A command of its own could be overtaken by a write.
+     */
+    private void beginMark(Origin first) {
+        long mark = 1
+                | Hashing.sha256()
+                        .newHasher()
+                        .putLong(first.getMemberId())
+                        .putLong(first.getBootId())
+                        .putLong(first.getCounter())
+                        .putLong(term)
+                        .hash()
+                        .asLong();
+        sites.beginMark(mark, term);
+        shares.table().beginTerm(mark);
+        batch.keepCommand();
+        shares.table().keepCommand();
     }
 
     /**

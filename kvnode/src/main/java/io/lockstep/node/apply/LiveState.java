@@ -88,6 +88,7 @@ final class LiveState {
             StateMeta.putIdentity(
                     batch, new StateMeta.Identity(format, setup.config().clusterId()));
             batch.keepCommand();
+            executor.useLevel(featureLevel);
             clusterChanged = true;
         }
     }

@@ -12,6 +12,7 @@ import io.lockstep.proto.log.Place;
 import io.lockstep.proto.log.SetSite;
 import io.lockstep.proto.site.SiteRecord;
 import io.lockstep.proto.site.SiteRecord.Role;
+import io.lockstep.proto.timeline.Marks;
 
 /**
  * Executes the commands that change this site's role or replicate its source's changes. Each command returns the
@@ -89,6 +90,17 @@ final class SiteCommands {
         return put(next);
     }
 
+    /** Whether this site writes its own revisions, and has no mark for this term yet. */
+    boolean needsMark(long term) {
+        return record.getMarkedTerm() != term && record.getRole() == Role.LEADS;
+    }
+
+    void beginMark(long id, long term) {
+        put(SiteRecords.marked(record, id, changes.revision())
+                .setMarkedTerm(term)
+                .build());
+    }
+
     private SiteRules rules() {
         return new SiteRules(record, clusterId, changes.revision());
     }
@@ -102,7 +114,7 @@ final class SiteCommands {
     /** @throws KvException.Rejected SITE_CHANGED, NOT_NEXT_REVISION */
     SiteRecord follow(Follow revision) {
         requireFollowing(revision.getEpoch());
-        requireTimeline(revision.getTimeline());
+        requireHistory(revision.getTimeline(), revision.getMark(), revision.getPreviousRevision() + 1);
         if (record.getCopiedRevision() != 0) {
             throw SiteRules.refused("a copy of the source at revision " + record.getCopiedRevision() + " is under way");
         }
@@ -156,9 +168,10 @@ final class SiteCommands {
         }
     }
 
-    /** Rejects changes that were fetched before this site learned of another timeline, to which they may not belong. */
-    private void requireTimeline(long id) {
-        if (id != SiteRecords.followedTimeline(record)) {
+    /** Rejects changes that were fetched before this site learned of another history, to which they may not belong. */
+    private void requireHistory(long timeline, long mark, long revision) {
+        if (timeline != SiteRecords.followedTimeline(record)
+                || mark != Marks.at(SiteRecords.followedMarks(record), revision)) {
             throw SiteRules.refused("this site follows another timeline by now");
         }
     }
@@ -178,7 +191,7 @@ final class SiteCommands {
      * that all earlier pieces left here.
      */
     private void requireNextPiece(Place piece) {
-        requireTimeline(piece.getTimeline());
+        requireHistory(piece.getTimeline(), piece.getMark(), piece.getCopiedRevision());
         if (piece.getPreviousPieces() != record.getCopiedPieces()) {
             throw SiteRules.refused("the copy has " + record.getCopiedPieces() + " pieces, and not "
                     + piece.getPreviousPieces() + ": another member has continued it, or it was undone");

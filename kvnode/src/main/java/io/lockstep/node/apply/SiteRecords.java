@@ -1,9 +1,11 @@
 package io.lockstep.node.apply;
 
+import io.lockstep.proto.mark.Mark;
 import io.lockstep.proto.site.History;
 import io.lockstep.proto.site.Site;
 import io.lockstep.proto.site.SiteRecord;
 import io.lockstep.proto.site.Timeline;
+import io.lockstep.proto.timeline.Marks;
 import io.lockstep.proto.timeline.Relation;
 import io.lockstep.proto.timeline.Timelines;
 import java.util.ArrayList;
@@ -15,6 +17,9 @@ import java.util.Map;
 public final class SiteRecords {
     /** The most timelines that a record keeps. A store that has only dropped ones is compared by its content. */
     private static final int MAX_TIMELINES = 1_000;
+
+    /** The most marks that a record keeps. A store that has only dropped ones is compared by its timelines. */
+    private static final int MAX_MARKS = 1_000;
 
     private static final int MAX_OTHERS = 32;
 
@@ -35,6 +40,16 @@ public final class SiteRecords {
     public static long followedTimeline(SiteRecord standby) {
         return Timelines.newestId(
                 standby.getCopyFirst() ? standby.getOrderedCopy().getTimelinesList() : standby.getTimelinesList());
+    }
+
+    /** Returns the marks that a standby has learned from its source. */
+    public static List<Mark> followedMarks(SiteRecord standby) {
+        return standby.getCopyFirst() ? standby.getOrderedCopy().getMarksList() : standby.getMarksList();
+    }
+
+    /** Returns the record with a mark for the revisions after this one. */
+    public static SiteRecord.Builder marked(SiteRecord now, long id, long revision) {
+        return now.toBuilder().clearMarks().addAllMarks(Marks.begun(now.getMarksList(), id, revision, MAX_MARKS));
     }
 
     /** Returns the sites that a record names, apart from its source. */
@@ -64,6 +79,7 @@ public final class SiteRecords {
     static SiteRecord.Builder lasting(SiteRecord now) {
         return SiteRecord.newBuilder()
                 .addAllTimelines(now.getTimelinesList())
+                .addAllMarks(now.getMarksList())
                 .addAllOthers(now.getOthersList())
                 .setLeaseMillis(now.getLeaseMillis())
                 .setCopiesUsers(now.getCopiesUsers());

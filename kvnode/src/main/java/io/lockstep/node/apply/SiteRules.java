@@ -49,7 +49,10 @@ public final class SiteRules {
             case LEARN, BEGIN, PROMOTING -> true;
             case SUPERSEDED, STANDBY, CHANGE_NOT_SET -> false;
         };
-        return needsTimelines ? FeatureLevel.TIMELINES : 2;
+        boolean needsMarks = change.getLearn().getMarksCount() > 0
+                || change.getFollow().getTerms().getOrderedCopy().getMarksCount() > 0;
+        int needed = needsTimelines ? FeatureLevel.TIMELINES : 2;
+        return Math.max(needsMarks ? FeatureLevel.MARKS : needed, change.getFeatureLevel());
     }
 
     /**
@@ -64,7 +67,7 @@ public final class SiteRules {
         SiteRecord.Builder next = switch (change.getChangeCase()) {
             case FOLLOW -> follow(change.getFollow());
             case SUPERSEDED -> superseded(change.getSuperseded());
-            case LEAD -> lead(change.getLead());
+            case LEAD -> lead(change.getLead()).addAllMarks(now.getMarksList());
             case STANDBY -> withStandby(change.getStandby());
             case LEARN -> learn(change.getLearn());
             case BEGIN -> begin(change.getBegin());
@@ -154,7 +157,7 @@ public final class SiteRules {
                 .toList();
         // The other site's list may be newer or longer. It replaces this site's only if it is known to cover it.
         boolean isCovered = yielded.getTimelinesCount() > 0
-                && relationTo(yielded.getTimelinesList(), Relation.history(now, revision))
+                && relationTo(Relation.history(yielded, 0), Relation.history(now, revision))
                                 .kind()
                         == Relation.Kind.BEHIND;
         SiteRecord parent = isCovered ? yielded : now;
@@ -192,30 +195,33 @@ public final class SiteRules {
                                 .equals(change.getSource().getEndpointsList()),
                 "this site has another source by now");
         requireNotOver(change.getEpoch());
+        History learned = History.newBuilder()
+                .addAllTimelines(change.getTimelinesList())
+                .addAllMarks(change.getMarksList())
+                .setRevision(now.getOrderedCopy().getRevision())
+                .build();
         // The proposer has checked this too, but the site may have received more changes since.
         require(
-                !relationTo(change.getTimelinesList(), SiteRecords.needed(now, revision))
-                        .hasOwnChanges(),
+                !relationTo(learned, SiteRecords.needed(now, revision)).hasOwnChanges(),
                 "this site has changes that those timelines lack");
         SiteRecord.Builder next = withOthers(now.toBuilder(), change.getOthersList())
                 .setSource(change.getSource())
                 .setEpoch(change.getEpoch())
                 .setLeaseMillis(Math.max(now.getLeaseMillis(), change.getLeaseMillis()))
                 .setDeclined(now.getDeclined() && change.getEpoch() == now.getEpoch());
-        return now.getCopyFirst()
-                ? next.setOrderedCopy(
-                        now.getOrderedCopy().toBuilder().clearTimelines().addAllTimelines(change.getTimelinesList()))
-                : next.clearTimelines().addAllTimelines(change.getTimelinesList());
+        return now.getCopyFirst() ? next.setOrderedCopy(learned) : withHistory(next, learned);
     }
 
-    /** Compares this site's history with the given timelines, taking the last of them as unbounded. */
-    private static Relation relationTo(List<Timeline> timelines, History held) {
-        return Relation.of(
-                held,
-                History.newBuilder()
-                        .addAllTimelines(timelines)
-                        .setRevision(Long.MAX_VALUE)
-                        .build());
+    private static SiteRecord.Builder withHistory(SiteRecord.Builder record, History history) {
+        return record.clearTimelines()
+                .addAllTimelines(history.getTimelinesList())
+                .clearMarks()
+                .addAllMarks(history.getMarksList());
+    }
+
+    /** Compares this site's history with another one, whose newest revision does not matter. */
+    private static Relation relationTo(History other, History held) {
+        return Relation.of(held, other.toBuilder().setRevision(Long.MAX_VALUE).build());
     }
 
     private SiteRecord.Builder begin(Timeline timeline) {
@@ -250,7 +256,7 @@ public final class SiteRules {
     public SiteRecord afterCopy() {
         SiteRecord.Builder next = now.toBuilder().clearCopiedRevision().clearCopiedPieces();
         if (now.getCopyFirst()) {
-            next.clearTimelines().addAllTimelines(now.getOrderedCopy().getTimelinesList());
+            withHistory(next, now.getOrderedCopy());
         }
         return next.clearCopyFirst().clearOrderedCopy().build();
     }

@@ -35,6 +35,9 @@ final class SourceChanges {
 
     /** Returns the feature level of a {@code Follow} or {@code Place} command. */
     static int featureLevel(CommandOrBuilder command) {
+        if (command.getFollow().getMark() != 0 || command.getPlace().getMark() != 0) {
+            return FeatureLevel.MARKS;
+        }
         boolean replacesLease = command.getFollow().getLeasesList().stream().anyMatch(SourceLease::getReplaces)
                 || command.getPlace().getKeys().getLeasesList().stream().anyMatch(SourceLease::getReplaces);
         boolean namesTimeline =

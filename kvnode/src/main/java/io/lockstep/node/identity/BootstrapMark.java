@@ -1,34 +1,41 @@
 package io.lockstep.node.identity;
 
+import io.lockstep.node.apply.FeatureLevel;
 import io.lockstep.node.raft.DurableFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * A file that records that this member bootstrapped its cluster with release 0.3.0 or later. Such a cluster has no
- * older release to go back to, so it uses timelines from the start. The file holds the member id and the revision at
- * that time.
+ * older release to go back to, so it uses the feature level of that release from the start.
+ *
+ * @param revision the revision at that time; 0 if the member joined a running cluster, or if an older release
+ *     bootstrapped the cluster
+ * @param level the feature level of the release; 0 if the file does not say, as with release 0.3.0
  */
-public final class BootstrapMark {
+public record BootstrapMark(long revision, int level) {
     private static final String FILE = "BOOTSTRAPPED";
 
-    private BootstrapMark() {}
-
-    /**
-     * Returns the revision at which this member bootstrapped its cluster. Returns 0 if the member joined a running
-     * cluster, or if an older release bootstrapped the cluster. Must be called before the Raft group starts.
-     */
-    public static long revision(Path directory, NodeIdentity identity, long revision) throws IOException {
+    /** Reads the file, after writing it if the member is new. Must be called before the Raft group starts. */
+    public static BootstrapMark of(Path directory, NodeIdentity identity, long revision) throws IOException {
         Path file = directory.resolve(FILE);
         String member = Long.toHexString(identity.memberId()) + " ";
         boolean hasLog = Files.exists(directory.resolve("raft").resolve("log"));
         // Only the members that bootstrapped the cluster have incarnation 0.
         if (!hasLog && identity.address().incarnation() == 0) {
-            DurableFiles.write(file, (member + revision + "\n").getBytes(StandardCharsets.UTF_8));
+            String line = member + revision + " " + FeatureLevel.SUPPORTED + "\n";
+            DurableFiles.write(file, line.getBytes(StandardCharsets.UTF_8));
         }
         String text = Files.exists(file) ? Files.readString(file).strip() : "";
-        return text.matches(member + "\\d{1,18}") ? Long.parseLong(text.substring(member.length())) : 0;
+        Matcher line = Pattern.compile(member + "(\\d{1,18})(?: (\\d{1,4}))?").matcher(text);
+        if (!line.matches()) {
+            return new BootstrapMark(0, 0);
+        }
+        return new BootstrapMark(
+                Long.parseLong(line.group(1)), line.group(2) == null ? 0 : Integer.parseInt(line.group(2)));
     }
 }

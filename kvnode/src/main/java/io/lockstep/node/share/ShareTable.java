@@ -38,6 +38,8 @@ public final class ShareTable {
     private List<Share> kept;
     private List<Share> shares;
 
+    private int level;
+
     /** A client's change of one key. A null value stands for an absent key. */
     public record Write(
             ByteString key,
@@ -57,6 +59,18 @@ public final class ShareTable {
     public List<Share> shares() {
         return shares;
     }
+
+    /** Returns the feature level in use. */
+    public int level() {
+        return level;
+    }
+
+    public void useLevel(int inUse) {
+        level = inUse;
+    }
+
+    /** Called at a leading site before the first command of each term, from feature level 4 on. */
+    public void beginTerm(long mark) {}
 
     public boolean isShared(ByteString key) {
         return Prefixes.covering(shares, key) != null;

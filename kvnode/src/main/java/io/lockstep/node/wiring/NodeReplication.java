@@ -79,10 +79,12 @@ final class NodeReplication {
         RoundQuestion question = decorators.<RoundQuestion>wrap(committed, Decorator::question);
         SourceRevision source = new SourceRevision(site, storage.state::revision, limits.sourcePatience());
         gate = parts.opened(new ReadGate(new ReadGate.Questions(question, source), answers::here, limits, bound));
+        BootstrapMark bootstrap = BootstrapMark.of(storage.directory, storage.identity, storage.state.revision());
         ThisSite.Setup siteSetup = new ThisSite.Setup(
                 storage.identity.clusterId(),
                 config.site().lease(),
-                BootstrapMark.revision(storage.directory, storage.identity, storage.state.revision()),
+                bootstrap.revision(),
+                bootstrap.level(),
                 storage::level);
         thisSite = new ThisSite(siteSetup, storage::view, proposer::propose, clientLoops::any);
         lead = parts.opened(new LeadCheck(thisSite, site, gate::awaitCluster));

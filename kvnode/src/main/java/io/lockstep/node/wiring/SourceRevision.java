@@ -8,6 +8,7 @@ import io.lockstep.node.read.RoundQuestion;
 import io.lockstep.node.site.source.FollowedSite;
 import io.lockstep.node.site.source.Newest;
 import io.lockstep.proto.site.SiteRecord;
+import io.lockstep.proto.timeline.Marks;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
@@ -24,7 +25,7 @@ record SourceRevision(FollowedSite site, LongSupplier revision, Duration patienc
         long own = revision.getAsLong();
         return site.client()
                 .map(client -> client.newest(patience).thenApply(newest -> {
-                    if (!isFollowed(newest, record) || newest.revision() < own) {
+                    if (!isFollowed(newest, record) || !mayHave(newest, record, own)) {
                         // Another store may answer at the source's address. Its revisions can't be compared with this
                         // site's.
                         throw unreachable();
@@ -38,6 +39,13 @@ record SourceRevision(FollowedSite site, LongSupplier revision, Duration patienc
         long cluster = record.getSource().getClusterId();
         long timeline = SiteRecords.followedTimeline(record);
         return (cluster == 0 || cluster == newest.clusterId()) && (timeline == 0 || timeline == newest.timeline());
+    }
+
+    /** Whether the source may have this site's changes. If it is ahead, the read waits for changes that are checked. */
+    private static boolean mayHave(Newest newest, SiteRecord record, long own) {
+        long mark = Marks.at(record.getMarksList(), own);
+        return newest.revision() > own
+                || (newest.revision() == own && (mark == 0 || newest.mark() == 0 || mark == newest.mark()));
     }
 
     private static KvException unreachable() {

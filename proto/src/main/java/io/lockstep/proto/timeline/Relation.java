@@ -17,6 +17,8 @@ import java.util.List;
  * <p>An example: {@code a} has timeline 7 up to revision 120. {@code b} has timeline 7 and then timeline 9, which
  * branches off at revision 100. They have parted after revision 100, and only {@code a} has its changes 101 to 120.
  *
+ * <p>A store whose disks were set back writes a part of its timeline twice. Its {@link Marks} show where.
+ *
  * @param sharedRevision the newest revision up to which both stores have the same changes; 0 if none is known
  * @param isProven false if {@code sharedRevision} rests on the unproven assumption that the stores have a common
  *     history
@@ -51,7 +53,7 @@ public record Relation(Relation.Kind kind, long sharedRevision, boolean isProven
         UNKNOWN
     }
 
-    /** Compares two stores by their timelines. */
+    /** Compares two stores by their timelines and marks. */
     public static Relation of(History mine, History theirs) {
         List<Timeline> own = mine.getTimelinesList();
         List<Timeline> other = theirs.getTimelinesList();
@@ -67,10 +69,21 @@ public record Relation(Relation.Kind kind, long sharedRevision, boolean isProven
         long shared = Math.min(
                 Timelines.end(own, position, mine.getRevision()),
                 Timelines.end(other, Timelines.lastShared(other, own), theirs.getRevision()));
+        long fork = Marks.fork(mine.getMarksList(), theirs.getMarksList());
+        if (fork < shared && !isMarked(mine, theirs, fork)) {
+            return new Relation(Kind.PARTED, 0); // they may have parted before either list begins
+        }
+        shared = Math.min(shared, fork);
         if (shared == mine.getRevision()) {
             return new Relation(Kind.BEHIND, shared);
         }
         return new Relation(shared == theirs.getRevision() ? Kind.AHEAD : Kind.PARTED, shared);
+    }
+
+    /** Whether both stores have a mark for this revision. The empty store needs none. */
+    private static boolean isMarked(History one, History other, long revision) {
+        return revision <= Timelines.EMPTY
+                || (Marks.at(one.getMarksList(), revision) != 0 && Marks.at(other.getMarksList(), revision) != 0);
     }
 
     /**
@@ -82,7 +95,8 @@ public record Relation(Relation.Kind kind, long sharedRevision, boolean isProven
         boolean mayBeRolledBack = mine.getSource().getClusterId() == DISTRUSTED
                 || (mine.getRole() == SiteRecord.Role.SUPERSEDED
                         && theirs.getFormerSource().getClusterId() == DISTRUSTED);
-        if (mayBeRolledBack && myRevision > Timelines.EMPTY && byTimelines.kind != Kind.UNRELATED) {
+        boolean showsWhere = Marks.fork(mine.getMarksList(), theirs.getMarksList()) < myRevision;
+        if (mayBeRolledBack && !showsWhere && myRevision > Timelines.EMPTY && byTimelines.kind != Kind.UNRELATED) {
             return new Relation(Kind.UNKNOWN, 0); // the source lost changes within one timeline
         }
         boolean wasSkipped = myRevision > theirs.getSharedRevision() && myRevision < theirs.getFirstRevision() - 1;
@@ -95,8 +109,14 @@ public record Relation(Relation.Kind kind, long sharedRevision, boolean isProven
     public static History history(SiteRecord record, long revision) {
         return History.newBuilder()
                 .addAllTimelines(record.getTimelinesList())
+                .addAllMarks(record.getMarksList())
                 .setRevision(revision)
                 .build();
+    }
+
+    /** Returns the words " after revision N" for a message, or nothing if no shared revision is known. */
+    public String since() {
+        return sharedRevision == 0 ? "" : " after revision " + sharedRevision;
     }
 
     /** Whether the first store is known to hold changes that the second one lacks. */

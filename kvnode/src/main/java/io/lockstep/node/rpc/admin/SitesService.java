@@ -42,6 +42,7 @@ import io.lockstep.proto.site.SiteUsersRequest;
 import io.lockstep.proto.site.SiteUsersResponse;
 import io.lockstep.proto.site.SitesGrpc;
 import io.lockstep.proto.site.YieldSiteRequest;
+import io.lockstep.proto.timeline.Marks;
 import io.lockstep.proto.timeline.Timelines;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -109,6 +110,7 @@ public final class SitesService {
                 .setHeader(header)
                 .setEpoch(view.site().getEpoch())
                 .setTimeline(Timelines.newestId(view.site().getTimelinesList()))
+                .setMark(Marks.at(view.site().getMarksList(), view.revision()))
                 .build();
     }
 

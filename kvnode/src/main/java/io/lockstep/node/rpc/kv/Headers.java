@@ -2,12 +2,14 @@ package io.lockstep.node.rpc.kv;
 
 import io.lockstep.api.ReadPath;
 import io.lockstep.api.ResponseHeader;
+import io.lockstep.api.WatchResponse;
 import io.lockstep.node.apply.CommandResult;
 import io.lockstep.node.mvcc.ReadView;
 import io.lockstep.node.read.Staleness;
 import io.lockstep.node.rpc.NodeServices;
 import io.lockstep.node.rpc.Views;
 import io.lockstep.proto.site.SiteRecord;
+import io.lockstep.proto.timeline.Marks;
 import io.lockstep.proto.timeline.Timelines;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -66,11 +68,12 @@ public final class Headers {
     }
 
     /**
-     * Returns the id of this site's newest timeline. It is current for any watch event, because a view is published
+     * Names this site's newest timeline and mark in a watch's answer. They are current for any watch event, because a view is published
      * before its changes reach a watcher.
      */
-    long timeline() {
-        return Timelines.newestId(services.status().site().getTimelinesList());
+    void nameHistory(WatchResponse.Builder answer) {
+        SiteRecord site = services.status().site();
+        answer.setTimeline(Timelines.newestId(site.getTimelinesList())).setMark(Marks.newestId(site.getMarksList()));
     }
 
     private ResponseHeader.Builder header(long revision, long term) {

@@ -100,7 +100,7 @@ public final class WatchService {
         @Override
         public void send(WatchResponse.Builder answer, long revision) {
             if (withTimeline) {
-                answer.setTimeline(headers.timeline());
+                headers.nameHistory(answer);
             }
             call.send(answer.setHeader(headers.at(revision)).build());
         }

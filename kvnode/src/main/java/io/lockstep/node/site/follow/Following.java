@@ -137,13 +137,18 @@ final class Following implements ReplicationAttempt, SourceWatch.Listener {
                 accepted |= !answer.getCanceled();
                 awaitsAnswer = false;
                 movedNanos = System.nanoTime();
-                if (namesTimelines && answer.getTimeline() != sourceTimeline) {
-                    interrupt(""); // the source's timeline changed: check its history again
+                if (namesTimelines && !isOfKnownHistory(answer)) {
+                    interrupt(""); // check the source's history again
                 }
                 feed.onAnswer(answer);
                 proceed();
             }
         });
+    }
+
+    private boolean isOfKnownHistory(WatchResponse answer) {
+        long newestMark = link.markOf(Long.MAX_VALUE);
+        return answer.getTimeline() == sourceTimeline && (newestMark == 0 || answer.getMark() == newestMark);
     }
 
     @Override
@@ -171,8 +176,10 @@ final class Following implements ReplicationAttempt, SourceWatch.Listener {
         CompletableFuture<CompletableFuture<?>> proposed = order.thenCombine(
                 leases,
                 (before, known) -> link.propose(Command.newBuilder()
-                        .setFollow(
-                                command.toBuilder().setTimeline(link.timeline()).addAllLeases(known))));
+                        .setFollow(command.toBuilder()
+                                .setTimeline(link.timeline())
+                                .setMark(link.markOf(command.getPreviousRevision() + 1))
+                                .addAllLeases(known))));
         order = proposed;
         var unused = proposed.thenCompose(outcome -> outcome)
                 .whenCompleteAsync((result, failed) -> onOutcome(failed), thread);

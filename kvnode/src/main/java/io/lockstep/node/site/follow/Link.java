@@ -8,6 +8,7 @@ import io.lockstep.node.site.source.SourceClient;
 import io.lockstep.proto.log.Command;
 import io.lockstep.proto.log.Place;
 import io.lockstep.proto.site.SiteRecord;
+import io.lockstep.proto.timeline.Marks;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -25,12 +26,18 @@ record Link(Standby here, SourceClient source, SiteRecord record, LeaseTtls leas
                 && now.getEpoch() == record.getEpoch()
                 && now.getSource().equals(record.getSource())
                 && SiteRecords.followedTimeline(now) == timeline()
+                && SiteRecords.followedMarks(now).isEmpty() == (markOf(Long.MAX_VALUE) == 0)
                 && (record.getCopyFirst() || !now.getCopyFirst());
     }
 
     /** Returns the newest timeline that this site knew when the attempt began. Each command carries it. */
     long timeline() {
         return SiteRecords.followedTimeline(record);
+    }
+
+    /** Returns the mark that this site knew for a revision when the attempt began; 0 if it knew none. */
+    long markOf(long revision) {
+        return Marks.at(SiteRecords.followedMarks(record), revision);
     }
 
     /** Proposes a command. The future fails with {@link KvException} unless the command is known to be applied. */
@@ -49,7 +56,10 @@ record Link(Standby here, SourceClient source, SiteRecord record, LeaseTtls leas
     }
 
     Command.Builder command(Place.Builder piece) {
-        return Command.newBuilder().setPlace(piece.setEpoch(record.getEpoch()).setTimeline(timeline()));
+        return Command.newBuilder()
+                .setPlace(piece.setEpoch(record.getEpoch())
+                        .setTimeline(timeline())
+                        .setMark(markOf(piece.getCopiedRevision())));
     }
 
     /** Proposes a piece of a copy, blocks until it is applied, and returns the resulting record. */

@@ -11,7 +11,8 @@ import java.util.function.BooleanSupplier;
 
 /**
  * Proposes a leading site's first timeline, or an id for the timeline that a restore has started. Each member is
- * bootstrapped or restored separately, so the members can agree on the random id only through the log.
+ * bootstrapped or restored separately, so the members can agree on the random id only through the log. The same
+ * command raises a new cluster to the feature level of the release that bootstrapped it.
  *
  * <p>An upgraded cluster gets no timeline from this class. A timeline needs feature level 3, after which the members
  * could not go back to their old release.
@@ -49,7 +50,7 @@ public final class FirstTimeline {
         if (!isDue() || !proposal.isDone()) {
             idleNanos = nowNanos;
         } else if (isLeader.getAsBoolean() || nowNanos - idleNanos >= PAUSE_NANOS) {
-            proposal = self.propose(self.begin());
+            proposal = self.propose(self.begin(self.dueLevel()));
         }
     }
 
@@ -64,10 +65,13 @@ public final class FirstTimeline {
         if (self.awaitsVersions() && nowNanos - endNanos < 0 && nowNanos - startedNanos < YOUNG_NANOS) {
             return CompletableFuture.runAsync(() -> {}, self.after(POLL_MILLIS)).thenCompose(later -> now(endNanos));
         }
-        return isDue() ? self.propose(self.begin()) : CompletableFuture.completedFuture(null);
+        return isDue() ? self.propose(self.begin(self.dueLevel())) : CompletableFuture.completedFuture(null);
     }
 
     private boolean isDue() {
+        if (self.dueLevel() > 0) {
+            return true;
+        }
         SiteRecord record = others.record();
         if (record.getTimelinesCount() > 0) {
             return Timelines.awaitsId(record.getTimelinesList());

@@ -11,6 +11,7 @@ import io.lockstep.node.site.source.Introduction;
 import io.lockstep.node.site.source.Newest;
 import io.lockstep.node.site.source.SiteQuery;
 import io.lockstep.node.site.source.SourceClient;
+import io.lockstep.proto.timeline.Marks;
 import io.lockstep.proto.timeline.Timelines;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -94,7 +95,8 @@ public final class HistoryCheck {
                 source.clusterId(),
                 source.epoch(),
                 source.software() == SiteState.Software.ETCD,
-                Timelines.newestId(source.timelines())));
+                Timelines.newestId(source.timelines()),
+                Marks.at(source.record().getMarksList(), source.revision())));
     }
 
     private static CompletableFuture<Newest> fail(String why) {

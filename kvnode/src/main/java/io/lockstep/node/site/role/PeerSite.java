@@ -100,6 +100,9 @@ final class PeerSite implements AutoCloseable {
         if (verdict == Verdict.REPORT) {
             return new Seen(true, Advice.ofRival(here, listed, other, ""));
         }
+        if (verdict == Verdict.NONE && Rivals.wasSetBack(here, other)) {
+            return new Seen(false, Advice.ofSetBack(here, other));
+        }
         boolean strays = verdict == Verdict.NONE
                 && !other.leads()
                 && !other.follows(here)

@@ -1,6 +1,7 @@
 package io.lockstep.node.site.role;
 
 import io.grpc.Status;
+import io.lockstep.node.apply.FeatureLevel;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.mvcc.ReadView;
@@ -126,7 +127,7 @@ public final class RoleRequests {
     }
 
     public SetSite finishUpgrade() {
-        return self.begin();
+        return self.begin(FeatureLevel.SUPPORTED);
     }
 
     /**

@@ -46,8 +46,10 @@ public record ThisSite(
      * @param lease the setting {@code site-lease}; zero if it is off
      * @param bootstrapRevision the revision at which this member bootstrapped its cluster; 0 if the member joined a
      *     running cluster, or if an older release bootstrapped the cluster
+     * @param bootstrapLevel the highest feature level of the software with which it did so; 0 if that is not known
      */
-    public record Setup(long clusterId, Duration lease, long bootstrapRevision, Supplier<ClusterLevel> level) {}
+    public record Setup(
+            long clusterId, Duration lease, long bootstrapRevision, int bootstrapLevel, Supplier<ClusterLevel> level) {}
 
     /** Proposes a command. The future completes once this node has applied it. */
     @FunctionalInterface
@@ -77,6 +79,7 @@ public record ThisSite(
                                 : view.alarms().get(0).getAlarm().name())
                 .setLeaseMillis(setup.lease().toMillis())
                 .setSharedPrefixes(view.shares().size())
+                .setFeatureLevel(setup.level().get().inUse())
                 .build();
         return new SiteState(site, view.revision(), view.site(), fitness, software());
     }
@@ -94,9 +97,15 @@ public record ThisSite(
     /** Whether this cluster is new, and some of its members have yet to publish their version. */
     boolean awaitsVersions() {
         ClusterLevel level = setup.level().get();
-        return setup.bootstrapRevision() > 0
-                && !level.allows(FeatureLevel.TIMELINES)
-                && !level.hasStartedWithout(FeatureLevel.TIMELINES);
+        int wanted = Math.max(FeatureLevel.TIMELINES, setup.bootstrapLevel());
+        return setup.bootstrapRevision() > 0 && !level.allows(wanted) && !level.hasStartedWithout(wanted);
+    }
+
+    /** Returns the level that this cluster should rise to by itself, as no older release has run it; or 0. */
+    int dueLevel() {
+        ClusterLevel level = setup.level().get();
+        int wanted = Math.min(setup.bootstrapLevel(), FeatureLevel.SUPPORTED);
+        return level.inUse() < wanted && level.allows(wanted) ? wanted : 0;
     }
 
     public boolean hasFinishedUpgrade() {
@@ -111,9 +120,10 @@ public record ThisSite(
                 .build();
     }
 
-    /** Returns the change that starts a leading site's first timeline, or gives an id to a timeline without one. */
-    SetSite begin() {
+    /** Returns the change that starts a leading site's first timeline, or gives an id to a timeline without one. It also raises the cluster to this feature level. */
+    SetSite begin(int level) {
         return state().change()
+                .setFeatureLevel(level)
                 .setBegin(freshTimeline().toBuilder().setParentRevision(setup.bootstrapRevision()))
                 .build();
     }

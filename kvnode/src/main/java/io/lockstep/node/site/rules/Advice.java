@@ -166,6 +166,13 @@ public record Advice(SiteState here, SiteAnswer look, List<SiteAnswer> others, l
                 + "; if that is intended, run " + AdvisedCommands.forget(here.site(), listed);
     }
 
+    /** Returns the line for a leading site that has lost changes which its standby has. */
+    public static String ofSetBack(SiteState here, SiteState standby) {
+        return "this site lacks changes that its standby " + standby.name() + " has"
+                + standby.relationTo(here).since() + ", as if its disks were set back: "
+                + AdvisedCommands.status(standby.site()) + " shows how to keep either site's data";
+    }
+
     /** Returns the line for a leading site that {@link Fence} keeps from serving. */
     public static String ofFence(SiteState here, Site standby) {
         return "this site accepts no writes, because its standby " + OtherSite.name(standby)
@@ -183,6 +190,10 @@ public record Advice(SiteState here, SiteAnswer look, List<SiteAnswer> others, l
                     "this site has no timelines, so it tells histories apart only by samples of their content; once"
                             + " all its members are upgraded for good, run "
                             + AdvisedCommands.finishUpgrade(here.site()));
+        } else if (knowsOthers && !here.keepsMarks()) {
+            warnings.add(
+                    "this site has no marks, so only a sample of keys can reveal a disk that was set back; once all"
+                            + " its members are upgraded for good, run " + AdvisedCommands.finishUpgrade(here.site()));
         }
         if (source != null
                 && source.fitness().getAuthEnabled()

@@ -37,6 +37,10 @@ public final class AdvisedCommands {
         return command("forget " + other.getEndpoints(0), at);
     }
 
+    static String status(Site at) {
+        return command("status", at);
+    }
+
     static String finishUpgrade(Site at) {
         return "\"kv upgrade finish --endpoints " + OtherSite.name(at) + "\"";
     }

@@ -42,7 +42,7 @@ public final class FollowRules {
             if (request.hasWithUsers()) {
                 terms.setCopiesUsers(request.getWithUsers());
             }
-            follow.setTerms(isOrdered ? terms.setOrderedCopy(source.history()) : terms);
+            follow.setTerms(isOrdered ? terms.setOrderedCopy(here.storable(source)) : terms);
         }
         return here.change().setFollow(follow).build();
     }

@@ -5,6 +5,7 @@ import io.lockstep.proto.log.FollowSource;
 import io.lockstep.proto.log.SetSite;
 import io.lockstep.proto.site.Site;
 import io.lockstep.proto.site.Timeline;
+import io.lockstep.proto.timeline.Marks;
 import io.lockstep.proto.timeline.Relation;
 import io.lockstep.proto.timeline.Timelines;
 import java.util.Comparator;
@@ -61,6 +62,15 @@ public final class Rivals {
         return outranks(here, other) && (here.sharesTimelineWith(other) || wasSource)
                 ? Verdict.STOP_IT
                 : Verdict.REPORT;
+    }
+
+    /** Whether the marks prove that this leading site lacks changes which it once sent to the other site. */
+    public static boolean wasSetBack(SiteState here, SiteState other) {
+        long fork = Marks.fork(here.record().getMarksList(), other.record().getMarksList());
+        return fork < other.revision()
+                && !other.leads()
+                && !other.record().getCopyFirst()
+                && other.sharesTimelineWith(here);
     }
 
     private static boolean isSame(Site listed, SiteState other) {

@@ -1,5 +1,6 @@
 package io.lockstep.node.site.rules;
 
+import io.lockstep.node.apply.FeatureLevel;
 import io.lockstep.node.apply.SiteRecords;
 import io.lockstep.proto.log.FollowTerms;
 import io.lockstep.proto.log.SetSite;
@@ -82,6 +83,18 @@ public record SiteState(Site site, long revision, SiteRecord record, SiteFitness
         return record.getCopyFirst() || record.getCopiedRevision() > 0;
     }
 
+    /** Whether the site uses feature level 4, and so keeps marks and can inherit shared prefixes. */
+    boolean keepsMarks() {
+        return fitness.getFeatureLevel() >= FeatureLevel.MARKS;
+    }
+
+    /** Returns the history of a source as this site can store it. Marks would raise its feature level. */
+    History storable(SiteState source) {
+        return keepsMarks()
+                ? source.history()
+                : source.history().toBuilder().clearMarks().build();
+    }
+
     History history() {
         return Relation.history(record, revision);
     }
@@ -95,7 +108,8 @@ public record SiteState(Site site, long revision, SiteRecord record, SiteFitness
     }
 
     SiteState withoutTimelines() {
-        return new SiteState(site, revision, record.toBuilder().clearTimelines().build(), fitness, software);
+        return new SiteState(
+                site, revision, record.toBuilder().clearTimelines().clearMarks().build(), fitness, software);
     }
 
     /** Returns a builder for a change that is rejected if the site's epoch has changed by the time it is applied. */

@@ -9,6 +9,7 @@ import io.lockstep.proto.log.SetSite;
 import io.lockstep.proto.site.History;
 import io.lockstep.proto.site.Site;
 import io.lockstep.proto.site.SiteRecord;
+import io.lockstep.proto.timeline.Marks;
 import io.lockstep.proto.timeline.Relation;
 import io.lockstep.proto.timeline.Timelines;
 
@@ -103,9 +104,12 @@ public final class SourceRules {
 
     /**
      * Whether the source may be the store that this site has followed, but with its newest revisions lost. Once it has
-     * written more revisions, its timelines would not reveal the loss.
+     * written more revisions, its timelines would not reveal the loss. If its marks reveal it, they always will.
      */
     private static boolean isSameStore(History needed, SiteState source, Relation relation) {
+        if (Marks.fork(needed.getMarksList(), source.record().getMarksList()) < needed.getRevision()) {
+            return false;
+        }
         return relation.kind() == Relation.Kind.UNKNOWN
                 || (relation.kind() == Relation.Kind.AHEAD
                         && Timelines.newestId(needed.getTimelinesList()) == Timelines.newestId(source.timelines()));
@@ -123,7 +127,7 @@ public final class SourceRules {
     static String difference(Relation relation) {
         return relation.kind() == Relation.Kind.UNRELATED
                 ? "the source is another store, which has none of this site's changes"
-                : "the source lacks this site's changes after revision " + relation.sharedRevision();
+                : "the source lacks this site's changes" + relation.since();
     }
 
     /**
@@ -157,6 +161,7 @@ public final class SourceRules {
                         .setSource(site)
                         .setEpoch(epoch)
                         .addAllTimelines(source.timelines())
+                        .addAllMarks(here.storable(source).getMarksList())
                         .addAllOthers(SiteRecords.sitesKnownTo(source.record()))
                         .setLeaseMillis(source.fitness().getLeaseMillis()))
                 .build();

@@ -5,6 +5,7 @@ import io.lockstep.node.site.rules.OtherSite;
 import io.lockstep.node.site.rules.SiteAnswer;
 import io.lockstep.node.site.rules.SiteState;
 import io.lockstep.proto.site.SiteStatusRequest;
+import io.lockstep.proto.timeline.Marks;
 import io.lockstep.proto.timeline.Timelines;
 import java.time.Duration;
 import java.util.List;
@@ -48,7 +49,8 @@ public final class SiteQuery {
         return site.leads()
                 && newest.clusterId() == site.clusterId()
                 && newest.epoch() == site.epoch()
-                && newest.timeline() == Timelines.newestId(site.timelines());
+                && newest.timeline() == Timelines.newestId(site.timelines())
+                && newest.mark() == Marks.at(site.record().getMarksList(), newest.revision());
     }
 
     private static SiteAnswer serving(SiteState site, Newest newest) {

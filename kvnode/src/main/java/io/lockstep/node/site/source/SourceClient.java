@@ -135,7 +135,8 @@ public final class SourceClient implements AutoCloseable {
                         answer.getHeader().getClusterId(),
                         answer.getEpoch(),
                         false,
-                        answer.getTimeline()))
+                        answer.getTimeline(),
+                        answer.getMark()))
                 .exceptionallyCompose(failure -> {
                     if (codeOf(failure) != Status.Code.UNIMPLEMENTED) {
                         return CompletableFuture.failedFuture(KvException.causeOf(failure));
@@ -153,7 +154,7 @@ public final class SourceClient implements AutoCloseable {
                 .build();
         return call(KVGrpc.getRangeMethod(), oneKey, timeout)
                 .thenApply(answer -> new Newest(
-                        answer.getHeader().getRevision(), answer.getHeader().getClusterId(), 0, true, 0));
+                        answer.getHeader().getRevision(), answer.getHeader().getClusterId(), 0, true, 0, 0));
     }
 
     /** Returns the smallest key that is greater than the given one. */

@@ -24,7 +24,7 @@ class PromotionTest {
     private final FakeNode node = new FakeNode();
     private final List<Command> proposed = new ArrayList<>();
     private final ThisSite self = new ThisSite(
-            new ThisSite.Setup(1, Duration.ZERO, 0, () -> new ClusterLevel(2, List.of())),
+            new ThisSite.Setup(1, Duration.ZERO, 0, 0, () -> new ClusterLevel(2, List.of())),
             node::acquire,
             this::propose,
             () -> {

@@ -1,0 +1,58 @@
+package io.lockstep.proto.timeline;
+
+import io.lockstep.proto.mark.Mark;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * Functions on lists of marks, each with its oldest mark first.
+ *
+ * <p><b>Problem.</b> A store whose disks are set back keeps its ids and its timeline, and uses its lost revisions again
+ * for other changes.
+ *
+ * <p><b>Rule.</b> Each Raft term gets a random mark, and a store lists the position at which each mark began. A store
+ * must elect a leader when it starts, so whatever it writes after a set-back has a new mark. One term has one sequence
+ * of changes. So two stores that have the same mark at a position have the same changes up to there.
+ */
+public final class Marks {
+    /** What {@link #fork} returns if the lists don't disagree. */
+    public static final long NO_FORK = Long.MAX_VALUE;
+
+    private Marks() {}
+
+    /** Appends a mark. Marks under which nothing was written are dropped, and so are the oldest beyond the bound. */
+    public static List<Mark> begun(List<Mark> marks, long id, long after, int most) {
+        List<Mark> next = new ArrayList<>(marks);
+        next.removeIf(mark -> mark.getAfter() >= after);
+        next.add(Mark.newBuilder().setId(id).setAfter(after).build());
+        return next.subList(Math.max(0, next.size() - most), next.size());
+    }
+
+    /** Returns the id of the newest mark; 0 if there is none. */
+    public static long newestId(List<Mark> marks) {
+        return at(marks, Long.MAX_VALUE);
+    }
+
+    /** Returns the id of the mark under which this position was written; 0 if the list does not reach back to it. */
+    public static long at(List<Mark> marks, long position) {
+        int index = marks.size() - 1;
+        while (index >= 0 && marks.get(index).getAfter() >= position) {
+            index--;
+        }
+        return index < 0 ? 0 : marks.get(index).getId();
+    }
+
+    /** Returns the first position after which the two lists have different marks, or {@link #NO_FORK}. */
+    public static long fork(List<Mark> one, List<Mark> other) {
+        if (one.isEmpty() || other.isEmpty() || one.equals(other)) {
+            return NO_FORK;
+        }
+        long start = Math.max(one.get(0).getAfter(), other.get(0).getAfter());
+        return Stream.concat(one.stream(), other.stream())
+                .mapToLong(Mark::getAfter)
+                .filter(after -> after >= start && at(one, after + 1) != at(other, after + 1))
+                .min()
+                .orElse(NO_FORK);
+    }
+}
