@@ -50,15 +50,19 @@ final class ApiSample {
 
     private ApiSample() {}
 
-    /** Writes a sample of the folder of classes that the first argument names into the file that the second one names. */
+    /** The arguments are the folder of a release's classes, the file for the sample, and the release's page on embedding. */
     public static void main(String... arguments) throws IOException {
         Path classes = Path.of(arguments[0]);
+        Path page = Path.of(arguments[2]);
+        List<String> table = Files.exists(page) ? Files.readAllLines(page) : List.of();
         Set<String> kept = new TreeSet<>();
         try (ZipOutputStream out = new ZipOutputStream(Files.newOutputStream(Path.of(arguments[1])))) {
             for (String folder : PACKAGES) {
                 for (Path file : classFiles(classes.resolve(folder))) {
                     ClassFile type = read(file);
-                    if (isPublic(type.getAccessFlags()) && isReachable(type.getName(), kept)) {
+                    if (isPublic(type.getAccessFlags())
+                            && isReachable(type.getName(), kept)
+                            && isPromised(type.getName(), table)) {
                         kept.add(type.getName());
                         ZipEntry entry = new ZipEntry(type.getName().replace('.', '/') + ".class");
                         entry.setTime(0);
@@ -86,6 +90,15 @@ final class ApiSample {
         try (DataInputStream in = new DataInputStream(new BufferedInputStream(Files.newInputStream(file)))) {
             return new ClassFile(in);
         }
+    }
+
+    /** If the page has a row for the class's package, only the classes in that row are API, with their nested types. */
+    private static boolean isPromised(String name, List<String> page) {
+        int dot = name.lastIndexOf('.');
+        String outer = name.substring(dot + 1).replaceFirst("\\$.*", "");
+        return page.stream()
+                .filter(line -> line.strip().startsWith("| `" + name.substring(0, dot) + "` |"))
+                .allMatch(row -> row.contains("`" + outer + "`"));
     }
 
     private static boolean isReachable(String name, Set<String> kept) {
