@@ -44,7 +44,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** What a release has stored opens whole: its own files, as {@link StoredSample} made it write them. */
 @Tag("cluster")
 @ParameterizedClass(name = "{0}")
-@CsvSource({"0.1.0, /stored-by-03def75.zip.gz, 1", "0.2.0, /stored-by-75af710.zip.gz, 2"})
+@CsvSource({
+    "0.1.0, /stored-by-03def75.zip.gz, 1",
+    "0.2.0, /stored-by-75af710.zip.gz, 2",
+    "0.3.0, /stored-by-1d1bc3a.zip.gz, 3"
+})
 class StoredDataTest {
     private static final ByteString EVERYTHING = ByteString.copyFrom(new byte[1]);
 
@@ -66,13 +70,18 @@ class StoredDataTest {
     Path temp;
 
     private Path sample(String part) throws IOException {
+        return unpack(sample, part, temp);
+    }
+
+    /** Unpacks one file or directory of a sample, and returns its path. */
+    static Path unpack(String sample, String part, Path temp) throws IOException {
         try (InputStream file = StoredDataTest.class.getResourceAsStream(sample);
                 ZipInputStream in = new ZipInputStream(new GZIPInputStream(file))) {
             for (ZipEntry entry = in.getNextEntry(); entry != null; entry = in.getNextEntry()) {
                 Path target = temp.resolve(entry.getName());
                 if (entry.isDirectory()) {
                     Files.createDirectories(target);
-                } else if (entry.getName().startsWith(part)) {
+                } else if (Path.of(entry.getName()).startsWith(part)) {
                     Files.copy(in, target);
                 }
             }
@@ -107,22 +116,26 @@ class StoredDataTest {
 
     @Test
     void backup_isRestoredWhole() throws IOException {
-        Path file = sample("backup.db");
+        try (KvNode node = restore(sample("backup.db"), 7)) {
+            holdsWhatWasThereBefore(node.channel());
+        }
+    }
+
+    /** Restores a backup of this revision next to its file, and starts the member. */
+    static KvNode restore(Path file, long revision) throws IOException {
         HostPort own;
         try (ServerSocket socket = new ServerSocket(0)) {
             own = new HostPort("127.0.0.1", socket.getLocalPort(), false);
         }
-        Path directory = temp.resolve("restored");
+        Path directory = file.resolveSibling("restored");
         assertThat(new Restoration("r1", directory, Map.of("r1", own), "restored", 0, false, false)
                         .from(file)
                         .getRevision())
-                .isEqualTo(7);
-        try (KvNode node = start(NodeConfig.embedded(directory)
+                .isEqualTo(revision);
+        return start(NodeConfig.embedded(directory)
                 .memberOf("r1", Map.of("r1", own.url()), "restored")
                 .clientUrls()
-                .build())) {
-            holdsWhatWasThereBefore(node.channel());
-        }
+                .build());
     }
 
     private static KvNode start(NodeConfig config) {
@@ -163,7 +176,7 @@ class StoredDataTest {
     }
 
     /** Each as key=value, with the revisions at which it was created and changed, and its version. */
-    private static List<String> keys(Channel channel, long revision) {
+    static List<String> keys(Channel channel, long revision) {
         return KVGrpc.newBlockingStub(channel)
                 .range(RangeRequest.newBuilder()
                         .setKey(EVERYTHING)

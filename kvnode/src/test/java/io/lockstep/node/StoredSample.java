@@ -22,6 +22,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -33,7 +34,8 @@ import java.util.zip.ZipOutputStream;
 
 /**
  * Makes what {@link StoredDataTest} opens: data as a release stores it. Each release that has a new feature level gets a sample, by this
- * program with that release on the class path: {@code java -cp ... io.lockstep.node.StoredSample FILE.zip.gz}.
+ * program with that release first on the class path:
+ * {@code java -cp $(.ci/released COMMIT):... io.lockstep.node.StoredSample FILE.zip.gz}.
  */
 final class StoredSample {
     static final long LEASE = 77;
@@ -55,7 +57,10 @@ final class StoredSample {
         put(node.channel(), "late", "1", 0);
         node.faults().crash();
         copy(data, folder.resolve("killed"));
-        pack(folder, List.of("backup.db", "stopped", "killed"), Path.of(arguments[0]));
+        StoredSites.write(folder);
+        List<String> parts = new ArrayList<>(List.of("backup.db", "stopped", "killed"));
+        parts.addAll(StoredSites.PARTS);
+        pack(folder, parts, Path.of(arguments[0]));
         System.exit(0);
     }
 
@@ -109,7 +114,7 @@ final class StoredSample {
                 .build());
     }
 
-    private static void put(Channel channel, String key, String value, long lease) {
+    static void put(Channel channel, String key, String value, long lease) {
         var unused = KVGrpc.newBlockingStub(channel)
                 .withDeadlineAfter(60, TimeUnit.SECONDS)
                 .put(PutRequest.newBuilder()
@@ -123,7 +128,7 @@ final class StoredSample {
         return ByteString.copyFromUtf8(text);
     }
 
-    private static void save(Channel channel, Path file) throws IOException {
+    static void save(Channel channel, Path file) throws IOException {
         Iterator<SnapshotResponse> pieces =
                 MaintenanceGrpc.newBlockingStub(channel).snapshot(SnapshotRequest.getDefaultInstance());
         try (OutputStream out = Files.newOutputStream(file)) {
@@ -133,7 +138,7 @@ final class StoredSample {
         }
     }
 
-    private static void copy(Path from, Path to) throws IOException {
+    static void copy(Path from, Path to) throws IOException {
         for (Path each : tree(from)) {
             Path copy = to.resolve(from.relativize(each).toString());
             if (Files.isDirectory(each)) {

@@ -129,10 +129,10 @@ class ClusterLevelTest {
         Files.writeString(temp.resolve("state/CURRENT"), "nothing that could be opened\n");
         assertThatThrownBy(this::open)
                 .isInstanceOf(StateOpenException.class)
-                .hasMessage(
-                        "the state in " + temp.resolve("state") + " has format 5, as its cluster uses feature level 4;"
-                                + " this software reads up to format 4: start the"
-                                + " version that wrote it, or a newer one");
+                .hasMessage("the state in " + temp.resolve("state") + " has format " + tooNew
+                        + ", as its cluster uses feature level "
+                        + (tooNew - 1) + "; this software reads up to format " + (tooNew - 1) + ": start the"
+                        + " version that wrote it, or a newer one");
     }
 
     private static Command.Builder claim(int incarnation, int atMost, int executes) {

@@ -6,6 +6,7 @@ import static io.lockstep.node.apply.StateHarness.delete;
 import static io.lockstep.node.apply.StateHarness.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.TextFormat;
 import io.lockstep.api.AlarmRequest;
 import io.lockstep.api.AlarmType;
 import io.lockstep.api.AuthRoleAddRequest;
@@ -46,11 +47,32 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Every row that a few commands leave, byte by byte as the releases leave them: members of two versions run side by side, send each other
- * their states, and go back. So {@code state-format-2.txt} (release 0.1.0) and {@code state-format-3.txt} (0.2.0) do not change. A new layout
- * comes with a new feature level, and with a file of its own here.
+ * their states, and go back. So {@code state-format-2.txt} (release 0.1.0), {@code state-format-3.txt} (0.2.0) and
+ * {@code state-format-4.txt} (0.3.0) do not change. A new layout comes with a new feature level, and with a file of its own here.
  */
 class StateLayoutTest {
     private static final byte[] FIRST = new byte[0];
+
+    /** A standby is promoted, executes numbered writes, and shares a prefix that gets a conflict and a deletion. */
+    private static final List<String> THIRD_LEVEL = List.of("""
+            set_site { follow { source { cluster_id: 9 endpoints: "a:2379" } terms { lease_millis: 5000 } } }""", """
+            set_site { learn { source { cluster_id: 9 endpoints: "a:2379" }
+              timelines { id: 5 parent_revision: 1 first_revision: 2 } } }""", """
+            follow { previous_revision: 1 timeline: 5
+              events { kv { key: "followed" value: "v" create_revision: 2 mod_revision: 2 version: 1 } } }""", """
+            set_site { promoting: true }""", """
+            set_site { lead { epoch: 1 skipped_revisions: 1000 timeline { id: 6 cause: PROMOTION started_millis: 7 } } }""", """
+            batch { timeline: 6 writer: "a-writer" sequence: 1 checksum: 8
+              writes { command { add { key: "sum" delta: 5 } } }
+              writes { command { put { key: "brief" value: "v" } ttl_lease { ID: 7 TTL: 60 } } }
+              writes { rejected { code: 3 text: "no" } } }""", """
+            change_share { prefix: "c/" join { site: "a" rule: KEEP peers { site: "b" endpoints: "b:2379" } } }""", """
+            put { key: "c/both" value: "of-a" }""", """
+            put { key: "c/gone" value: "v" }""", """
+            delete_range { key: "c/gone" }""", """
+            merge_page { prefix: "c/" site: "b" cluster_id: 11 origin: 12 up_to: 1 complete: true sequences: 1
+              rows { key: "c/both" seen { origin: 12 number: 1 }
+                versions { origin: 12 number: 1 clock_micros: 999000000 site: "b" value: "of-b" } } }""");
 
     @TempDir
     Path temp;
@@ -73,6 +95,20 @@ class StateLayoutTest {
             }
         }
         assertThat(rows(directory.resolve("db-1"))).isEqualTo(read("/state-format-3.txt"));
+    }
+
+    @Test
+    void state_ofCommandsOfTheThirdLevel_isLaidOutAsItsReleaseHasIt() throws IOException {
+        Path directory = temp.resolve("state");
+        try (StateHarness node = new StateHarness(directory)) {
+            long nowMillis = 1_000_000;
+            for (String text : THIRD_LEVEL) {
+                Command.Builder command = Command.newBuilder().setProposerWallMillis(++nowMillis);
+                TextFormat.merge(text, command);
+                node.run(3, command).requireAccepted();
+            }
+        }
+        assertThat(rows(directory.resolve("db-1"))).isEqualTo(read("/state-format-4.txt"));
     }
 
     private static List<Command.Builder> followLeadAndDelete() {

@@ -2,6 +2,7 @@ package io.lockstep.node.rpc.http.page;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lockstep.node.apply.FeatureLevel;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.rpc.FakeNode;
 import io.lockstep.node.rpc.port.TestPort;
@@ -89,7 +90,8 @@ class GatewayTest {
                         + Long.toUnsignedString(FakeNode.MEMBER_ID)
                         + "\",\"raftIndex\":\"12\",\"raftTerm\":\"3\",\"raftAppliedIndex\":\"11\",\"dbSizeInUse\":\"16384\","
                         + "\"storageVersion\":\"3.5.0\",\"downgradeInfo\":{},"
-                        + "\"lockstep_version\":\"0.1.0-test\",\"feature_level\":1,\"known_feature_level\":3}");
+                        + "\"lockstep_version\":\"0.1.0-test\",\"feature_level\":1,\"known_feature_level\":"
+                        + FeatureLevel.SUPPORTED + "}");
         answers(
                 "maintenance/hashkv",
                 "{}",
