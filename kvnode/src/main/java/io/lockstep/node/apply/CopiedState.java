@@ -3,7 +3,6 @@ package io.lockstep.node.apply;
 import io.lockstep.api.mvcc.Event;
 import io.lockstep.api.mvcc.KeyValue;
 import io.lockstep.node.lease.CopiedLeases;
-import io.lockstep.node.lease.LeaseLimits;
 import io.lockstep.node.lease.LeaseTable.Load;
 import io.lockstep.node.mvcc.CopiedKeys;
 import io.lockstep.node.mvcc.Revisions;
@@ -27,8 +26,7 @@ public final class CopiedState implements AutoCloseable {
     private final long revision;
     private final Database database;
     private final CopiedKeys keys;
-    private final CopiedLeases leases =
-            new CopiedLeases(LeaseLimits.of(StateLimits.defaults().batch().commandChangeBytes()));
+    private final CopiedLeases leases = new CopiedLeases();
     private Mutations rows;
 
     /** @param directory where to create the database; must be absent or empty */
@@ -60,7 +58,6 @@ public final class CopiedState implements AutoCloseable {
         return leases.ids();
     }
 
-    /** @throws IllegalArgumentException the lease's keys exceed its limits; the message is one line for the operator */
     public void grant(long lease, long ttlSeconds) {
         leases.grant(lease, ttlSeconds, rows);
     }

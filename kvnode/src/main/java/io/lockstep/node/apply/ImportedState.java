@@ -177,7 +177,7 @@ public final class ImportedState implements AutoCloseable {
     }
 
     private void writeIfFull() {
-        if (batch.sizeBytes() >= BYTES_A_WRITE) {
+        if (batch.sizeBytes() >= BYTES_A_WRITE || batch.mustBeWritten()) {
             write();
         }
     }

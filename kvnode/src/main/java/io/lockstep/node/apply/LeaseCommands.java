@@ -97,12 +97,13 @@ final class LeaseCommands {
 
     /** Deletes the lease and its keys. The keys are deleted in key order, in one revision. */
     private void end(long id) {
-        List<ByteString> keys = table.reader().keys(id);
-        for (ByteString key : keys) {
-            // No size limit applies: a lease inherited from a former source may exceed this site's limits.
-            writer.remove(key, writer.newest(key));
+        if (table.exceedsLimits(id)) {
+            writer.removeMany(keys -> table.detachMany(id, keys));
+        } else {
+            List<ByteString> keys = table.reader().keys(id);
+            keys.forEach(key -> writer.remove(key, writer.newest(key)));
+            table.detachAll(id, keys);
         }
-        table.detachAll(id, keys);
         table.remove(id);
         events.ended(id);
     }

@@ -59,6 +59,8 @@ public enum KvError {
     LEASE_FULL(
             Code.RESOURCE_EXHAUSTED,
             "lockstep: the lease carries as much as one may (maxKeysPerLease): spread the keys over several leases"),
+    LEASE_LIST_TOO_LONG(
+            Code.INVALID_ARGUMENT, "lockstep: the list of this lease's keys takes more than 64 MiB: ask without keys"),
     /** etcd sends the errors of locks and elections with the code Unknown. */
     SESSION_EXPIRED(Code.UNKNOWN, "mutex: session is expired"),
     NOBODY_ELECTED(Code.UNKNOWN, "election: no leader"),

@@ -11,13 +11,8 @@ import java.util.TreeMap;
 
 /** Stores the leases of keys that are copied from another store. One thread uses an instance. */
 public final class CopiedLeases {
-    private final LeaseLimits limits;
     private final TreeMap<Long, LeaseRecord.Builder> leases = new TreeMap<>();
     private long grants;
-
-    public CopiedLeases(LeaseLimits limits) {
-        this.limits = limits;
-    }
 
     /** Attaches a copied key to its lease. */
     public void attach(ByteString key, Load load, Mutations rows) {
@@ -32,19 +27,9 @@ public final class CopiedLeases {
         return Set.copyOf(leases.keySet());
     }
 
-    /**
-     * Stores a lease. Call it after all its keys are attached.
-     *
-     * @throws IllegalArgumentException if the lease exceeds the {@link LeaseLimits}; the message is meant for the user
-     */
+    /** Stores a lease, which may exceed the {@link LeaseLimits}. Call it after all its keys are attached. */
     public void grant(long id, long ttlSeconds, Mutations rows) {
         LeaseRecord.Builder record = leases.computeIfAbsent(id, none -> LeaseRecord.newBuilder());
-        if (record.getKeys() > limits.maxKeysPerLease() || record.getRevokeBytes() > limits.maxRevokeBytes()) {
-            throw new IllegalArgumentException("lease " + Long.toHexString(id) + " has " + record.getKeys()
-                    + " keys, and deleting them would change " + record.getRevokeBytes() + " bytes; a lease may have "
-                    + limits.maxKeysPerLease() + " keys and change " + limits.maxRevokeBytes()
-                    + " bytes here: put some of the keys under other leases first");
-        }
         grants++;
         record.setTtl(Math.max(1, Math.min(ttlSeconds, LeaseTable.MAX_TTL_SECONDS)))
                 .setGrant(grants);

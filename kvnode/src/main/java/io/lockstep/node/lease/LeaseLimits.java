@@ -1,7 +1,7 @@
 package io.lockstep.node.lease;
 
 /**
- * Limits the keys of one lease, because revoking it is one command that must never be rejected for its size. The limits
+ * Limits the keys of one lease, because revoking it is one command, for which all other writes wait. The limits
  * decide whether a command succeeds, so they are equal on all members.
  *
  * @param maxKeysPerLease the most keys that may be attached at a time
@@ -10,10 +10,14 @@ package io.lockstep.node.lease;
 public record LeaseLimits(int maxKeysPerLease, long maxRevokeBytes) {
     private static final int MAX_KEYS = 100_000;
 
-    /** No limits, for leases copied from another site, which has already enforced its own limits. */
+    /** No limits, for leases copied from another store, which may be an etcd without any. */
     public static final LeaseLimits NONE = new LeaseLimits(Integer.MAX_VALUE, Long.MAX_VALUE);
 
     public static LeaseLimits of(long maxCommandChangeBytes) {
         return new LeaseLimits(MAX_KEYS, maxCommandChangeBytes);
+    }
+
+    boolean areExceededBy(int keys, long revokeBytes) {
+        return keys > maxKeysPerLease || revokeBytes > maxRevokeBytes;
     }
 }

@@ -1,6 +1,8 @@
 package io.lockstep.node.lease;
 
 import com.google.protobuf.ByteString;
+import io.lockstep.node.error.KvError;
+import io.lockstep.node.error.KvException;
 import io.lockstep.node.storage.Cursor;
 import io.lockstep.node.storage.Family;
 import io.lockstep.node.storage.Reader;
@@ -13,6 +15,11 @@ import org.jspecify.annotations.Nullable;
 /** Reads the lease table of a view, or as the current command sees it. */
 public final class LeaseReader {
     private static final byte[] FIRST = new byte[0];
+
+    /** The most memory for the list of a lease's keys. Only a lease beyond the {@link LeaseLimits} can need more. */
+    private static final long MAX_LIST_BYTES = 64 << 20;
+
+    private static final int KEY_OVERHEAD_BYTES = 48;
 
     private final Reader reader;
 
@@ -59,12 +66,22 @@ public final class LeaseReader {
         }
     }
 
-    /** Returns the keys that are attached to a lease, in key order. */
+    /**
+     * Returns the keys that are attached to a lease, in key order.
+     *
+     * @throws KvException.Rejected LEASE_LIST_TOO_LONG
+     */
     public List<ByteString> keys(long id) {
+        long bytes = 0;
         List<ByteString> found = new ArrayList<>();
         try (Cursor rows = reader.cursor(Family.LEASE_KEY, LeaseRows.lease(id), LeaseRows.afterKeysOf(id))) {
             for (; rows.valid(); rows.next()) {
-                found.add(ByteString.copyFrom(LeaseRows.userKeyOf(rows.key())));
+                byte[] key = LeaseRows.userKeyOf(rows.key());
+                bytes += key.length + KEY_OVERHEAD_BYTES;
+                if (bytes > MAX_LIST_BYTES) {
+                    throw new KvException.Rejected(KvError.LEASE_LIST_TOO_LONG);
+                }
+                found.add(ByteString.copyFrom(key));
             }
         }
         return found;

@@ -5,12 +5,14 @@ import com.google.protobuf.ByteString;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.storage.ApplyBatch;
+import io.lockstep.node.storage.Cursor;
 import io.lockstep.node.storage.Family;
 import io.lockstep.node.storage.Reader;
 import io.lockstep.proto.log.LeaseRecord;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Each lease records its number of keys, and an upper bound for the bytes that deleting them would change. A key
  * that would exceed the limits is rejected when it is attached, so a revoke always fits into one command. Both numbers
- * depend only on the stored rows, and are equal on all members.
+ * depend only on the stored rows, and are equal on all members. A lease that came from etcd may exceed the limits.
  */
 public final class LeaseTable {
     /** The longest TTL, as in etcd. */
@@ -48,6 +50,12 @@ public final class LeaseTable {
     public boolean isWithoutKeys(long id) {
         LeaseRecord record = LeaseRows.record(batch, id);
         return record != null && record.getKeys() == 0;
+    }
+
+    /** Returns whether the lease has more keys or bytes than a command may hold in memory. */
+    public boolean exceedsLimits(long id) {
+        LeaseRecord record = LeaseRows.record(batch, id);
+        return record != null && limits.areExceededBy(record.getKeys(), record.getRevokeBytes());
     }
 
     /** Returns a reader that sees the changes of the current command. */
@@ -133,6 +141,20 @@ public final class LeaseTable {
         }
     }
 
+    /** Like {@link #detachAll}, but passes the keys on one at a time, in key order. The batch must be written next. */
+    public void detachMany(long id, Consumer<byte[]> keys) {
+        byte[] first = LeaseRows.lease(id);
+        byte[] last = first;
+        try (Cursor rows = batch.cursor(Family.LEASE_KEY, first, LeaseRows.afterKeysOf(id))) {
+            for (; rows.valid(); rows.next()) {
+                last = rows.key();
+                batch.deleteIfChanged(Family.LEASE_KEY, last);
+                keys.accept(LeaseRows.userKeyOf(last));
+            }
+        }
+        batch.deleteRange(Family.LEASE_KEY, first, Reader.successor(last));
+    }
+
     /**
      * Detaches the keys of a deleted range that has too many keys to hold in memory. The affected rows of each lease
      * are contiguous, so it is enough to remember the first and the last key.
@@ -208,7 +230,7 @@ public final class LeaseTable {
         }
         int allKeys = record.getKeys() + keys;
         long allBytes = record.getRevokeBytes() + bytes;
-        if ((keys > 0 || bytes > 0) && (allKeys > limits.maxKeysPerLease() || allBytes > limits.maxRevokeBytes())) {
+        if ((keys > 0 || bytes > 0) && limits.areExceededBy(allKeys, allBytes)) {
             throw new KvException.Rejected(KvError.LEASE_FULL);
         }
         write(id, record.toBuilder().setKeys(allKeys).setRevokeBytes(allBytes));

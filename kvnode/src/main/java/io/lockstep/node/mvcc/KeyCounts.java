@@ -10,6 +10,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.IntUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -141,12 +143,20 @@ public final class KeyCounts {
     KeyCounts without(KeyRange range, Reader written, ApplyBatch batch) {
         int first = pieceOf(range.start());
         int last = range.end() == null ? fences.length - 1 : pieceOf(range.end());
+        return without(piece -> piece >= first && piece <= last ? inside(piece, range, written) : 0, batch);
+    }
+
+    /** Like the deletion of a range, for the keys that {@code deletion} passes to its argument. */
+    KeyCounts withoutEach(Consumer<Consumer<byte[]>> deletion, ApplyBatch batch) {
+        int[] deleted = new int[fences.length];
+        deletion.accept(key -> deleted[pieceOf(key)]++);
+        return without(piece -> deleted[piece], batch);
+    }
+
+    private KeyCounts without(IntUnaryOperator deletedInPiece, ApplyBatch batch) {
         Pieces pieces = new Pieces();
         for (int piece = 0; piece < fences.length; piece++) {
-            int left = keys[piece];
-            if (piece >= first && piece <= last) {
-                left -= inside(piece, range, written);
-            }
+            int left = keys[piece] - deletedInPiece.applyAsInt(piece);
             if (left == 0 && piece > 0) {
                 batch.delete(Family.KEY_COUNTS, fences[piece]);
             } else {

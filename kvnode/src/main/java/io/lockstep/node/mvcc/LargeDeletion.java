@@ -9,6 +9,7 @@ import io.lockstep.node.storage.Family;
 import io.lockstep.node.storage.Mutations;
 import io.lockstep.node.storage.Reader;
 import io.lockstep.node.storage.SortedRows;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -20,9 +21,13 @@ import org.jspecify.annotations.Nullable;
  * <p>The SST files become durable before the tombstone. After a crash in between, history may contain rows of a
  * revision that the state has not reached. {@link #removeUnfinished} removes them before the first read, and the
  * command is replayed from the log.
+ *
+ * <p>The keys of a lease form no range, so their tombstones go through SST files too ({@link #ofKeys}). These become
+ * durable after the history and before the new revision. After a crash in between, the keys are put back from history.
  */
 public final class LargeDeletion {
     private static final int ROWS_A_STEP = 10_000;
+    private static final long BYTES_A_STEP = 4 << 20;
 
     /**
      * The limits above which a deletion is rejected.
@@ -58,8 +63,7 @@ public final class LargeDeletion {
         }
         byte[] first = null;
         byte[] last = null;
-        SortedRows history = batch.newSortedRows(Family.HISTORY);
-        SortedRows landmarks = batch.newSortedRows(Family.LANDMARKS);
+        History history = new History(batch, revision);
         try (Cursor rows = batch.longWalk(Family.CURRENT, range.start(), end)) {
             for (; rows.valid(); rows.next()) {
                 last = rows.key();
@@ -69,9 +73,7 @@ public final class LargeDeletion {
                 if (keys >= bounds.keys() || bytes > bounds.bytes()) {
                     throw new KvException.Rejected(KvError.DELETES_TOO_MUCH);
                 }
-                Change change = Change.of(revision, last, (int) keys, 0, replaced.length, 0);
-                history.add(change.rowKey(), change.rowValue(replaced));
-                landmarks.add(LandmarkKey.of(last, revision), LandmarkKey.NOTHING);
+                history.add(last, replaced);
                 keys++;
                 StoredKeyValue old = StoredKeyValue.of(replaced);
                 if (old.lease() != 0) {
@@ -87,7 +89,39 @@ public final class LargeDeletion {
         return new KeyRange(first, behind, false);
     }
 
-    /** Removes the history of a deletion that a crash interrupted. Must run before the state is read. */
+    /** Returns a consumer that deletes existing keys, which must come in ascending order. */
+    static Consumer<byte[]> ofKeys(ApplyBatch batch, long revision) {
+        History history = new History(batch, revision);
+        SortedRows tombstones = batch.newSortedRows(Family.CURRENT);
+        return key -> {
+            history.add(key, Objects.requireNonNull(batch.get(Family.CURRENT, key)));
+            if (!batch.deleteIfChanged(Family.CURRENT, key)) {
+                tombstones.delete(key);
+            }
+        };
+    }
+
+    /** Writes the history of one revision's deletions. */
+    private static final class History {
+        private final long revision;
+        private final SortedRows changes;
+        private final SortedRows landmarks;
+        private int sub;
+
+        History(ApplyBatch batch, long revision) {
+            this.revision = revision;
+            this.changes = batch.newSortedRows(Family.HISTORY);
+            this.landmarks = batch.newSortedRows(Family.LANDMARKS);
+        }
+
+        void add(byte[] key, byte[] replaced) {
+            Change change = Change.of(revision, key, sub++, 0, replaced.length, 0);
+            changes.add(change.rowKey(), change.rowValue(replaced));
+            landmarks.add(LandmarkKey.of(key, revision), LandmarkKey.NOTHING);
+        }
+    }
+
+    /** Undoes a deletion that a crash interrupted. Must run before the state is read. */
     public static void removeUnfinished(Database database, Revisions revisions) {
         byte[] from = Change.firstKeyOf(revisions.stored() + 1);
         try (Cursor rows = database.cursor(Family.HISTORY, from, null)) {
@@ -96,9 +130,13 @@ public final class LargeDeletion {
             }
             while (rows.valid()) {
                 try (Mutations step = database.newMutations()) {
-                    for (int i = 0; i < ROWS_A_STEP && rows.valid(); i++) {
+                    for (int i = 0; i < ROWS_A_STEP && step.sizeBytes() < BYTES_A_STEP && rows.valid(); i++) {
                         byte[] row = rows.key();
                         step.delete(Family.LANDMARKS, LandmarkKey.of(Change.userKeyIn(row), Change.revisionIn(row)));
+                        byte[] replaced = Change.replacedIn(rows.value());
+                        if (replaced != null && isLeasedAt(revisions, StoredKeyValue.of(replaced))) {
+                            step.put(Family.CURRENT, Change.userKeyIn(row), replaced);
+                        }
                         rows.next();
                     }
                     database.write(step);
@@ -110,5 +148,10 @@ public final class LargeDeletion {
             rest.deleteRange(Family.HISTORY, from, Change.firstKeyOf(Long.MAX_VALUE));
             database.write(rest);
         }
+    }
+
+    /** Whether a version that a later revision deleted has a lease, and was already the key's newest at this one. */
+    private static boolean isLeasedAt(Revisions revisions, StoredKeyValue deleted) {
+        return deleted.lease() != 0 && !revisions.copying() && deleted.modRevision() <= revisions.current();
     }
 }

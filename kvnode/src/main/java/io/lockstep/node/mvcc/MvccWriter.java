@@ -203,6 +203,20 @@ public final class MvccWriter {
         return deletion.keys();
     }
 
+    /**
+     * Deletes keys that may not fit into memory, with the same result as {@link #remove}. The command must change no
+     * other key and must not be rejected, and the batch must be written before the next one.
+     *
+     * @param keys passes at least one key to its argument; all exist, and come in ascending order
+     */
+    public void removeMany(Consumer<Consumer<byte[]>> keys) {
+        // Count the batch's earlier changes now. Watchers then read them from history, together with this revision.
+        endBatch();
+        Consumer<byte[]> deletion = LargeDeletion.ofKeys(batch, nextRevision());
+        countsAfterDeletion = counts.withoutEach(counted -> keys.accept(deletion.andThen(counted)), batch);
+        commandDeletedRange = true;
+    }
+
     private List<StoredKeyValue> newestOf(KeyRange range) {
         if (range.single()) {
             byte[] encoded = batch.get(Family.CURRENT, range.start());

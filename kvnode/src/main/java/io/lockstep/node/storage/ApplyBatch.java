@@ -95,8 +95,8 @@ public final class ApplyBatch implements Reader {
     }
 
     /**
-     * Returns a writer for more rows than fit into memory. The rows become visible when the batch is written, which
-     * also closes the writer.
+     * Returns a writer for more rows than fit into memory. The rows become visible when the batch is written, in
+     * the order of these calls. That also closes the writer.
      */
     public SortedRows newSortedRows(Family family) {
         SortedRows rows = new SortedRows(database, family);
@@ -122,6 +122,18 @@ public final class ApplyBatch implements Reader {
         change(family, key, DELETED);
     }
 
+    /**
+     * Deletes a row that this batch has changed, which a range deletion or {@link SortedRows} would miss. Returns
+     * whether there was one. An open cursor may continue.
+     */
+    public boolean deleteIfChanged(Family family, byte[] key) {
+        boolean changed = changesOf(family).containsKey(key);
+        if (changed) {
+            delete(family, key);
+        }
+        return changed;
+    }
+
     private void change(Family family, byte[] key, byte[] value) {
         byte[] before = changesOf(family).put(key, value);
         undo.push(new Undo(family, key, before));
@@ -130,9 +142,9 @@ public final class ApplyBatch implements Reader {
         commandBytes += bytes;
     }
 
-    /** Returns the size of the current command's changes. */
+    /** Returns the size of the current command's changes. Those that did not fit into memory exceed every limit. */
     public long commandBytes() {
-        return commandBytes;
+        return sortedRows.isEmpty() ? commandBytes : Long.MAX_VALUE;
     }
 
     /** Returns the size of all changes in this batch. */
@@ -180,6 +192,10 @@ public final class ApplyBatch implements Reader {
                 deleted.beforePut(key);
             }
         });
+        boolean ingestsCurrent = sortedRows.stream().anyMatch(rows -> rows.family() == Family.CURRENT);
+        if (ingestsCurrent) {
+            database.flush(); // the ingested rows are durable at once, so the rows that they hide must be too
+        }
         sortedRows.forEach(SortedRows::bringIn);
         try (Mutations mutations = new Mutations(database, Math.toIntExact(sizeBytes))) {
             deletedRanges.forEach(range -> mutations.deleteRange(range.family(), range.from(), range.to()));
@@ -200,7 +216,7 @@ public final class ApplyBatch implements Reader {
                 .filter(range -> range.family() == Family.CURRENT)
                 .toList();
         try (RecentRows.Write write = recent.newWrite()) {
-            if (!ofCurrent.isEmpty()) {
+            if (ingestsCurrent || !ofCurrent.isEmpty()) {
                 write.forgetAll();
             }
             current.forEach((key, value) -> write.put(key, value == DELETED ? null : value));

@@ -54,11 +54,24 @@ public final class SortedRows implements AutoCloseable {
         }
     }
 
+    Family family() {
+        return family;
+    }
+
+    /** Adds the deletion of a row, in the same order as {@link #add}. */
+    public void delete(byte[] key) {
+        add(key, ApplyBatch.DELETED);
+    }
+
     /** Adds a row. Its key must be greater than the previous one. */
     public void add(byte[] key, byte[] value) {
         try {
             SstFileWriter table = writer == null ? nextTable() : writer;
-            table.put(key, value);
+            if (value == ApplyBatch.DELETED) {
+                table.delete(key);
+            } else {
+                table.put(key, value);
+            }
             int bytes = key.length + value.length;
             sizeBytes += bytes;
             tableBytes += bytes;

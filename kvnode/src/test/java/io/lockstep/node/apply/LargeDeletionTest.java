@@ -18,6 +18,9 @@ import io.lockstep.node.mvcc.ChangeHistory;
 import io.lockstep.node.mvcc.ReadView;
 import io.lockstep.proto.log.Command;
 import io.lockstep.proto.log.DeletionBounds;
+import io.lockstep.proto.log.NumberedBatch;
+import io.lockstep.proto.write.BatchResponse;
+import io.lockstep.proto.write.WriteResult;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -272,6 +275,84 @@ class LargeDeletionTest {
                     .extracting(change -> change.previous() == null)
                     .containsExactly(false, true, false);
             view.close();
+        }
+    }
+
+    /** Returns a state whose leases exceed its limits if {@code limitBytes} is small, as leases from etcd may. */
+    private StateHarness withLeases(String name, long limitBytes) {
+        try (StateHarness node = new StateHarness(temp.resolve(name))) {
+            for (int id = 1; id <= LEASES; id++) {
+                node.run(lease(id));
+            }
+            fill(node, new SplittableRandom(1), 900);
+            node.run(leased("k150x", "old", 1));
+            node.run(leased("k151x", "old", 1));
+        }
+        StateLimits usual = StateHarness.smallLimits();
+        return new StateHarness(
+                temp.resolve(name),
+                new StateLimits(
+                        new StateLimits.Batch(1 << 20, 1000, limitBytes),
+                        usual.flush(),
+                        usual.memory(),
+                        usual.upkeep()));
+    }
+
+    private static List<Command.Builder> revokeAmongWrites() {
+        return List.of(
+                leased("k150x", "new", 1), delete("k151x", "k151y"), put("m", "1"), revoke(1), put("k150x", "again"));
+    }
+
+    @Test
+    void leaseBeyondTheLimits_endsPastTheMemory_andLeavesWhatAnyOtherLeaseLeaves() {
+        try (StateHarness large = withLeases("large", 5_000);
+                StateHarness usual = withLeases("usual", 64 << 20)) {
+            for (StateHarness node : List.of(large, usual)) {
+                node.applyEntry(node.state.appliedIndex() + 1, node.entry(revokeAmongWrites()));
+                node.state.endOfBatch();
+                node.run(revoke(2));
+                assertThat(node.results).allMatch(result -> result.rejection() == null);
+            }
+
+            assertThat(large.changes).extracting(AppliedChanges::areOnDisk).containsExactly(true, false, true);
+            assertThat(large.leaseEvents).isEqualTo(usual.leaseEvents);
+            assertThat(seen(large)).isEqualTo(seen(usual));
+        }
+    }
+
+    @Test
+    void leaseBeyondTheLimits_endsItsNumberedBatch() {
+        try (StateHarness node = withLeases("large", 5_000)) {
+            NumberedBatch.Builder batch =
+                    NumberedBatch.newBuilder().setWriter("w").setSequence(1);
+            revokeAmongWrites().forEach(write -> batch.addWritesBuilder().setCommand(write));
+
+            CommandResult result = node.run(3, Command.newBuilder().setBatch(batch));
+
+            assertThat(((BatchResponse) result.response()).getResultsList())
+                    .hasSize(4)
+                    .noneMatch(WriteResult::hasRejected);
+            assertThat(seen(node)).contains("of lease 1: []");
+        }
+    }
+
+    @Test
+    void crashAfterTheEndOfALargeLease_putsItsKeysBack_andTheLogEndsItAgain() throws Exception {
+        try (StateHarness node = withLeases("large", 5_000)) {
+            node.run(leased("k151x", "mid", 1)); // not flushed yet
+            List<String> before = seen(node);
+            ByteBuffer entry = node.entry(revokeAmongWrites());
+            long index = node.state.appliedIndex() + 1;
+            node.applyEntry(index, entry.duplicate());
+            node.state.endOfBatch();
+
+            try (StateHarness revived =
+                    new StateHarness(StateHarness.copyOf(node.directory, temp.resolve("copy")), node.limits)) {
+                assertThat(seen(revived)).isEqualTo(before);
+                revived.applyEntry(index, entry.duplicate());
+                revived.state.endOfBatch();
+                assertThat(seen(revived)).isEqualTo(seen(node));
+            }
         }
     }
 
