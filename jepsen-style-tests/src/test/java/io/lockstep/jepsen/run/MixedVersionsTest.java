@@ -210,6 +210,7 @@ final class MixedVersionsTest {
     private boolean useNewestLevel(int member) {
         try (KvClient client = KvClient.builder()
                 .endpoints(HOST + ":" + clientPorts.get(member))
+                .numberedWrites(false)
                 .build()) {
             client.delete(ByteString.copyFromUtf8(Release.NEWEST_KEY)).join();
             return true;

@@ -9,7 +9,7 @@ import io.lockstep.proto.log.CommandOrBuilder;
 
 /**
  * Makes a node treat the deletion of one key as a command of its newest feature level, for the tests of upgrades. The
- * system property {@link Release#NEWEST_KEY_PROPERTY} names the key.
+ * system property {@link Release#NEWEST_KEY_PROPERTY} names the key. A deletion within a numbered batch does not count.
  */
 public final class NewestLevelKey implements Decorator {
     @Override

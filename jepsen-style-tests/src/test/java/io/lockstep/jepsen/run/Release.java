@@ -1,6 +1,7 @@
 package io.lockstep.jepsen.run;
 
 import io.lockstep.harness.server.LockstepServer;
+import io.lockstep.node.apply.FeatureLevel;
 import java.io.File;
 import java.io.IOException;
 import java.net.URL;
@@ -16,10 +17,19 @@ import java.util.List;
  * first time. If it can't be built, the test is skipped, loudly; in CI that is a failure.
  */
 enum Release {
-    V0_1_0("0.1.0", "03def75", 1, "has format 4, this software reads format 2"),
-    V0_2_0("0.2.0", "75af710", 2, "uses feature level 3; this software reads up to format 3");
+    V0_1_0("0.1.0", "03def75", 1, "has format " + (FeatureLevel.SUPPORTED + 1) + ", this software reads format 2"),
+    V0_2_0(
+            "0.2.0",
+            "75af710",
+            2,
+            "uses feature level " + FeatureLevel.SUPPORTED + "; this software reads up to format 3"),
+    V0_3_0(
+            "0.3.0",
+            "1d1bc3a",
+            3,
+            "uses feature level " + FeatureLevel.SUPPORTED + "; this software reads up to format 4");
 
-    /** See {@link NewestLevelKey}. Release 0.2.0 has the same switch built in, and 0.1.0 ignores it. */
+    /** See {@link NewestLevelKey}. Release 0.2.0 has the same switch built in, and the others ignore it. */
     static final String NEWEST_KEY_PROPERTY = "lockstep.test.newest-level-key";
     /** It never exists, so that no checker wonders. */
     static final String NEWEST_KEY = "newest";

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.EnumSource.Mode;
 
 /** Programs that were compiled against a release run unchanged with today's client, and both clients work side by side. */
 @Tag("cluster")
@@ -55,10 +56,8 @@ final class ReleasedProgramsTest {
         for (Release release : Release.values()) {
             PROGRAMS.put(release, new ReleasedPrograms(release, temp.resolve(release.version)));
         }
-        node = KvNode.start(NodeConfig.embedded(temp.resolve("node"))
-                .clientUrls("http://127.0.0.1:0")
-                .build());
-        endpoint = "127.0.0.1:" + node.clientAddresses().get(0).getPort();
+        node = startNode("node");
+        endpoint = endpointOf(node);
         client = KvClient.builder()
                 .endpoints(endpoint)
                 .timeout(WAIT)
@@ -66,6 +65,16 @@ final class ReleasedProgramsTest {
                 .build();
         keys = client.keys();
         keys.put("ready", "yes");
+    }
+
+    private static KvNode startNode(String name) {
+        return KvNode.start(NodeConfig.embedded(temp.resolve(name))
+                .clientUrls("http://127.0.0.1:0")
+                .build());
+    }
+
+    private static String endpointOf(KvNode node) {
+        return "127.0.0.1:" + node.clientAddresses().get(0).getPort();
     }
 
     @AfterAll
@@ -107,7 +116,8 @@ final class ReleasedProgramsTest {
     @CsvSource({
         "V0_1_0, FirstTour, fenced after a loss: false",
         "V0_2_0, FirstTour, fenced after a loss: false",
-        "V0_2_0, SecondTour, after a release: 2"
+        "V0_2_0, SecondTour, after a release: 2",
+        "V0_3_0, ThirdTour, handled: delayed"
     })
     void tour_withTodaysClient_seesWhatItSawWithItsOwn(Release release, String tour, String oneLine) {
         ReleasedPrograms programs = PROGRAMS.get(release);
@@ -117,6 +127,18 @@ final class ReleasedProgramsTest {
 
         assertThat(then).asString().contains(oneLine);
         assertThat(today).isEqualTo(then);
+    }
+
+    @Test
+    void sharing_withTodaysClient_seesWhatItSawWithItsOwn() {
+        ReleasedPrograms programs = PROGRAMS.get(Release.V0_3_0);
+        try (KvNode other = startNode("other")) {
+            Object then = programs.callWithItsClient("ThirdTour.share", endpoint, endpointOf(other), "then/");
+            Object today = programs.callWithTodaysClient("ThirdTour.share", endpoint, endpointOf(other), "today/");
+
+            assertThat(then).asString().contains("merged at the peer: pen+tea");
+            assertThat(today).isEqualTo(then);
+        }
     }
 
     @ParameterizedTest
@@ -144,19 +166,22 @@ final class ReleasedProgramsTest {
     }
 
     /** 0.1.0 has no counters and no queues. */
-    @Test
-    void counter_ofAReleasedClientAndTodays_isTheSame() {
-        ReleasedPrograms programs = PROGRAMS.get(Release.V0_2_0);
+    @ParameterizedTest
+    @EnumSource(mode = Mode.EXCLUDE, names = "V0_1_0")
+    void counter_ofAReleasedClientAndTodays_isTheSame(Release release) {
+        ReleasedPrograms programs = PROGRAMS.get(release);
+        String name = "visits-" + release;
 
-        assertThat(keys.counter("visits").add(1)).isEqualTo(1);
-        assertThat(programs.callWithItsClient("Sharer.count", endpoint, "visits", 10L))
+        assertThat(keys.counter(name).add(1)).isEqualTo(1);
+        assertThat(programs.callWithItsClient("Sharer.count", endpoint, name, 10L))
                 .isEqualTo(11L);
-        assertThat(keys.counter("visits").add(100)).isEqualTo(111);
+        assertThat(keys.counter(name).add(100)).isEqualTo(111);
     }
 
-    @Test
-    void queue_ofAReleasedClientAndTodays_givesEachItemToOneOfThemInOrder() {
-        ReleasedPrograms programs = PROGRAMS.get(Release.V0_2_0);
+    @ParameterizedTest
+    @EnumSource(mode = Mode.EXCLUDE, names = "V0_1_0")
+    void queue_ofAReleasedClientAndTodays_givesEachItemToOneOfThemInOrder(Release release) {
+        ReleasedPrograms programs = PROGRAMS.get(release);
         WorkQueue queue = keys.queue("jobs");
         queue.add("a");
         programs.callWithItsClient("Sharer.add", endpoint, "jobs", "b");

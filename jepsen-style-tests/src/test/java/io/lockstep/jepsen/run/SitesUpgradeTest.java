@@ -4,112 +4,155 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
-import io.lockstep.client.Endpoint;
+import io.lockstep.client.Conflict;
 import io.lockstep.client.KeyRange;
-import io.lockstep.client.KvClient;
 import io.lockstep.client.PutOptions;
+import io.lockstep.client.ShareOptions;
+import io.lockstep.client.SharedPrefix;
 import io.lockstep.client.SiteStatus;
 import io.lockstep.client.SiteStatus.Role;
-import io.lockstep.client.Sites;
-import io.lockstep.harness.cluster.NodeProbe;
-import io.lockstep.harness.process.Pause;
 import io.lockstep.jepsen.client.CallException;
 import io.lockstep.jepsen.client.NodeClient;
 import io.lockstep.jepsen.history.Action;
 import io.lockstep.jepsen.history.Consistency;
 import io.lockstep.jepsen.history.Version;
-import io.lockstep.node.KvNode;
-import io.lockstep.node.config.NodeConfig;
+import io.lockstep.node.apply.FeatureLevel;
 import java.io.IOException;
-import java.io.InputStream;
-import java.net.URI;
 import java.net.URLClassLoader;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.EnumSource.Mode;
 
-/** Two sites of release 0.2.0, one member each, are upgraded one at a time. A client writes to each of them throughout. */
+/** Sites of a release and of today work together, and are upgraded one at a time. A client writes to each of them throughout. */
 @Tag("cluster")
 @Tag("full")
 @Timeout(400)
 final class SitesUpgradeTest {
-    private static final String HOST = "127.0.0.1";
-    private static final String PREFIX = "k/";
+    private static final String PREFIX = UpgradedSite.PREFIX;
     private static final Duration PATIENCE = Duration.ofSeconds(90);
-    private static final Duration ELECTION = Duration.ofSeconds(1);
-    private static final int PAUSE_MILLIS = 20;
+    private static final int MEMBERS = 3;
     private static final int WRITES_A_STEP = 10;
     /** A leading site asks the others once a second, so these writes outlast two such rounds. */
-    private static final int WRITES_OF_TWO_ROUNDS = 2_500 / PAUSE_MILLIS;
+    private static final int WRITES_OF_TWO_ROUNDS = 2_500 / UpgradedSite.PAUSE_MILLIS;
 
     @TempDir
     Path temp;
 
+    private final Deque<AutoCloseable> open = new ArrayDeque<>();
     private URLClassLoader released;
-    private Site a;
-    private Site b;
-
-    @BeforeEach
-    void startTwoReleasedSites() throws Exception {
-        released = Release.V0_2_0.classes();
-        a = new Site("a");
-        b = new Site("b");
-        a.runRelease();
-        b.runRelease();
-        b.sites().follow(List.of(Endpoint.parse(a.url)), false).join();
-        MixedVersionsTest.until(b.probe::answersRead);
-        a.writer.start();
-        b.writer.start();
-        assertFollows(b, a);
-    }
+    /** The site that leads at first. */
+    private UpgradedSite a;
+    /** Its standby. */
+    private UpgradedSite b;
 
     @AfterEach
     void close() throws Exception {
-        for (AutoCloseable each : new AutoCloseable[] {b, a, released}) {
-            if (each != null) {
-                each.close();
-            }
+        for (AutoCloseable each : open) {
+            each.close();
         }
     }
 
-    @Test
-    void sites_upgradedOneAtATime_loseNoWriteAndGetTimelines() throws Exception {
+    @ParameterizedTest
+    @EnumSource(mode = Mode.EXCLUDE, names = "V0_1_0")
+    void sites_upgradedOneAtATime_loseNoWriteAndGetTimelines(Release release) throws Exception {
+        startSourceAndStandby(release);
         b.runToday();
         assertFollows(b, a);
-        assertThat(b.featureLevel()).isLessThanOrEqualTo(Release.V0_2_0.featureLevel);
-        b.runRelease();
+        assertThat(b.featureLevel()).isLessThanOrEqualTo(release.featureLevel);
+        b.runRelease(released);
         assertFollows(b, a);
 
         b.runToday();
         assertFollows(b, a);
-        b.sites().takeOver(a.client, PATIENCE).join();
-        assertFollows(a, b);
+        switchTo(b, a);
 
         a.runToday();
         assertFollows(a, b);
-        a.sites().takeOver(b.client, PATIENCE).join();
-        assertFollows(b, a);
+        switchTo(a, b);
+        assertThat(List.of(a.featureLevel(), b.featureLevel())).allMatch(level -> level <= FeatureLevel.TIMELINES);
 
-        a.sites().finishUpgrade().join();
-        b.sites().finishUpgrade().join();
+        a.finishUpgrade();
+        assertFollows(b, a);
+        b.finishUpgrade();
         assertFollows(b, a);
         assertThat(b.status().timeline()).isNotZero().isEqualTo(a.status().timeline());
-        assertThat(List.of(a.featureLevel(), b.featureLevel())).containsOnly(3);
+        assertThat(List.of(a.featureLevel(), b.featureLevel())).containsOnly(FeatureLevel.SUPPORTED);
+        switchTo(b, a);
+    }
+
+    @Test
+    void members_upgradedAndBackAndForGood_keepTheirReleasedStandbyAndPeer() throws Exception {
+        startSource(Release.V0_3_0, MEMBERS);
+        UpgradedSite peer = site("c", 1);
+        peer.runRelease(released);
+        List<Conflict> conflicts = shareWithAConflict(peer);
+        b.runRelease(released);
+        follow();
+        peer.startWriter();
+
+        for (boolean today : List.of(true, false, true)) {
+            for (int member = 0; member < MEMBERS; member++) {
+                if (today) {
+                    a.runToday(member);
+                } else {
+                    a.runRelease(released, member);
+                }
+                assertFollowsAndShares(peer);
+                assertThat(a.featureLevel()).isEqualTo(Release.V0_3_0.featureLevel);
+            }
+        }
+        a.finishUpgrade();
+        assertFollowsAndShares(peer);
+        assertThat(a.featureLevel()).isEqualTo(FeatureLevel.SUPPORTED);
+        assertThatThrownBy(() -> a.runRelease(released, 0)).hasMessageContaining(Release.V0_3_0.refusal);
+        // One of these restarts ends the leader's term, so the released sites also meet a term of the new level.
+        for (int member = 0; member < MEMBERS; member++) {
+            a.runToday(member);
+            assertFollowsAndShares(peer);
+        }
+
+        a.stopWriter();
+        peer.stopWriter();
+        MixedVersionsTest.until(() -> keys(a).equals(keys(peer)) && keys(a).equals(keys(b)));
+        assertThat(keys(a)).containsKeys(acknowledgedBy(a, peer).toArray(String[]::new));
+        assertThat(a.client.keys().conflicts(PREFIX)).isEqualTo(conflicts);
+        assertThat(peer.client.keys().conflicts(PREFIX)).isEqualTo(conflicts);
+    }
+
+    @Test
+    void newStandby_ofAReleasedSource_takesOverAndHandsBack() throws Exception {
+        startSource(Release.V0_3_0, 1);
+        a.client.keys().put(PREFIX + "before", "v");
+        b.runToday();
+        MixedVersionsTest.until(() -> b.featureLevel() == FeatureLevel.SUPPORTED);
+        follow();
+
+        switchTo(b, a);
+        b.runToday();
+        assertFollows(a, b);
+        switchTo(a, b);
+        a.runRelease(released);
+        assertFollows(b, a);
     }
 
     @Test
     void upgradedStandby_meetsChangesThatLevelThreeHandles_keepsTheWayBackUntilItFinishes() throws Exception {
+        startSourceAndStandby(Release.V0_2_0);
         b.runToday();
         a.stopWriter();
         ByteString key = ByteString.copyFromUtf8("leased");
@@ -117,7 +160,7 @@ final class SitesUpgradeTest {
             a.client.leases().grant(ttl, 7).join();
             a.client.put(key, key, PutOptions.DEFAULT.lease(7)).join();
             a.client.put(key, key).join();
-            MixedVersionsTest.until(b.probe::answersRead);
+            b.awaitReads();
             a.client.leases().revoke(7).join();
         }
         for (int i = 0; i < 9; i++) {
@@ -130,20 +173,23 @@ final class SitesUpgradeTest {
         MixedVersionsTest.until(() ->
                 b.status().link().flatMap(SiteStatus.Link::problem).orElse("").contains("larger than 8 MiB"));
         assertThat(b.featureLevel()).isLessThanOrEqualTo(Release.V0_2_0.featureLevel);
-        b.sites().finishUpgrade().join();
+        b.finishUpgrade();
         MixedVersionsTest.until(() -> b.status().revision() == large);
     }
 
-    @Test
-    void releasedPrimary_returnsAfterPromotionOfUpgradedStandby_refusesWrites() throws Exception {
+    @ParameterizedTest
+    @EnumSource(mode = Mode.EXCLUDE, names = "V0_1_0")
+    void releasedPrimary_returnsAfterPromotionOfUpgradedStandby_refusesWrites(Release release) throws Exception {
+        startSourceAndStandby(release);
         b.runToday();
         assertFollows(b, a);
         a.stop();
         b.sites().promote(false).join();
         b.awaitWrites(WRITES_A_STEP);
+        assertThat(b.featureLevel()).isEqualTo(FeatureLevel.TIMELINES);
         int before = a.acknowledged.size();
 
-        a.runRelease();
+        a.runRelease(released);
 
         MixedVersionsTest.until(() -> a.status().role() == Role.SUPERSEDED);
         assertThatThrownBy(() -> a.client.put("late", "").join()).hasMessageContaining("another site has taken over");
@@ -153,133 +199,104 @@ final class SitesUpgradeTest {
 
     @Test
     void releasedPrimary_returnsAfterDetachOfUpgradedStandby_acceptsWrites() throws Exception {
+        startSourceAndStandby(Release.V0_2_0);
         b.runToday();
         assertFollows(b, a);
         a.stop();
         b.sites().detach().join();
 
-        a.runRelease();
+        a.runRelease(released);
 
         a.awaitWrites(WRITES_OF_TWO_ROUNDS);
         b.awaitWrites(WRITES_A_STEP);
         assertThat(List.of(a.status().role(), b.status().role())).containsOnly(Role.LEADS);
     }
 
-    /** New writes arrive at the standby. It has each write that either site has acknowledged, and the hash of its source. */
-    private void assertFollows(Site standby, Site source) throws CallException {
+    private void startSourceAndStandby(Release release) throws Exception {
+        startSource(release, 1);
+        b.runRelease(released);
+        follow();
+    }
+
+    private void startSource(Release release, int members) throws Exception {
+        released = release.classes();
+        open.push(released);
+        a = site("a", members);
+        b = site("b", 1);
+        a.runRelease(released);
+    }
+
+    private UpgradedSite site(String name, int members) throws IOException {
+        UpgradedSite site = new UpgradedSite(name, members, temp);
+        open.push(site);
+        return site;
+    }
+
+    private void follow() throws CallException {
+        b.sites().follow(a.client.endpoints(), false).join();
+        b.awaitReads();
+        a.startWriter();
+        b.startWriter();
+        assertFollows(b, a);
+    }
+
+    private void switchTo(UpgradedSite next, UpgradedSite former) throws CallException {
+        next.sites().takeOver(former.client, PATIENCE).join();
+        assertFollows(former, next);
+    }
+
+    /** Returns the open conflict. */
+    private List<Conflict> shareWithAConflict(UpgradedSite peer) {
+        ShareOptions options = ShareOptions.DEFAULT.withRule(SharedPrefix.Rule.KEEP);
+        a.client.shares().share(PREFIX, peer.client, options).join();
+        List<UpgradedSite> both = List.of(a, peer);
+        both.forEach(site -> site.client.shares().cut(PREFIX).join());
+        a.client.keys().put(PREFIX + "disputed", "tea");
+        peer.client.keys().put(PREFIX + "disputed", "pen");
+        both.forEach(site -> site.client.shares().heal(PREFIX).join());
+        MixedVersionsTest.until(() -> !a.client.keys().conflicts(PREFIX).isEmpty());
+        return a.client.keys().conflicts(PREFIX);
+    }
+
+    /** New writes of the site a and of its peer arrive at all three sites, and none that was acknowledged is missing. */
+    private void assertFollowsAndShares(UpgradedSite peer) throws CallException {
+        assertFollows(b, a);
+        peer.awaitWrites(WRITES_A_STEP);
+        Set<String> acknowledged = acknowledgedBy(a, peer);
+        for (UpgradedSite site : List.of(a, b, peer)) {
+            MixedVersionsTest.until(() -> keys(site).keySet().containsAll(acknowledged));
+        }
+    }
+
+    private static Set<String> acknowledgedBy(UpgradedSite one, UpgradedSite other) {
+        Set<String> keys = new HashSet<>(one.acknowledged.keySet());
+        keys.addAll(other.acknowledged.keySet());
+        return keys;
+    }
+
+    private static Map<String, String> keys(UpgradedSite site) {
+        Map<String, String> keys = new HashMap<>();
+        site.client.keys().scan(PREFIX, each -> keys.put(each.key(), each.value()));
+        return keys;
+    }
+
+    /**
+     * New writes arrive at the standby. It has each write that either site has acknowledged, and the hash of each member
+     * of its source.
+     */
+    private void assertFollows(UpgradedSite standby, UpgradedSite source) throws CallException {
         source.awaitWrites(WRITES_A_STEP);
         Map<String, Long> acknowledged = new HashMap<>(a.acknowledged);
         acknowledged.putAll(b.acknowledged);
-        Action all = new Action.Scan(PREFIX, Consistency.LINEARIZABLE);
-        // After a restart, this client may reconnect later than the probe does.
-        MixedVersionsTest.until(() -> standby.direct.perform(all, 1_000).revision() > 0);
-        var scan = standby.direct.perform(all, PATIENCE.toMillis());
+        standby.awaitReads();
+        NodeClient copy = standby.direct.get(0);
+        var scan = copy.perform(new Action.Scan(PREFIX, Consistency.LINEARIZABLE), PATIENCE.toMillis());
         assertThat(scan.versions().stream().collect(Collectors.toMap(Version::key, Version::modRevision)))
                 .containsAllEntriesOf(acknowledged);
-        assertThat(standby.direct.hash(scan.revision())).isEqualTo(source.direct.hash(scan.revision()));
+        source.awaitReads();
+        for (NodeClient member : source.direct) {
+            assertThat(member.hash(scan.revision())).isEqualTo(copy.hash(scan.revision()));
+        }
         assertThat(standby.status().role()).isEqualTo(Role.FOLLOWS);
-    }
-
-    /** A cluster of one, and its clients. */
-    private final class Site implements AutoCloseable {
-        private final String name;
-        private final Map<String, String> peers;
-        private final String url;
-        private final KvClient client;
-        private final NodeClient direct;
-        private final NodeProbe probe;
-        private final Thread writer = new Thread(this::write);
-        /** The revision of each key. Written by the writer, read by the test. */
-        private final Map<String, Long> acknowledged = new ConcurrentHashMap<>();
-        /** Written by the test, read by the writer. */
-        private volatile boolean closed;
-
-        private AutoCloseable node = () -> {};
-
-        Site(String name) throws IOException {
-            int port = MixedVersionsTest.freePort();
-            this.name = name;
-            this.peers = Map.of(name, "http://" + HOST + ":" + MixedVersionsTest.freePort());
-            this.url = "http://" + HOST + ":" + port;
-            this.client = KvClient.builder().endpoints(url).build();
-            this.direct = new NodeClient(HOST, port);
-            this.probe = new NodeProbe(HOST, port);
-        }
-
-        void runRelease() throws Exception {
-            stop();
-            node = ReleasedNode.start(released, temp.resolve(name), name, peers, url, ELECTION);
-            awaitAnswer();
-        }
-
-        void runToday() throws Exception {
-            stop();
-            node = KvNode.start(NodeConfig.embedded(temp.resolve(name))
-                    .memberOf(name, peers, ReleasedNode.TOKEN)
-                    .clientUrls(url)
-                    .timing(ELECTION.dividedBy(10), ELECTION)
-                    .build());
-            awaitAnswer();
-        }
-
-        private void awaitAnswer() {
-            MixedVersionsTest.until(() -> status().revision() > 0);
-        }
-
-        void stop() throws Exception {
-            node.close();
-            node = () -> {};
-        }
-
-        Sites sites() {
-            return client.sites();
-        }
-
-        SiteStatus status() {
-            return sites().status().join();
-        }
-
-        int featureLevel() throws IOException {
-            try (InputStream metrics = URI.create(url + "/metrics").toURL().openStream()) {
-                return new String(metrics.readAllBytes(), StandardCharsets.UTF_8)
-                        .lines()
-                        .filter(line -> line.startsWith("lockstep_feature_level "))
-                        .map(line -> (int) Double.parseDouble(line.substring(line.indexOf(' '))))
-                        .findFirst()
-                        .orElseThrow();
-            }
-        }
-
-        void awaitWrites(int more) {
-            int wanted = acknowledged.size() + more;
-            MixedVersionsTest.until(() -> acknowledged.size() >= wanted);
-        }
-
-        private void write() {
-            for (int count = 0; !closed; count++) {
-                String key = PREFIX + name + count;
-                try {
-                    var answer = direct.perform(new Action.Write(key, "v"), NodeClient.DEFAULT_DEADLINE_MILLIS);
-                    acknowledged.put(key, answer.revision());
-                } catch (CallException notAcknowledged) {
-                    // The site is down, or does not lead.
-                }
-                Pause.millis(PAUSE_MILLIS);
-            }
-        }
-
-        void stopWriter() throws InterruptedException {
-            closed = true;
-            writer.join();
-        }
-
-        @Override
-        public void close() throws Exception {
-            stopWriter();
-            client.close();
-            direct.close();
-            probe.close();
-            stop();
-        }
     }
 }

@@ -92,8 +92,10 @@ final class UpgradeTest {
     }
 
     private static void useNewest(Cluster cluster, int node) {
-        try (KvClient client =
-                KvClient.builder().endpoints(cluster.clientTarget(node)).build()) {
+        try (KvClient client = KvClient.builder()
+                .endpoints(cluster.clientTarget(node))
+                .numberedWrites(false)
+                .build()) {
             client.delete(ByteString.copyFromUtf8(Release.NEWEST_KEY)).join();
         }
     }
