@@ -1,19 +1,23 @@
 package io.lockstep.cli.admin;
 
 import io.grpc.Status;
+import io.lockstep.api.StatusResponse;
 import io.lockstep.cli.command.ClientCommand;
 import io.lockstep.cli.command.Console;
+import io.lockstep.cli.command.Members;
 import io.lockstep.cli.command.Waiting;
 import io.lockstep.cli.output.Text;
 import io.lockstep.cli.usage.CommandFailed;
 import io.lockstep.client.ClientException;
 import io.lockstep.client.KvClient;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import picocli.CommandLine.Command;
 
 @Command(
         name = "finish",
-        description =
-                "Enables the new release's remaining features, such as exactly-once writes, after all members are upgraded.",
+        description = "Enables the new release's remaining features, after all members are upgraded.",
         footer = {
             "",
             "Afterwards no member can go back to an older release. The command is refused until all members are"
@@ -29,6 +33,7 @@ final class UpgradeFinishCommand extends ClientCommand {
 
     @Override
     public int run(KvClient client, Text out) {
+        requireOneRelease(client);
         try {
             Waiting.on(client.sites().finishUpgrade());
         } catch (ClientException failed) {
@@ -40,5 +45,19 @@ final class UpgradeFinishCommand extends ClientCommand {
         }
         out.line("the upgrade is finished: members can't go back to an older release");
         return CommandFailed.DONE;
+    }
+
+    /** A member of an older release would report success, because the cluster uses the highest level that it knows. */
+    private static void requireOneRelease(KvClient client) {
+        List<CompletableFuture<Optional<StatusResponse>>> asked = Members.of(client).values().stream()
+                .map(member ->
+                        client.maintenance().status(member).handle((status, failure) -> Optional.ofNullable(status)))
+                .toList();
+        Optional<String> older =
+                UpgradeNote.olderMembers(asked.stream().map(Waiting::on).toList());
+        if (older.isPresent()) {
+            throw new CommandFailed(
+                    "the request needs newer software on every member: upgrade " + older.get() + " first");
+        }
     }
 }

@@ -1,12 +1,16 @@
 package io.lockstep.cli.admin;
 
 import io.lockstep.api.StatusResponse;
+import io.lockstep.node.apply.FeatureLevel;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
 /** The line below a status table that reports an unfinished upgrade. */
 public final class UpgradeNote {
+    private static final Comparator<StatusResponse> BY_PROGRESS =
+            Comparator.comparingLong(StatusResponse::getRaftAppliedIndex);
+
     private UpgradeNote() {}
 
     /**
@@ -14,12 +18,34 @@ public final class UpgradeNote {
      * progress.
      */
     public static String of(List<Optional<StatusResponse>> statuses) {
+        List<StatusResponse> known = withLevel(statuses);
+        return newerThanOthers(known)
+                .or(() -> known.stream().max(BY_PROGRESS))
+                .map(UpgradeNote::of)
+                .orElse("");
+    }
+
+    /** Names the members of an older release, if members of both releases have answered. */
+    static Optional<String> olderMembers(List<Optional<StatusResponse>> statuses) {
+        return newerThanOthers(withLevel(statuses)).map(StatusResponse::getMembersBehind);
+    }
+
+    private static List<StatusResponse> withLevel(List<Optional<StatusResponse>> statuses) {
         return statuses.stream()
                 .flatMap(Optional::stream)
                 .filter(status -> status.getFeatureLevel() > 0)
-                .max(Comparator.comparingLong(StatusResponse::getRaftAppliedIndex))
-                .map(UpgradeNote::of)
-                .orElse("");
+                .toList();
+    }
+
+    /** A member of an older release does not know that a higher level exists, so only a newer one can report it. */
+    private static Optional<StatusResponse> newerThanOthers(List<StatusResponse> statuses) {
+        long versions = statuses.stream()
+                .map(StatusResponse::getLockstepVersion)
+                .distinct()
+                .count();
+        return statuses.stream()
+                .filter(status -> versions > 1 && !status.getMembersBehind().isEmpty())
+                .max(BY_PROGRESS);
     }
 
     private static String of(StatusResponse status) {
@@ -28,9 +54,11 @@ public final class UpgradeNote {
             return "feature level " + level + ": these members do not know all of the newest version yet: "
                     + status.getMembersBehind();
         }
+        String gain = level < FeatureLevel.TIMELINES ? "exactly-once writes" : "the new version's remaining features";
         return status.getKnownFeatureLevel() == level
                 ? ""
                 : "feature level " + level + ", all members know " + status.getKnownFeatureLevel()
-                        + ": members can still go back to the previous version; exactly-once writes start with \"kv upgrade finish\"";
+                        + ": members can still go back to the previous version; " + gain
+                        + " start with \"kv upgrade finish\"";
     }
 }
