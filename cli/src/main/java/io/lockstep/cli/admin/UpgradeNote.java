@@ -1,13 +1,13 @@
 package io.lockstep.cli.admin;
 
 import io.lockstep.api.StatusResponse;
-import io.lockstep.node.apply.FeatureLevel;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
 /** The line below a status table that reports an unfinished upgrade. */
 public final class UpgradeNote {
+    private static final int EXACTLY_ONCE_LEVEL = 3;
     private static final Comparator<StatusResponse> BY_PROGRESS =
             Comparator.comparingLong(StatusResponse::getRaftAppliedIndex);
 
@@ -54,7 +54,7 @@ public final class UpgradeNote {
             return "feature level " + level + ": these members do not know all of the newest version yet: "
                     + status.getMembersBehind();
         }
-        String gain = level < FeatureLevel.TIMELINES ? "exactly-once writes" : "the new version's remaining features";
+        String gain = level < EXACTLY_ONCE_LEVEL ? "exactly-once writes" : "the new version's remaining features";
         return status.getKnownFeatureLevel() == level
                 ? ""
                 : "feature level " + level + ", all members know " + status.getKnownFeatureLevel()
