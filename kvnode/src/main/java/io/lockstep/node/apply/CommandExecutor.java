@@ -225,7 +225,11 @@ final class CommandExecutor {
     }
 
     Message changeShare(Command command) {
-        return shares.change(command, sites.record());
+        Message response = shares.change(command, sites.record());
+        if (command.getChangeShare().hasJoin()) {
+            sites.endMark();
+        }
+        return response;
     }
 
     WriterTable writers() {

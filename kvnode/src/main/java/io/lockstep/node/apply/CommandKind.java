@@ -140,6 +140,12 @@ public record CommandKind(
             case COPY_USERS ->
                 row(OTHER, MEMBERS_ONLY, (on, c) -> on.sites().copyUsers(c.getCopyUsers(), on.auth()))
                         .withLevel(c -> 3);
+            case INHERIT ->
+                row(KEYS, MEMBERS_ONLY, (on, c) -> on.sites().inherit(c, on.shares()))
+                        .withCost(c -> c.getInherit().getRows().getPagesList().stream()
+                                .mapToLong(page -> page.getRowsCount() == 0 ? 0 : page.getSerializedSize())
+                                .sum())
+                        .withLevel(c -> FeatureLevel.MARKS);
 
             case CHANGE_SHARE ->
                 row(CLUSTER, ROOT, CommandExecutor::changeShare).withLevel(c -> 3);

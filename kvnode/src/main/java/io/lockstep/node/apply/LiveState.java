@@ -129,7 +129,7 @@ final class LiveState {
             clusterChanged = false;
             cluster = readCluster();
             level = readLevel();
-        } else if (!cluster.shares().isEmpty()) {
+        } else if (cluster.shares() != executor.shares().shares()) {
             cluster = cluster.withShares(executor.shares().shares());
         }
         return changes;

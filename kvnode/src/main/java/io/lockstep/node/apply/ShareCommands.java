@@ -21,6 +21,7 @@ import io.lockstep.proto.log.FollowSource;
 import io.lockstep.proto.log.SetSite;
 import io.lockstep.proto.share.Share;
 import io.lockstep.proto.site.SiteRecord;
+import io.lockstep.proto.site.Timeline;
 import java.util.Arrays;
 
 /** Connects the shared prefixes to the keys: clients' writes get their rows, and merges change the visible keys. */
@@ -42,7 +43,10 @@ final class ShareCommands implements VisibleKeys {
 
     /** Whether the command may drop the rows of a prefix. Rows that the same batch has written would survive that. */
     static boolean mayDropRows(Command command) {
-        return command.hasChangeShare() || command.getSetSite().hasFollow();
+        return command.hasChangeShare()
+                || command.getSetSite().hasFollow()
+                || command.getSetSite().hasLead()
+                || command.getInherit().getRows().getDroppedCount() > 0;
     }
 
     /**
@@ -107,17 +111,33 @@ final class ShareCommands implements VisibleKeys {
     }
 
     /**
-     * Drops the shared prefixes of a site that begins to follow, since a standby has only the visible keys.
+     * Decides what becomes of the shared prefixes when this site's role changes.
      *
      * @throws KvException.Rejected SHARE_REFUSED
      */
     void beforeRoleChange(SetSite change, SiteRecord site) {
         if (change.hasFollow()) {
-            FollowSource follow = change.getFollow();
-            boolean yields = !follow.getCopyFirst()
-                    && site.getRole() == SiteRecord.Role.LEADS
-                    && follow.getEpoch() > site.getEpoch();
+            beforeFollowing(change.getFollow(), site);
+        } else if (change.hasLead() && table.level() >= FeatureLevel.MARKS) {
+            if (change.getLead().getTimeline().getCause() == Timeline.Cause.DETACH) {
+                table.dropAll(); // the source continues to share under this name
+            } else {
+                table.takeOver(writer.revisions().current(), change.getLead().getSkippedRevisions() > 0);
+            }
+        }
+    }
+
+    private void beforeFollowing(FollowSource follow, SiteRecord site) {
+        boolean isStandby = site.getRole() == SiteRecord.Role.FOLLOWS;
+        boolean yields = !follow.getCopyFirst()
+                && site.getRole() == SiteRecord.Role.LEADS
+                && follow.getEpoch() > site.getEpoch();
+        if (!isStandby && !follow.getHandsOverShares()) {
             table.dropToFollow(yields);
+        } else if (yields) {
+            table.handOver();
+        } else if (!isStandby || follow.getCopyFirst()) {
+            table.dropAll();
         }
     }
 

@@ -4,12 +4,14 @@ import io.lockstep.node.auth.AuthTable;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.error.SiteRefusal;
+import io.lockstep.node.share.ShareTable;
 import io.lockstep.node.storage.ApplyBatch;
 import io.lockstep.proto.log.Command;
 import io.lockstep.proto.log.CopyUsers;
 import io.lockstep.proto.log.Follow;
 import io.lockstep.proto.log.Place;
 import io.lockstep.proto.log.SetSite;
+import io.lockstep.proto.site.SharedRowsResponse;
 import io.lockstep.proto.site.SiteRecord;
 import io.lockstep.proto.site.SiteRecord.Role;
 import io.lockstep.proto.timeline.Marks;
@@ -65,7 +67,8 @@ final class SiteCommands {
         if (record.getRole() == Role.LEADS
                 || !changesKeysOrLeases(command)
                 || command.hasFollow()
-                || command.hasPlace()) {
+                || command.hasPlace()
+                || command.hasInherit()) {
             return;
         }
         if (record.getRole() == Role.SUPERSEDED) {
@@ -99,6 +102,13 @@ final class SiteCommands {
         put(SiteRecords.marked(record, id, changes.revision())
                 .setMarkedTerm(term)
                 .build());
+    }
+
+    /** Makes the next command begin a mark. A standby then looks at this site anew before it applies later writes. */
+    void endMark() {
+        if (record.getMarkedTerm() != 0) {
+            put(record.toBuilder().clearMarkedTerm().build());
+        }
     }
 
     private SiteRules rules() {
@@ -144,6 +154,15 @@ final class SiteCommands {
             case UNDO_CHANGES -> record.getCopiedRevision() == 0 ? record : undo(piece.getUndoChanges());
             case PIECE_NOT_SET -> throw SiteRules.refused("the piece is empty");
         };
+    }
+
+    /** @throws KvException.Rejected SITE_CHANGED, SHARE_PAGE_LATE */
+    SiteRecord inherit(Command command, ShareTable shares) {
+        SharedRowsResponse rows = command.getInherit().getRows();
+        requireFollowing(command.getInherit().getEpoch());
+        requireHistory(rows.getTimeline(), rows.getMark(), rows.getHeader().getRevision());
+        shares.inherit(command, changes.revision());
+        return record;
     }
 
     /** Rolls back part of the unfinished copy. */

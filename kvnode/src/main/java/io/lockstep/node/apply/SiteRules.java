@@ -50,6 +50,7 @@ public final class SiteRules {
             case SUPERSEDED, STANDBY, CHANGE_NOT_SET -> false;
         };
         boolean needsMarks = change.getLearn().getMarksCount() > 0
+                || change.getFollow().getHandsOverShares()
                 || change.getFollow().getTerms().getOrderedCopy().getMarksCount() > 0;
         int needed = needsTimelines ? FeatureLevel.TIMELINES : 2;
         return Math.max(needsMarks ? FeatureLevel.MARKS : needed, change.getFeatureLevel());

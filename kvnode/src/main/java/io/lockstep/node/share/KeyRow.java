@@ -5,6 +5,7 @@ import io.lockstep.proto.log.StoredRow;
 import io.lockstep.proto.log.StoredVersion;
 import io.lockstep.proto.share.Row;
 import io.lockstep.proto.share.Version;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,7 +19,7 @@ record KeyRow(Row row, StoredRow stored) {
         Row.Builder row = Row.newBuilder().setKey(key).addAllSeen(stored.getSeenList());
         for (StoredVersion each : stored.getVersionsList()) {
             Version version = each.getVersion();
-            boolean lacksValue = each.getListedMillis() == 0 && visible != null;
+            boolean lacksValue = each.getListedMillis() == 0 && visible != null && !stored.getInherited();
             row.addVersions(lacksValue ? version.toBuilder().setValue(visible).build() : version);
         }
         return new KeyRow(row.build(), stored);
@@ -38,6 +39,20 @@ record KeyRow(Row row, StoredRow stored) {
             changed.addVersions(each);
         }
         return new KeyRow(next, changed.build());
+    }
+
+    /** Returns the row in the form that a standby stores. */
+    KeyRow inherited() {
+        StoredRow.Builder whole = stored.toBuilder().setInherited(true);
+        for (int i = 0; i < row.getVersionsCount(); i++) {
+            whole.getVersionsBuilder(i).setVersion(row.getVersions(i));
+        }
+        return new KeyRow(row, whole.build());
+    }
+
+    /** Whether the row was inherited, and its key never got the visible version. Null stands for an absent key. */
+    boolean isAheadOf(@Nullable ByteString shown) {
+        return stored.getInherited() && !Objects.equals(RowRules.visibleValue(row), shown);
     }
 
     boolean exists() {

@@ -9,6 +9,7 @@ import io.lockstep.proto.share.NextConflictsResponse;
 import io.lockstep.proto.share.Page;
 import io.lockstep.proto.share.PullRequest;
 import io.lockstep.proto.share.Share;
+import io.lockstep.proto.site.SharedRowsResponse;
 import java.util.List;
 
 /** Reads the shared prefixes of one view. Responses have no header. */
@@ -47,6 +48,15 @@ public final class ShareReader {
         return new Pages(reader, share, request);
     }
 
+    /**
+     * Returns the next rows for a standby that has these copies of the records.
+     *
+     * @throws KvException.Rejected SHARE_REFUSED
+     */
+    public SharedRowsResponse.Builder inheritedPages(List<Share> known) {
+        return new InheritedPages(reader, shares).after(known);
+    }
+
     public ConflictsResponse conflicts(ConflictsRequest request) {
         return new ConflictLists(reader, shares).byKey(request);
     }
@@ -57,6 +67,7 @@ public final class ShareReader {
 
     /** Whether {@code tend_share} has work for this prefix at this time. */
     public boolean isDue(Share share, long wallMillis) {
-        return new DueWork(new ShareRows(reader, share.getSlot()), share, wallMillis).exists();
+        return share.hasInheritance()
+                || new DueWork(new ShareRows(reader, share.getSlot()), share, wallMillis).exists();
     }
 }

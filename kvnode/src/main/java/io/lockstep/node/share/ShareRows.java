@@ -6,11 +6,13 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Parser;
 import io.lockstep.api.mvcc.KeyValue;
+import io.lockstep.node.error.KvException;
 import io.lockstep.node.storage.ApplyBatch;
 import io.lockstep.node.storage.Cursor;
 import io.lockstep.node.storage.Family;
 import io.lockstep.node.storage.Reader;
 import io.lockstep.proto.log.StoredRow;
+import io.lockstep.proto.share.Row;
 import io.lockstep.proto.share.Share;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -120,6 +122,15 @@ final class ShareRows {
     ByteString value(ByteString key) {
         byte[] stored = reader.get(Family.CURRENT, key.toByteArray());
         return stored == null ? null : valueIn(stored);
+    }
+
+    /** @throws KvException.Rejected SHARE_REFUSED if the row fits into no command */
+    static Row sendable(Row row, Share share) {
+        if (row.getSerializedSize() > ShareLimits.MAX_ROW_BYTES) {
+            throw Refusals.refused("the key " + Refusals.word(row.getKey()) + " is from before the sharing, and too"
+                    + " large for it: at site " + share.getSite() + ", delete it or put a smaller value");
+        }
+        return row;
     }
 
     static ByteString valueIn(byte[] keyValue) {

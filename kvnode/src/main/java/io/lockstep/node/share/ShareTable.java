@@ -2,6 +2,8 @@ package io.lockstep.node.share;
 
 import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
+import io.lockstep.node.error.KvError;
+import io.lockstep.node.error.KvException;
 import io.lockstep.node.lease.LeaseReader;
 import io.lockstep.node.storage.ApplyBatch;
 import io.lockstep.node.storage.Family;
@@ -13,6 +15,8 @@ import io.lockstep.proto.share.Page;
 import io.lockstep.proto.share.ResolveRequest;
 import io.lockstep.proto.share.ResolveResponse;
 import io.lockstep.proto.share.Share;
+import io.lockstep.proto.site.InheritedPage;
+import io.lockstep.proto.site.SharedRowsResponse;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -166,7 +170,11 @@ public final class ShareTable {
 
     private Share tend(Share share, Command command) {
         SharedPrefix prefix = open(share, command);
-        new Tending(batch, prefix).step();
+        if (share.hasInheritance()) {
+            new Heir(prefix).showRows();
+        } else {
+            new Tending(batch, prefix).step();
+        }
         return put(prefix.share().build());
     }
 
@@ -226,10 +234,69 @@ public final class ShareTable {
         shares.forEach(this::remove);
     }
 
-    /** Adds to the batch what a restore changes: a standby shares nothing, and any other site gets new origins. */
+    /** Drops all shared prefixes, which another site continues. The command needs its batch to itself. */
+    public void dropAll() {
+        shares.forEach(this::remove);
+    }
+
+    /** Keeps the shared prefixes as copies, because this site yields to a standby that continues them. */
+    public void handOver() {
+        shares.forEach(share -> put(Heir.yielded(share)));
+    }
+
+    /**
+     * Stores what a standby has received from its source. If that drops rows, the command needs its batch to itself.
+     *
+     * @param revision this site's newest revision
+     * @throws KvException.Rejected SHARE_PAGE_LATE
+     */
+    public void inherit(Command command, long revision) {
+        SharedRowsResponse answer = command.getInherit().getRows();
+        shares.stream().filter(answer.getDroppedList()::contains).forEach(this::remove);
+        for (InheritedPage page : answer.getPagesList()) {
+            Share source = page.getShare();
+            Share copy = shares.stream()
+                    .filter(known -> known.getSlot() == source.getSlot()
+                            || known.getPrefix().equals(source.getPrefix()))
+                    .findAny()
+                    .orElseGet(() -> Heir.first(source));
+            if (copy.getOrigin() != source.getOrigin()
+                    || copy.getSlot() != source.getSlot()
+                    || copy.getSequence() != page.getAfter()) {
+                throw new KvException.Rejected(KvError.SHARE_PAGE_LATE);
+            }
+            Heir heir =
+                    new Heir(new SharedPrefix(batch, keys, Heir.at(copy, revision), command.getProposerWallMillis()));
+            put(Heir.at(heir.store(page, answer.getHeader().getRevision()), revision));
+        }
+    }
+
+    /**
+     * Continues the prefixes that this site has inherited, because it begins to lead. The command needs its batch to
+     * itself.
+     *
+     * @param mayLackWrites whether this is a promotion. The lost site may have used later numbers, as after a restore
+     */
+    public void takeOver(long revision, boolean mayLackWrites) {
+        for (Share stored : shares) {
+            Share share = Heir.at(stored, revision);
+            if (isWhole(share)) {
+                put(mayLackWrites ? JoinRules.restored(share) : share);
+            } else {
+                remove(share);
+            }
+        }
+    }
+
+    /** Whether a site with this record can share the prefix: it is its own, or a complete copy. */
+    private static boolean isWhole(Share share) {
+        return !share.hasInheritance() || share.getInheritance().getWhole();
+    }
+
+    /** Adds to the batch what a restore changes: a new standby copies the rows anew, and any other site gets new origins. */
     public static void restore(ApplyBatch batch, boolean follows) {
         for (Share share : ShareRows.records(batch)) {
-            if (follows) {
+            if (follows || !isWhole(share)) {
                 new ShareRows(batch, share.getSlot()).clear(batch);
                 batch.delete(Family.META, ShareRows.recordKey(share));
             } else {

@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One shared prefix while a command changes it. Every change of a row passes {@link #store}, which keeps the indexes
+ * One shared prefix while a command changes it. Every change of a row passes {@link #replace}, which keeps the indexes
  * and the counts in step. The record is a copy, so a rejected command leaves nothing behind. Apply thread only.
  */
 final class SharedPrefix {
@@ -53,19 +53,26 @@ final class SharedPrefix {
     /** Records a client's write, which has changed the key already. A null value stands for an absent key. */
     void wrote(ByteString key, @Nullable ByteString before, @Nullable ByteString value) {
         KeyRow old = rows.row(key, before);
-        store(old, trimmed(RowRules.write(old.row(), newVersion(value, nextClock()))), 0);
+        Version written = newVersion(value, nextClock());
+        // A write can't replace a version that no client of this site could read.
+        Row next = old.isAheadOf(before)
+                ? RowRules.merge(
+                        old.row(), RowRules.write(Row.newBuilder().setKey(key).build(), written))
+                : RowRules.write(old.row(), written);
+        store(old, trimmed(next), 0);
     }
 
     /** Returns false, and changes nothing, unless the key has exactly the versions that the request names. */
     boolean resolve(ResolveRequest request) {
-        KeyRow old = rows.row(request.getKey());
+        ByteString shown = rows.value(request.getKey());
+        KeyRow old = rows.row(request.getKey(), shown);
         if (!RowRules.hasExactly(old.row(), request.getReplacesList())) {
             return false;
         }
         ByteString value = request.getDelete() ? null : request.getValue();
         Row next = RowRules.resolve(old.row(), newVersion(value, nextClock()));
         store(old, next, 0);
-        show(next, RowRules.visibleValue(old.row()));
+        show(next, shown);
         return true;
     }
 
@@ -88,6 +95,19 @@ final class SharedPrefix {
     KeyRow adopt(ByteString key, ByteString value) {
         KeyRow none = KeyRow.of(key, StoredRow.getDefaultInstance(), null);
         return store(none, RowRules.write(none.row(), newVersion(value, share.getJoinedMicros())), 0);
+    }
+
+    /** Stores a row of a standby's source under the source's sequence number. The key is left to {@code Follow}. */
+    void inherit(Row row, long sequence) {
+        KeyRow old = rows.row(row.getKey(), null);
+        observe(row.getVersions(0).getClockMicros());
+        replace(old, old.changedTo(row, sequence, nowMillis()).inherited(), 0);
+    }
+
+    /** Gives a key the visible value of its inherited row. */
+    void showInherited(ByteString key) {
+        ByteString shown = rows.value(key);
+        show(rows.row(key, shown).row(), shown);
     }
 
     /** Deletes a key that has no row, and that the peers therefore don't learn of. */
@@ -146,13 +166,22 @@ final class SharedPrefix {
 
     /** @param senderOrigin the origin that has sent exactly this row, and need not get it back; or 0 */
     KeyRow store(KeyRow old, Row next, long senderOrigin) {
-        long nowMillis = wallMillis == 0 ? TimeUnit.MICROSECONDS.toMillis(share.getClockMicros()) : wallMillis;
         share.setSequence(share.getSequence() + 1);
-        KeyRow changed = old.changedTo(next, share.getSequence(), nowMillis);
+        return replace(old, old.changedTo(next, share.getSequence(), nowMillis()), senderOrigin);
+    }
+
+    private KeyRow replace(KeyRow old, KeyRow changed, long senderOrigin) {
         unlist(old);
-        list(changed, senderOrigin, nowMillis);
-        batch.put(Family.META, rows.rowKey(next.getKey()), changed.stored().toByteArray());
+        list(changed, senderOrigin, nowMillis());
+        batch.put(
+                Family.META,
+                rows.rowKey(changed.row().getKey()),
+                changed.stored().toByteArray());
         return changed;
+    }
+
+    private long nowMillis() {
+        return wallMillis == 0 ? TimeUnit.MICROSECONDS.toMillis(share.getClockMicros()) : wallMillis;
     }
 
     private void list(KeyRow row, long senderOrigin, long nowMillis) {

@@ -11,6 +11,7 @@ import io.lockstep.node.mvcc.EveryChange;
 import io.lockstep.node.mvcc.ReadView;
 import io.lockstep.node.site.follow.Standby;
 import io.lockstep.node.site.role.HistoryCheck;
+import io.lockstep.node.site.role.SourceShares;
 import io.lockstep.node.site.source.Newest;
 import io.lockstep.node.site.source.SourceClient;
 import io.lockstep.proto.log.Command;
@@ -84,6 +85,16 @@ record NodeSource(ReplicatedState state, NodeReplication replication) implements
     @Override
     public CompletableFuture<Newest> verify(SourceClient source) {
         return new HistoryCheck(replication.thisSite, replication.site).verify(source);
+    }
+
+    @Override
+    public boolean isShared(ByteString key) {
+        return state.shares().stream().anyMatch(share -> key.startsWith(share.getPrefix()));
+    }
+
+    @Override
+    public CompletableFuture<Long> inherit(SourceClient source) {
+        return new SourceShares(replication.thisSite, source).copy();
     }
 
     @Override

@@ -62,6 +62,7 @@ class CommandKindTest {
         FOLLOW                  anybody  KEYS       0 2
         PLACE                   anybody  KEYS       0 2
         COPY_USERS              anybody  OTHER      0 3
+        INHERIT                 anybody  KEYS       0 4
         CHANGE_SHARE            root     CLUSTER    0 3
         MERGE_PAGE              anybody  KEYS       0 3
         TEND_SHARE              anybody  KEYS       0 3

@@ -3,7 +3,6 @@ package io.lockstep.node.embedded;
 import static com.google.protobuf.ByteString.copyFromUtf8;
 import static io.lockstep.node.embedded.SiteCalls.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
@@ -25,7 +24,6 @@ import io.lockstep.proto.share.ResolveRequest;
 import io.lockstep.proto.share.SetLinks;
 import io.lockstep.proto.share.SharesGrpc;
 import io.lockstep.proto.share.Version;
-import io.lockstep.proto.site.SiteRecord.Role;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -35,7 +33,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The calls that need a real peer: {@code ack=sites}, conflicts as they appear, and a switch to a standby. */
+/** The calls that need a real peer: {@code ack=sites}, and conflicts as they appear. */
 @Tag("cluster")
 @Tag("full")
 class SharesAcrossSitesTest {
@@ -149,31 +147,5 @@ class SharesAcrossSitesTest {
                         .conflicts(ConflictsRequest.newBuilder().setKey(KEY).build())
                         .getConflictsList())
                 .isEmpty();
-    }
-
-    @Test
-    void switch_whileAPeerLacksAWrite_isForetoldAndRefusedAndLeavesBothSitesAsTheyWere() {
-        assertThat(SiteCalls.status(a).getWarningsList()).isEmpty();
-        try (EmbeddedCluster standby = EmbeddedCluster.start(1)) {
-            SiteCalls.follow(standby, a.endpoints(), false);
-            SiteCalls.awaitKnown(a, standby);
-            assertThat(SiteCalls.status(a).getWarningsList())
-                    .anyMatch(line -> line.startsWith("this site shares prefixes") && line.contains("--copy"));
-            await().atMost(PATIENCE)
-                    .untilAsserted(() -> assertThat(SiteCalls.status(standby).getWarningsList())
-                            .anyMatch(line -> line.startsWith("the source shares prefixes")));
-            cut(true);
-            Calls.put(a.channel(0), "carts/ada", "milk");
-            long epoch = SiteCalls.record(a).getEpoch();
-
-            assertThatThrownBy(() -> SiteCalls.yieldTo(a, standby))
-                    .hasMessageContainingAll("FAILED_PRECONDITION", "carts/");
-
-            assertThat(SiteCalls.record(a).getEpoch()).isEqualTo(epoch);
-            assertThat(SiteCalls.record(standby).getRole()).isEqualTo(Role.FOLLOWS);
-            cut(false);
-            confirmed(kv -> kv.put(put("tea").setAck(Ack.ACK_SITES).build()).getHeader());
-            assertThat(SiteCalls.yieldTo(a, standby).getRole()).isEqualTo(Role.FOLLOWS);
-        }
     }
 }

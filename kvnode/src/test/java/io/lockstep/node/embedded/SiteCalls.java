@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** What a person does with the sites of a test. */
-final class SiteCalls {
+public final class SiteCalls {
     static final Duration PATIENCE = Duration.ofSeconds(20);
 
     private SiteCalls() {}
@@ -27,7 +27,7 @@ final class SiteCalls {
         return SitesGrpc.newBlockingStub(site.channel(0)).withDeadlineAfter(10, TimeUnit.SECONDS);
     }
 
-    static SiteStatusResponse status(EmbeddedCluster site) {
+    public static SiteStatusResponse status(EmbeddedCluster site) {
         return sites(site).status(SiteStatusRequest.getDefaultInstance());
     }
 
@@ -35,7 +35,7 @@ final class SiteCalls {
         return status(site).getRecord();
     }
 
-    static SiteRecord follow(EmbeddedCluster site, List<String> source, boolean force) {
+    public static SiteRecord follow(EmbeddedCluster site, List<String> source, boolean force) {
         return sites(site)
                 .follow(FollowSiteRequest.newBuilder()
                         .addAllEndpoints(source)
@@ -52,7 +52,7 @@ final class SiteCalls {
     }
 
     /** Repeats the request while the successor is not ready, as the client does. */
-    static SiteRecord yieldTo(EmbeddedCluster site, EmbeddedCluster successor) {
+    public static SiteRecord yieldTo(EmbeddedCluster site, EmbeddedCluster successor) {
         YieldSiteRequest request =
                 YieldSiteRequest.newBuilder().setTo(site(successor)).build();
         return await().atMost(PATIENCE)
@@ -62,11 +62,11 @@ final class SiteCalls {
                 .until(() -> sites(site).yield(request).getRecord(), record -> true);
     }
 
-    static LeadSiteResponse lead(EmbeddedCluster site) {
+    public static LeadSiteResponse lead(EmbeddedCluster site) {
         return sites(site).lead(LeadSiteRequest.getDefaultInstance());
     }
 
-    static LeadSiteResponse promote(EmbeddedCluster site, boolean force) {
+    public static LeadSiteResponse promote(EmbeddedCluster site, boolean force) {
         return sites(site)
                 .lead(LeadSiteRequest.newBuilder()
                         .setPromote(true)
@@ -74,7 +74,7 @@ final class SiteCalls {
                         .build());
     }
 
-    static void awaitRole(EmbeddedCluster site, Role role) {
+    public static void awaitRole(EmbeddedCluster site, Role role) {
         await().atMost(PATIENCE)
                 .pollInterval(Duration.ofMillis(10))
                 .until(() -> record(site).getRole() == role);

@@ -23,6 +23,7 @@ import io.lockstep.node.share.Prefixes;
 import io.lockstep.proto.share.ConflictsRequest;
 import io.lockstep.proto.share.NextConflictsRequest;
 import io.lockstep.proto.share.PullRequest;
+import io.lockstep.proto.site.SharedRowsRequest;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -78,6 +79,8 @@ final class CallerAccess {
             view.leases(LeaseReader::all).forEach(lease -> access.requireLeaseKeysReadable(lease.id()));
         } else if (request instanceof PullRequest pull) {
             requirePrefix(access, pull.getPrefix());
+        } else if (request instanceof SharedRowsRequest) {
+            view.shares().forEach(share -> requirePrefix(access, share.getPrefix()));
         } else if (request instanceof ConflictsRequest conflicts) {
             access.requireRead(conflicts.getKey(), conflicts.getRangeEnd());
         } else if (request instanceof NextConflictsRequest next) {

@@ -1,5 +1,6 @@
 package io.lockstep.node.rpc.admin;
 
+import static io.lockstep.node.rpc.AccessRule.KEYS;
 import static io.lockstep.node.rpc.AccessRule.ROOT;
 import static io.lockstep.node.rpc.AccessRule.USER;
 import static io.lockstep.node.rpc.JsonPaths.NO_JSON;
@@ -28,6 +29,8 @@ import io.lockstep.proto.site.FollowSiteRequest;
 import io.lockstep.proto.site.LeadSiteRequest;
 import io.lockstep.proto.site.LeadSiteResponse;
 import io.lockstep.proto.site.RegisterSiteRequest;
+import io.lockstep.proto.site.SharedRowsRequest;
+import io.lockstep.proto.site.SharedRowsResponse;
 import io.lockstep.proto.site.SiteLease;
 import io.lockstep.proto.site.SiteLeasesRequest;
 import io.lockstep.proto.site.SiteLeasesResponse;
@@ -68,6 +71,7 @@ public final class SitesService {
                 new UnaryRpc<>(SitesGrpc.getStatusMethod(), USER, NO_JSON, this::status),
                 new UnaryRpc<>(SitesGrpc.getRevisionMethod(), USER, NO_JSON, this::revision),
                 new UnaryRpc<>(SitesGrpc.getLeasesMethod(), USER, NO_JSON, this::leases),
+                new UnaryRpc<>(SitesGrpc.getSharedRowsMethod(), KEYS, NO_JSON, this::sharedRows),
                 new UnaryRpc<>(SitesGrpc.getFollowMethod(), ROOT, NO_JSON, this::follow),
                 new UnaryRpc<>(SitesGrpc.getYieldMethod(), ROOT, NO_JSON, this::yieldTo),
                 new UnaryRpc<>(SitesGrpc.getLeadMethod(), ROOT, NO_JSON, this::lead),
@@ -125,6 +129,17 @@ public final class SitesService {
             }
             return leases.build();
         });
+    }
+
+    private CompletableFuture<SharedRowsResponse> sharedRows(SharedRowsRequest request, RpcCall call) {
+        return reads.ofCluster(
+                call,
+                Reads.Cost.SCAN,
+                (view, header) -> view.shared(rows -> rows.inheritedPages(request.getKnownList()))
+                        .setHeader(header)
+                        .setTimeline(Timelines.newestId(view.site().getTimelinesList()))
+                        .setMark(Marks.at(view.site().getMarksList(), view.revision()))
+                        .build());
     }
 
     private CompletableFuture<SiteStatusResponse> follow(FollowSiteRequest request, RpcCall call) {

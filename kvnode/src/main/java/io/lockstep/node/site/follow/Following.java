@@ -68,6 +68,9 @@ final class Following implements ReplicationAttempt, SourceWatch.Listener {
      */
     private CompletableFuture<?> order = CompletableFuture.completedFuture(null);
 
+    /** The source's revision up to which this site has the rows of shared prefixes, once the last request is done. */
+    private CompletableFuture<Long> inherited = CompletableFuture.completedFuture(0L);
+
     private @Nullable String failure;
     private boolean stopped;
 
@@ -173,16 +176,29 @@ final class Following implements ReplicationAttempt, SourceWatch.Listener {
 
     private void propose(Follow command) {
         CompletableFuture<List<SourceLease>> leases = link.leases().ofChanges(command.getEventsList(), link.here());
-        CompletableFuture<CompletableFuture<?>> proposed = order.thenCombine(
-                leases,
-                (before, known) -> link.propose(Command.newBuilder()
-                        .setFollow(command.toBuilder()
-                                .setTimeline(link.timeline())
-                                .setMark(link.markOf(command.getPreviousRevision() + 1))
-                                .addAllLeases(known))));
+        CompletableFuture<CompletableFuture<?>> proposed = afterRows(command)
+                .thenCombine(
+                        leases,
+                        (before, known) -> link.propose(Command.newBuilder()
+                                .setFollow(command.toBuilder()
+                                        .setTimeline(link.timeline())
+                                        .setMark(link.markOf(command.getPreviousRevision() + 1))
+                                        .addAllLeases(known))));
         order = proposed;
         var unused = proposed.thenCompose(outcome -> outcome)
                 .whenCompleteAsync((result, failed) -> onOutcome(failed), thread);
+    }
+
+    /** Completes once the earlier commands are proposed, and the rows of this one's shared keys are stored. */
+    private CompletableFuture<?> afterRows(Follow command) {
+        if (command.getEventsList().stream()
+                .noneMatch(event -> link.here().isShared(event.getKv().getKey()))) {
+            return order;
+        }
+        inherited = inherited.thenCompose(revision -> revision > command.getPreviousRevision()
+                ? CompletableFuture.completedFuture(revision)
+                : link.here().inherit(link.source()));
+        return CompletableFuture.allOf(order, inherited);
     }
 
     private void onOutcome(@Nullable Throwable failed) {

@@ -22,7 +22,7 @@ import java.util.concurrent.TimeUnit;
  * {@link SourceRules} makes the decision, and this class does the I/O.
  *
  * <p>This class also registers this site at the source. So the source knows every standby that has its data and could
- * be promoted, unless the registration failed.
+ * be promoted, unless the registration failed. It then copies the rows of shared prefixes, which must precede the keys.
  */
 public final class HistoryCheck {
     private static final long UNDO_NANOS = TimeUnit.MINUTES.toNanos(10);
@@ -61,11 +61,13 @@ public final class HistoryCheck {
                             ? sample.compareWith(client)
                                     .thenCompose(found -> take(withContent(here, look, found), here, source))
                             : take(step, here, source);
-                    return Introduction.isPossibleAt(source)
+                    CompletableFuture<Newest> registered = Introduction.isPossibleAt(source)
                             ? checked.thenCompose(newest -> introduction
                                     .introduce(here.site(), client, source.record())
-                                    .thenApply(registered -> newest))
+                                    .thenApply(done -> newest))
                             : checked;
+                    return registered.thenCompose(
+                            newest -> new SourceShares(self, client).copy().thenApply(done -> newest));
                 });
     }
 

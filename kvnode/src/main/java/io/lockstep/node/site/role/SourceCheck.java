@@ -153,7 +153,8 @@ public final class SourceCheck {
         return others.introduction()
                 .introduce(here.site(), client, source.record())
                 .thenCompose(registered -> SourceUsers.copy(self, client))
-                .thenAccept(problem -> usersProblem = problem);
+                .thenAccept(problem -> usersProblem = problem)
+                .thenCompose(done -> new SourceShares(self, client).step());
     }
 
     private CompletableFuture<?> propose(SetSite change, String news) {

@@ -3,6 +3,7 @@ package io.lockstep.node.site.role;
 import io.grpc.Status;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
+import io.lockstep.node.site.follow.FollowException;
 import io.lockstep.node.site.rules.AdvisedCommands;
 import io.lockstep.node.site.rules.OtherSite;
 import io.lockstep.node.site.rules.SiteState;
@@ -118,12 +119,16 @@ public final class TakeOver {
     private CompletableFuture<SetSite> decide(SourceClient client, SiteState here, Yielded last, long deadlineNanos) {
         SiteState source = last.source();
         if (source.hasYieldedTo(here)) {
+            if (source.record().getDeclined()) {
+                return complete(last, here, deadlineNanos);
+            }
             // Copy the source's users one last time. If that fails, continue with those from the last poll: slightly
             // old users are better than no leading site.
-            CompletableFuture<?> users = source.record().getDeclined()
-                    ? CompletableFuture.completedFuture(null)
-                    : SourceUsers.copy(self, client);
-            return users.thenCompose(copied -> complete(last, here, deadlineNanos));
+            return SourceUsers.copy(self, client)
+                    .thenCompose(copied -> complete(last, here, deadlineNanos))
+                    .thenCompose(lead -> lead.hasLead()
+                            ? afterLastRows(client, lead, deadlineNanos)
+                            : CompletableFuture.completedFuture(lead));
         }
         if (!source.leads() && !source.follows(here)) {
             return OtherSite.refused("the site that this one follows does not lead: " + OtherSite.whoLeads(source));
@@ -138,6 +143,17 @@ public final class TakeOver {
                                 + " yield first, as \"kv site switch\" does")
                         : self.later(deadlineNanos, "the source is changing its role", () -> prepare(deadlineNanos)))
                 .thenCompose(Function.identity());
+    }
+
+    /** This site continues to number the rows of shared prefixes where the source has stopped, so it needs all of them. */
+    private CompletableFuture<SetSite> afterLastRows(SourceClient client, SetSite lead, long deadlineNanos) {
+        return new SourceShares(self, client)
+                .copy()
+                .thenApply(copied -> lead)
+                .exceptionallyCompose(failure -> self.later(
+                        deadlineNanos,
+                        "the last rows of the shared prefixes are not here yet: " + FollowException.describe(failure),
+                        () -> prepare(deadlineNanos)));
     }
 
     private static boolean isSame(SiteState now, SiteState before) {

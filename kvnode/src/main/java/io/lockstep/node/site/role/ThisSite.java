@@ -78,7 +78,10 @@ public record ThisSite(
                                 ? ""
                                 : view.alarms().get(0).getAlarm().name())
                 .setLeaseMillis(setup.lease().toMillis())
-                .setSharedPrefixes(view.shares().size())
+                .setSharedPrefixes((int) view.shares().stream()
+                        .filter(share -> !share.hasInheritance()
+                                || share.getInheritance().getWhole())
+                        .count())
                 .setFeatureLevel(setup.level().get().inUse())
                 .build();
         return new SiteState(site, view.revision(), view.site(), fitness, software());

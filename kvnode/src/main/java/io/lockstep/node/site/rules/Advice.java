@@ -20,9 +20,8 @@ import org.jspecify.annotations.Nullable;
  * @param heardRevision the newest revision that the source has reported; 0 if it has not
  */
 public record Advice(SiteState here, SiteAnswer look, List<SiteAnswer> others, long heardRevision) {
-    private static final String AFTER_SHARING = " has only their visible keys, and no conflicts: a switch is refused"
-            + " until the peers have all writes, and the new leading site must then run \"kv site share PREFIX --with"
-            + " ENDPOINTS --copy\"; after a promotion it needs --merge instead, which may bring deleted keys back";
+    private static final String WITHOUT_INHERITANCE = " gets only their visible keys, and shares nothing after a switch"
+            + " or a promotion, until both sites run 0.4.0 or newer and have run \"kv upgrade finish\"";
 
     /**
      * Returns the line for a site that does not lead; empty if all is well.
@@ -201,10 +200,14 @@ public record Advice(SiteState here, SiteAnswer look, List<SiteAnswer> others, l
             warnings.add("the source has auth on and this site has not, so anybody can read all keys here: enable it,"
                     + " or copy the users with " + AdvisedCommands.followWithUsers(here.site(), source.site()));
         }
-        if (knowsOthers && here.fitness().getSharedPrefixes() > 0) {
-            warnings.add("this site shares prefixes, but a standby" + AFTER_SHARING);
-        } else if (source != null && source.fitness().getSharedPrefixes() > 0) {
-            warnings.add("the source shares prefixes, but this site" + AFTER_SHARING);
+        if (knowsOthers && here.fitness().getSharedPrefixes() > 0 && !here.keepsMarks()) {
+            warnings.add("this site shares prefixes, but a standby" + WITHOUT_INHERITANCE);
+        } else if (source != null
+                && source.fitness().getSharedPrefixes() > here.fitness().getSharedPrefixes()) {
+            warnings.add(
+                    here.keepsMarks() && source.keepsMarks()
+                            ? "this site is still copying the source's shared prefixes, and would not share them after a promotion"
+                            : "the source shares prefixes, but this site" + WITHOUT_INHERITANCE);
         }
         return warnings;
     }

@@ -36,7 +36,8 @@ public final class FollowRules {
         FollowSource.Builder follow = FollowSource.newBuilder()
                 .setSource(source.site())
                 .setEpoch(Math.max(here.epoch(), source.epoch()))
-                .setCopyFirst(copyFirst);
+                .setCopyFirst(copyFirst)
+                .setHandsOverShares(here.keepsMarks() && !here.leads() && here.sharesTimelineWith(source));
         if (here.software() == Software.CURRENT || request.getWithUsers()) {
             FollowTerms.Builder terms = here.terms();
             if (request.hasWithUsers()) {

@@ -48,10 +48,16 @@ public final class SwitchRules {
         if (here.revision() - successor.revision() > MAX_BEHIND) {
             throw notReady("it is " + (here.revision() - successor.revision()) + " revisions behind");
         }
+        boolean handsOverShares = here.keepsMarks() && successor.keepsMarks();
+        if (handsOverShares
+                && successor.fitness().getSharedPrefixes() < here.fitness().getSharedPrefixes()) {
+            throw notReady("it is still copying the shared prefixes");
+        }
         // The new epoch exceeds those of both sites, so that the successor can tell this switch from older ones.
         FollowSource.Builder follow = FollowSource.newBuilder()
                 .setSource(successor.site())
-                .setEpoch(Math.max(here.epoch(), successor.epoch()) + 1);
+                .setEpoch(Math.max(here.epoch(), successor.epoch()) + 1)
+                .setHandsOverShares(handsOverShares);
         if (here.software().knowsTimelines()) {
             follow.setTerms(here.terms()
                     .setLeaseMillis(successor.fitness().getLeaseMillis())

@@ -81,4 +81,14 @@ final class BusySite implements Standby {
     public List<KeyValue> keys(ByteString from, int limit) {
         return List.of();
     }
+
+    @Override
+    public boolean isShared(ByteString key) {
+        return false;
+    }
+
+    @Override
+    public CompletableFuture<Long> inherit(SourceClient source) {
+        throw new AssertionError("this site inherits nothing");
+    }
 }
