@@ -84,6 +84,7 @@ public record SharedPrefix(
      * @param problem one line that says what is wrong with the link, and what to do
      * @param stopped whether the link stays down until an operator acts
      * @param receivedBytes how much this site's leader has received from the peer since it started
+     * @param idle whether the link is not in use, because this site is a standby or has been superseded
      */
     public record Peer(
             String name,
@@ -95,7 +96,23 @@ public record SharedPrefix(
             Optional<Duration> behind,
             Optional<String> problem,
             boolean stopped,
-            long receivedBytes) {
+            long receivedBytes,
+            boolean idle) {
+
+        /** Describes a link that is in use. */
+        public Peer(
+                String name,
+                Site site,
+                Position merged,
+                long confirmed,
+                boolean cut,
+                boolean connected,
+                Optional<Duration> behind,
+                Optional<String> problem,
+                boolean stopped,
+                long receivedBytes) {
+            this(name, site, merged, confirmed, cut, connected, behind, problem, stopped, receivedBytes, false);
+        }
 
         static Peer of(io.lockstep.proto.share.Peer peer, ShareStatus status) {
             PeerLink link = status.getLinksList().stream()
@@ -116,12 +133,13 @@ public record SharedPrefix(
                     link.hasBehindMillis() ? Optional.of(Duration.ofMillis(link.getBehindMillis())) : Optional.empty(),
                     Optional.of(link.getProblem()).filter(text -> !text.isEmpty()),
                     link.getStopped(),
-                    link.getReceivedBytes());
+                    link.getReceivedBytes(),
+                    link.getIdle());
         }
 
-        /** Returns whether the peer's changes are arriving at this site. */
+        /** Returns whether changes pass in both directions, or need not because the link is {@link #idle}. */
         public boolean works() {
-            return connected && !cut && !stopped && problem.isEmpty();
+            return idle || (connected && !cut && !stopped && problem.isEmpty());
         }
     }
 

@@ -44,6 +44,9 @@ public final class SharePrinter {
 
     /** Returns the state of a link and its proven bound, such as "cut, at most 4,100 ms behind". */
     public static String link(Peer peer) {
+        if (peer.idle()) {
+            return "idle until this site leads";
+        }
         String state = peer.cut() ? "cut, " : peer.stopped() ? "stopped, " : peer.connected() ? "" : "not connected, ";
         return state
                 + peer.behind()
@@ -64,6 +67,9 @@ public final class SharePrinter {
     /** Returns why the link to this peer does not work. */
     public static String problem(Peer peer) {
         return peer.cut()
+                        && peer.problem()
+                                .filter(text -> text.contains("restored"))
+                                .isEmpty()
                 ? "the link to " + peer.name() + " is cut; \"kv site heal " + peer.name() + "\" at this site heals it"
                 : peer.problem().orElse(peer.name() + " does not answer");
     }
@@ -91,6 +97,7 @@ public final class SharePrinter {
                 .raw("connected", peer.connected())
                 .flag("cut", peer.cut())
                 .flag("stopped", peer.stopped())
+                .flag("idle", peer.idle())
                 .number("received_bytes", peer.receivedBytes());
         peer.behind().ifPresent(behind -> json.raw("behind_millis", behind.toMillis()));
         return json.text("problem", peer.works() ? "" : problem(peer));

@@ -2,6 +2,7 @@ package io.lockstep.node.rpc;
 
 import com.google.protobuf.ByteString;
 import io.lockstep.proto.share.PeerLink;
+import io.lockstep.proto.share.PullRequest;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -13,4 +14,7 @@ public interface ShareLinks {
      * completes within about a second. It may fail, or lack some peers, if the leader does not answer.
      */
     CompletableFuture<List<PeerLink>> ofLeader(ByteString prefix);
+
+    /** Passes a pull of a peer that may have moved to this site's leader. If it is lost, the next pull repeats it. */
+    default void announce(PullRequest request) {}
 }

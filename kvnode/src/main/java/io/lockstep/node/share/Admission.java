@@ -38,7 +38,8 @@ record Admission(Share share, Peer peer, long origin, Peer known) {
         String here = share.getSite();
         String there = peer.getSite();
         if (peer.getCut()) {
-            throw Refusals.refused("site " + here + " has cut its link to site " + there + ": at site " + here
+            String why = peer.getRestored() ? " was restored, and has not turned on" : " has cut";
+            throw Refusals.refused("site " + here + why + " its link to site " + there + ": at site " + here
                     + ", run kv site heal " + there);
         }
         if (peer.getFormerList().stream().anyMatch(former -> former.getOrigin() == origin)) {
@@ -46,7 +47,7 @@ record Admission(Share share, Peer peer, long origin, Peer known) {
                     + " has continued with the newer one: stop one of them; if the older one is to stay, then "
                     + Refusals.rejoin(share, there, known.getEndpointsList()));
         }
-        if (share.getSetBack() || isAhead(known, share)) {
+        if (share.getSetBack() || Proof.showsLoss(known, share)) {
             throw Refusals.refused("site " + here + " has lost changes that a peer"
                     + " got from it, as if its disks were set back: "
                     + Refusals.rejoin(share, here, peer.getEndpointsList()));
@@ -55,11 +56,6 @@ record Admission(Share share, Peer peer, long origin, Peer known) {
             throw Refusals.refused("site " + there + " has missed deletions that site " + here + " has forgotten: "
                     + Refusals.rejoin(share, there, known.getEndpointsList()));
         }
-    }
-
-    /** Whether a peer's record of this site names changes that this site does not have. */
-    static boolean isAhead(Peer known, Share share) {
-        return known.getOrigin() == share.getOrigin() && known.getPosition() > share.getSequence();
     }
 
     private boolean hasMissedDeletions() {
@@ -102,9 +98,8 @@ record Admission(Share share, Peer peer, long origin, Peer known) {
                 || request.getRetentionMillis() != share.getRetentionMillis()) {
             String terms = Refusals.terms(share.getRule(), share.getRetentionMillis());
             throw Refusals.refused("site " + share.getSite() + " shares with " + terms + ", and site " + peer.getSite()
-                    + " with " + Refusals.terms(request.getRule(), request.getRetentionMillis()) + ": at site "
-                    + peer.getSite() + ", run " + Refusals.unshare(share) + " --force, and then "
-                    + Refusals.share(share, known.getEndpointsList()) + " " + terms + " --merge");
+                    + " with " + Refusals.terms(request.getRule(), request.getRetentionMillis())
+                    + ": choose for all sites, as with " + Refusals.changeTerms(share) + " " + terms);
         }
         require();
         if (known.getJoining()) {

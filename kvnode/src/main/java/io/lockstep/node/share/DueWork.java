@@ -10,6 +10,7 @@ import java.util.List;
 record DueWork(ShareRows rows, Share share, long wallMillis) {
     boolean exists() {
         return share.getOrigin() == 0
+                || (Proof.isKept(share) && share.getSecret().isEmpty())
                 || hasKeysWithoutRows()
                 || !oldConflicts(1).isEmpty()
                 || !oldDeletions(1).isEmpty();
@@ -20,9 +21,11 @@ record DueWork(ShareRows rows, Share share, long wallMillis) {
         return share.getStage() == Share.Stage.ADOPTING || share.getCopied();
     }
 
-    /** Rule 7: under NEWEST, a hidden version is dropped once it was listed for the retention. */
+    /** Rule 7: under NEWEST, a hidden version is dropped once it was listed for the retention, under these terms. */
     List<Entry> oldConflicts(int most) {
-        return share.getRule() == ConflictRule.KEEP || share.getConflicts() == 0
+        return share.getRule() == ConflictRule.KEEP
+                        || share.getConflicts() == 0
+                        || !isOld(share.getTermsChangedMillis())
                 ? List.of()
                 : rows.takeAfter(Index.AGING_CONFLICTS, 0, most, conflict -> isOld(conflict.number()));
     }

@@ -5,6 +5,7 @@ import io.lockstep.proto.share.ConflictRule;
 import io.lockstep.proto.share.Join;
 import io.lockstep.proto.share.Peer;
 import io.lockstep.proto.share.Share;
+import io.lockstep.proto.share.Terms;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -12,6 +13,9 @@ import java.util.stream.IntStream;
 
 /** Decides what a {@code Join} and a restore do to a prefix's record. Pure functions. */
 public final class JoinRules {
+    private static final String UNKNOWN_RULE =
+            "this site does not know the request's rule for conflicts or for existing keys: update its software";
+
     private JoinRules() {}
 
     /**
@@ -53,12 +57,11 @@ public final class JoinRules {
 
     /** @throws KvException.Rejected SHARE_REFUSED */
     public static void requireValid(Join join) {
-        require(
-                join.getRule() != ConflictRule.UNRECOGNIZED && join.getKeys() != Join.Keys.UNRECOGNIZED,
-                "this site does not know the request's rule for conflicts or for existing keys: update its software");
-        require(
-                join.getRetentionMillis() >= 0 && join.getRetentionMillis() <= ShareLimits.MAX_RETENTION_MILLIS,
-                "the retention must be positive and at most ten years, and is " + join.getRetentionMillis() + " ms");
+        require(join.getKeys() != Join.Keys.UNRECOGNIZED, UNKNOWN_RULE);
+        requireValid(Terms.newBuilder()
+                .setRuleValue(join.getRuleValue())
+                .setRetentionMillis(retentionOf(join))
+                .build());
         requireName(join.getSite());
         Set<String> names = new TreeSet<>(List.of(join.getSite()));
         for (Peer peer : join.getPeersList()) {
@@ -75,6 +78,14 @@ public final class JoinRules {
                     "site " + peer.getSite() + " needs 1 to " + ShareLimits.MAX_ENDPOINTS + " endpoints of 1 to "
                             + ShareLimits.MAX_ENDPOINT_CHARS + " characters each");
         }
+    }
+
+    /** @throws KvException.Rejected SHARE_REFUSED */
+    public static void requireValid(Terms terms) {
+        require(terms.getRule() != ConflictRule.UNRECOGNIZED, UNKNOWN_RULE);
+        require(
+                terms.getRetentionMillis() > 0 && terms.getRetentionMillis() <= ShareLimits.MAX_RETENTION_MILLIS,
+                "the retention must be positive and at most ten years, and is " + terms.getRetentionMillis() + " ms");
     }
 
     private static void requireName(String site) {
@@ -139,15 +150,17 @@ public final class JoinRules {
     }
 
     private static void requireSameTerms(Share share, Join join) {
+        boolean mayRename = Proof.isKept(share) && (join.getKeys() == Join.Keys.MERGE || dropsRows(share, join));
         require(
-                share.getSite().equals(join.getSite()),
+                mayRename || share.getSite().equals(join.getSite()),
                 "this site shares " + Refusals.word(share.getPrefix()) + " under the name " + share.getSite()
                         + ", and not " + join.getSite() + ": use --name " + share.getSite());
         require(
                 share.getRuleValue() == join.getRuleValue() && share.getRetentionMillis() == retentionOf(join),
                 "site " + share.getSite() + " shares " + Refusals.word(share.getPrefix()) + " with "
                         + Refusals.terms(share.getRule(), share.getRetentionMillis())
-                        + ": use the same, or first run " + Refusals.unshare(share));
+                        + ": use the same, or first run " + Refusals.changeTerms(share) + " "
+                        + Refusals.terms(join.getRule(), retentionOf(join)));
     }
 
     /** The rows usually stay, so that only true differences become conflicts. */
@@ -175,6 +188,7 @@ public final class JoinRules {
     /** The site meets all its peers as a newcomer, and so neither side holds forgotten deletions against the other. */
     private static Share.Builder newHistory(Share share, Join join) {
         Share.Builder next = share.toBuilder()
+                .setSite(join.getSite())
                 .clearOrigin()
                 .clearFormer()
                 .clearForgotten()
@@ -210,6 +224,7 @@ public final class JoinRules {
         for (Peer.Builder peer : next.getPeersBuilderList()) {
             peer.setFloor(Math.max(peer.getFloor(), peer.getPosition()))
                     .clearPosition()
+                    .clearHead()
                     .clearCaughtUp()
                     .clearConfirmed()
                     .clearSettled()

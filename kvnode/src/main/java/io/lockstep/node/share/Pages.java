@@ -60,6 +60,9 @@ final class Pages {
                 .setReceiver(caller)
                 .setAskedBy(request.getOrigin())
                 .setKnownOrigin(known.getOrigin());
+        if (!share.getSecret().isEmpty()) {
+            page.setHead(Proof.head(share)).setPassHash(Moves.hash(Moves.pass(share, caller)));
+        }
         // A restored site sends nothing until it has its new origin.
         if (share.getOrigin() != 0 && fill(page)) {
             page.setUpTo(share.getSequence()).setComplete(share.getStage() != Share.Stage.ADOPTING);

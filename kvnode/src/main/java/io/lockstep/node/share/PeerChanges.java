@@ -3,9 +3,10 @@ package io.lockstep.node.share;
 import io.lockstep.proto.share.Peer;
 import io.lockstep.proto.share.SetLinks;
 import io.lockstep.proto.share.Share;
+import io.lockstep.proto.share.Terms;
 import java.util.List;
 
-/** Applies an operator's changes of peers to a prefix's record. Pure functions that throw SHARE_REFUSED. */
+/** Applies an operator's changes of peers and terms to a prefix's record. Pure functions that throw SHARE_REFUSED. */
 final class PeerChanges {
     private PeerChanges() {}
 
@@ -32,6 +33,14 @@ final class PeerChanges {
         peers.forEach(
                 peer -> Peers.put(next, peer.toBuilder().setCut(links.getCut()).build()));
         return next.build();
+    }
+
+    static Share setTerms(Share share, Terms terms, long wallMillis) {
+        JoinRules.requireValid(terms);
+        Share.Builder next = share.toBuilder().setRule(terms.getRule()).setRetentionMillis(terms.getRetentionMillis());
+        return next.build().equals(share)
+                ? share
+                : next.setTermsChangedMillis(wallMillis).build();
     }
 
     static Share acceptClock(Share share, String site) {

@@ -20,6 +20,7 @@ public final class PullRules {
                 .setRuleValue(share.getRuleValue())
                 .setRetentionMillis(share.getRetentionMillis())
                 .setKnown(peer)
+                .setPass(Moves.pass(share, peer))
                 .build();
     }
 
@@ -34,11 +35,11 @@ public final class PullRules {
     }
 
     /**
-     * Whether the page is the first to show that this site's disks were set back. That must be stored, because the
-     * evidence is gone once the site's new writes have passed the peer's position.
+     * Whether the page is the first to show that this site's disks were set back. That must be stored, so that
+     * the site also refuses the peers that have no evidence.
      */
     static boolean revealsSetBack(Share share, Page page) {
-        return !share.getSetBack() && Admission.isAhead(page.getReceiver(), share);
+        return !share.getSetBack() && Proof.showsLoss(page.getReceiver(), share);
     }
 
     /** @throws KvException.Rejected SHARE_PAGE_LATE, SHARE_REFUSED */
@@ -102,6 +103,9 @@ public final class PullRules {
                 .setConfirmed(Math.max(peer.getConfirmed(), confirmedBy(share, page)))
                 .setJoining(before.getJoining() && !knowsThisSite(share, page))
                 .setRestored(false);
+        if (Proof.isKept(share)) {
+            Moves.follow(page.hasHead() ? peer.setHead(page.getHead()) : peer.clearHead(), page);
+        }
         Peer known = page.getReceiver();
         if (known.getOrigin() == 0 || knowsThisSite(share, page)) {
             peer.clearRival();

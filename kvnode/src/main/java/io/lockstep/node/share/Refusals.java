@@ -44,6 +44,10 @@ final class Refusals {
         return "kv site unshare " + word(share.getPrefix());
     }
 
+    static String changeTerms(Share share) {
+        return "kv site share " + word(share.getPrefix());
+    }
+
     static String terms(ConflictRule rule, long retentionMillis) {
         return "--conflicts " + rule.name().toLowerCase(Locale.ROOT) + " --retention " + duration(retentionMillis);
     }

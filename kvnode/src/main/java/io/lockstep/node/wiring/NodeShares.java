@@ -2,9 +2,11 @@ package io.lockstep.node.wiring;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Parser;
 import io.lockstep.api.AlarmType;
 import io.lockstep.node.apply.CommandKind;
 import io.lockstep.node.apply.CommandResult;
+import io.lockstep.node.apply.MemberRules;
 import io.lockstep.node.apply.ReplicatedState;
 import io.lockstep.node.config.NodeConfig;
 import io.lockstep.node.error.KvError;
@@ -13,12 +15,15 @@ import io.lockstep.node.mvcc.ReadView;
 import io.lockstep.node.raft.RaftLeadership;
 import io.lockstep.node.rpc.ShareLinks;
 import io.lockstep.node.rpc.Space;
+import io.lockstep.node.share.Moves;
 import io.lockstep.node.site.share.Links;
 import io.lockstep.node.site.share.SharingSite;
 import io.lockstep.proto.log.Command;
 import io.lockstep.proto.share.PeerLink;
+import io.lockstep.proto.share.PullRequest;
 import io.lockstep.proto.share.Share;
 import io.lockstep.proto.share.ShareStatus;
+import io.lockstep.proto.site.SiteRecord;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
@@ -28,6 +33,7 @@ import java.util.concurrent.TimeUnit;
 /** Connects the links of shared prefixes with the state, the write path and the client port. */
 final class NodeShares implements SharingSite, ShareLinks {
     private static final String SHARE_LINKS = "share-links";
+    private static final String SHARE_MOVED = "share-moved";
     private static final Duration ANSWER = Duration.ofSeconds(1);
     private static final long PROPOSAL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
@@ -54,6 +60,10 @@ final class NodeShares implements SharingSite, ShareLinks {
                                 .addAllLinks(links.status(prefix))
                                 .build()
                                 .toByteString()));
+        replication.group.messenger().handle(SHARE_MOVED, (from, request) -> {
+            links.onAnnounced(parsed(PullRequest.parser(), request));
+            return CompletableFuture.completedFuture(ByteString.EMPTY);
+        });
     }
 
     @Override
@@ -64,6 +74,30 @@ final class NodeShares implements SharingSite, ShareLinks {
     @Override
     public List<Share> shares() {
         return state.shares();
+    }
+
+    @Override
+    public PullRequest introduced(PullRequest request) {
+        List<String> urls = MemberRules.staying(state.level().members())
+                .flatMap(member -> member.getClientUrlsList().stream())
+                .toList();
+        return request.toBuilder()
+                .setClusterId(replication.thisSite.setup().clusterId())
+                .addAllEndpoints(Moves.bounded(urls))
+                .build();
+    }
+
+    @Override
+    public void announce(PullRequest request) {
+        RaftLeadership leadership = replication.group.leadership();
+        if (leadership.self()) {
+            links.onAnnounced(request);
+        } else if (leadership.isKnown()) {
+            var unused = replication
+                    .group
+                    .messenger()
+                    .call(leadership.leaderId(), SHARE_MOVED, request.toByteString(), ANSWER);
+        }
     }
 
     @Override
@@ -117,6 +151,14 @@ final class NodeShares implements SharingSite, ShareLinks {
 
     @Override
     public CompletableFuture<List<PeerLink>> ofLeader(ByteString prefix) {
+        if (state.site().getRole() != SiteRecord.Role.LEADS) {
+            return CompletableFuture.completedFuture(links.status(prefix).stream()
+                    .map(link -> PeerLink.newBuilder()
+                            .setSite(link.getSite())
+                            .setIdle(true)
+                            .build())
+                    .toList());
+        }
         RaftLeadership leadership = replication.group.leadership();
         if (leadership.self()) {
             return CompletableFuture.completedFuture(links.status(prefix));
@@ -128,12 +170,12 @@ final class NodeShares implements SharingSite, ShareLinks {
                 .group
                 .messenger()
                 .call(leadership.leaderId(), SHARE_LINKS, prefix, ANSWER)
-                .thenApply(NodeShares::parsed));
+                .thenApply(answer -> parsed(ShareStatus.parser(), answer).getLinksList()));
     }
 
-    private static List<PeerLink> parsed(ByteString answer) {
+    private static <M> M parsed(Parser<M> parser, ByteString message) {
         try {
-            return ShareStatus.parseFrom(answer).getLinksList();
+            return parser.parseFrom(message);
         } catch (InvalidProtocolBufferException e) {
             throw new UncheckedIOException(e);
         }

@@ -31,7 +31,7 @@ final class ShareChecks {
         require(!request.getPrefix().isEmpty(), "the prefix is empty: name one, such as carts/");
         require(
                 request.getChangeCase() != ChangeShareRequest.ChangeCase.CHANGE_NOT_SET,
-                "the request has no change: set join, leave, expel, links or accept_clock");
+                "the request has no change: set join, leave, expel, links, accept_clock or terms");
         if (request.hasJoin()) {
             JoinRules.requireValid(request.getJoin());
             request.getJoin().getPeersList().forEach(ShareChecks::endpoints);
@@ -67,7 +67,15 @@ final class ShareChecks {
     Ack resolve(ResolveRequest request, CallDial fromMetadata) {
         common.size(request);
         RequestChecks.keyGiven(request.getKey());
-        require(request.getReplacesCount() > 0, "replaces is empty: name all versions of the conflict");
+        if (request.getKeepsFirstOfCount() == 0) {
+            require(request.getReplacesCount() > 0, "replaces is empty: name all versions of the conflict");
+        } else {
+            require(
+                    request.getReplacesCount() == 0
+                            && !request.getDelete()
+                            && request.getValue().isEmpty(),
+                    "keeps_first_of takes the place of replaces, delete and value: leave those out");
+        }
         require(
                 !request.getDelete() || request.getValue().isEmpty(),
                 "a deletion has no value: set either delete or value");

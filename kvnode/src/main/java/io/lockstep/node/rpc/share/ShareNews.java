@@ -1,5 +1,7 @@
 package io.lockstep.node.rpc.share;
 
+import io.lockstep.api.AlarmType;
+import io.lockstep.node.error.SiteRefusal;
 import io.lockstep.node.rpc.RpcCall;
 import io.lockstep.node.rpc.ShareWaits;
 import io.lockstep.node.rpc.ShareWaits.Kind;
@@ -54,7 +56,9 @@ final class ShareNews {
 
     CompletableFuture<PullResponse> page(PullRequest request, RpcCall call) {
         return new Poll<PullResponse>(Kind.PULL, call, request.getWaitMillis(), (view, header) -> {
-                    Page page = view.shared(rows -> rows.page(request));
+                    SiteRefusal.requireLeading(view.site());
+                    Page.Builder page = view.shared(rows -> rows.page(request)).toBuilder()
+                            .setFull(view.alarms().stream().anyMatch(alarm -> alarm.getAlarm() == AlarmType.NOSPACE));
                     PullResponse response = PullResponse.newBuilder()
                             .setHeader(header)
                             .setPage(page)

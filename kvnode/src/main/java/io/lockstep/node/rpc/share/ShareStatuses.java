@@ -95,7 +95,8 @@ final class ShareStatuses {
 
     /** Pairs peers and links by name, because the leader's records may be newer or older than this member's. */
     private static ShareStatus status(Share share, @Nullable List<PeerLink> known) {
-        ShareStatus.Builder status = ShareStatus.newBuilder().setShare(share);
+        ShareStatus.Builder status =
+                ShareStatus.newBuilder().setShare(share.toBuilder().clearSecret());
         for (Peer peer : share.getPeersList()) {
             PeerLink.Builder unknown = PeerLink.newBuilder().setSite(peer.getSite());
             status.addLinks(

@@ -7,13 +7,16 @@ import static io.lockstep.node.rpc.JsonPaths.NO_JSON;
 import static io.lockstep.node.rpc.JsonPaths.json;
 
 import io.lockstep.api.Ack;
+import io.lockstep.node.mvcc.ReadView;
 import io.lockstep.node.rpc.NodeServices;
 import io.lockstep.node.rpc.Rpc;
 import io.lockstep.node.rpc.RpcCall;
+import io.lockstep.node.rpc.ShareLinks;
 import io.lockstep.node.rpc.UnaryRpc;
 import io.lockstep.node.rpc.kv.AckedWrites;
 import io.lockstep.node.rpc.kv.Reads;
 import io.lockstep.node.rpc.kv.RequestChecks;
+import io.lockstep.node.share.Moves;
 import io.lockstep.proto.log.Command;
 import io.lockstep.proto.share.ChangeShareRequest;
 import io.lockstep.proto.share.ConflictsRequest;
@@ -26,6 +29,7 @@ import io.lockstep.proto.share.ResolveRequest;
 import io.lockstep.proto.share.ResolveResponse;
 import io.lockstep.proto.share.ShareStatusResponse;
 import io.lockstep.proto.share.SharesGrpc;
+import io.lockstep.proto.share.VersionId;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -36,10 +40,12 @@ public final class SharesService {
     private final AckedWrites writes;
     private final ShareStatuses statuses;
     private final ShareNews news;
+    private final ShareLinks links;
 
     public SharesService(NodeServices services, RequestChecks checks, Reads reads, AckedWrites writes) {
         this.checks = new ShareChecks(checks);
         this.reads = reads;
+        this.links = services.shareLinks();
         this.writes = writes;
         this.statuses = new ShareStatuses(services, reads);
         this.news = new ShareNews(services.shareWaits(), reads);
@@ -63,7 +69,12 @@ public final class SharesService {
 
     private CompletableFuture<PullResponse> pull(PullRequest request, RpcCall call) {
         checks.pull(request);
-        return news.page(request, call);
+        return news.page(request, call).thenApply(response -> {
+            if (Moves.isAnnounced(request, response.getPage().getReceiver())) {
+                links.announce(request);
+            }
+            return response;
+        });
     }
 
     private CompletableFuture<ConflictsResponse> conflicts(ConflictsRequest request, RpcCall call) {
@@ -82,9 +93,27 @@ public final class SharesService {
 
     private CompletableFuture<ResolveResponse> resolve(ResolveRequest request, RpcCall call) {
         Ack ack = checks.resolve(request, call.dial());
-        return writes.submit(Command.newBuilder().setResolve(request), ack, call)
+        CompletableFuture<ResolveRequest> whole = request.getKeepsFirstOfCount() == 0
+                ? CompletableFuture.completedFuture(request)
+                : reads.ofKeys(call, (view, header) -> withKeptValue(request, view));
+        return whole.thenCompose(resolve -> writes.submit(Command.newBuilder().setResolve(resolve), ack, call))
                 .thenApply(done -> done.responseOr(ResolveResponse.getDefaultInstance()).toBuilder()
                         .setHeader(done.header())
                         .build());
+    }
+
+    /** If the key lacks the version to keep, the request names no version at all, and so changes nothing. */
+    private static ResolveRequest withKeptValue(ResolveRequest request, ReadView view) {
+        VersionId kept = request.getKeepsFirstOf(0);
+        ResolveRequest.Builder whole = ResolveRequest.newBuilder().setKey(request.getKey());
+        ConflictsRequest ofKey =
+                ConflictsRequest.newBuilder().setKey(request.getKey()).build();
+        view.shared(rows -> rows.conflicts(ofKey)).getConflictsList().stream()
+                .flatMap(conflict -> conflict.getVersionsList().stream())
+                .filter(version -> version.getOrigin() == kept.getOrigin() && version.getNumber() == kept.getNumber())
+                .forEach(version -> whole.addAllReplaces(request.getKeepsFirstOfList())
+                        .setDelete(version.getDeleted())
+                        .setValue(version.getValue()));
+        return whole.build();
     }
 }

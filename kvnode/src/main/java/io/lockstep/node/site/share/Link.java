@@ -1,14 +1,18 @@
 package io.lockstep.node.site.share;
 
 import io.lockstep.node.read.StalenessBound;
+import io.lockstep.node.share.Moves;
 import io.lockstep.proto.log.Command;
 import io.lockstep.proto.share.Page;
 import io.lockstep.proto.share.Peer;
 import io.lockstep.proto.share.PeerLink;
 import io.lockstep.proto.share.PullRequest;
 import io.lockstep.proto.share.Share;
+import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,6 +24,11 @@ final class Link implements AutoCloseable {
     private final PeerConnection connection;
     private final LinkHealth health;
     private final LinkCore core;
+
+    private final Detours detours = new Detours();
+
+    /** Why the recorded endpoints have failed last. */
+    private @Nullable Trouble atHome;
 
     private Share share;
     private Peer peer;
@@ -46,6 +55,11 @@ final class Link implements AutoCloseable {
         handle(nowNanos -> {});
     }
 
+    /** Any thread may call. */
+    void onAnnounced(List<String> endpoints) {
+        detours.onAnnounced(endpoints);
+    }
+
     /** Passes the newest record and then the event to the core, and starts whatever is due after that. */
     private void handle(LongConsumer event) {
         if (closed) {
@@ -56,7 +70,7 @@ final class Link implements AutoCloseable {
         core.onRecord(share, peer, nowNanos);
         event.accept(nowNanos);
         if (isListed && setup.site().leads()) {
-            connection.use(peer.getEndpointsList());
+            connection.use(detours.current().isEmpty() ? peer.getEndpointsList() : detours.current());
             core.nextMerge(nowNanos, System.currentTimeMillis()).ifPresent(this::merge);
             core.nextPull(nowNanos, setup.clock().mark()::ageMillis).ifPresent(this::pull);
         }
@@ -81,15 +95,36 @@ final class Link implements AutoCloseable {
     }
 
     private void pull(PullRequest request) {
+        List<String> detour = detours.current();
         var unused = connection
-                .pull(request)
+                .pull(setup.site().introduced(request))
                 .whenComplete((page, failure) -> later(nowNanos -> {
                     if (failure == null) {
-                        core.onPage(page, nowNanos);
+                        detours.onPage();
+                        core.onPage(
+                                page.toBuilder()
+                                        .clearFoundAt()
+                                        .addAllFoundAt(detour)
+                                        .build(),
+                                nowNanos);
                     } else {
-                        core.onPullFailed(Troubles.ofPull(peer, failure), nowNanos);
+                        core.onPullFailed(troubleOf(failure, nowNanos), nowNanos);
                     }
                 }));
+    }
+
+    /** A detour that leads nowhere is not what the operator needs to know. */
+    private Trouble troubleOf(Throwable failure, long nowNanos) {
+        Trouble trouble = Troubles.ofPull(peer, failure);
+        if (!detours.current().isEmpty()) {
+            detours.onDetourFailed();
+            return Troubles.isPeersRefusal(failure) ? trouble : Objects.requireNonNull(atHome);
+        }
+        atHome = trouble;
+        if (Moves.arePossible(share) && (trouble.stops() || health.hasLasted(nowNanos))) {
+            detours.onPeerGone(peer, Troubles.leadingSite(failure));
+        }
+        return trouble;
     }
 
     private void merge(Page page) {

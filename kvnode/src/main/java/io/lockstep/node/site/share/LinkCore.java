@@ -100,7 +100,10 @@ final class LinkCore {
             if (page.getComplete() || page.getOrigin() != peer.getOrigin() || page.getAfter() != peer.getPosition()) {
                 return Optional.empty();
             }
-            from = peer.toBuilder().setPosition(page.getUpTo()).build();
+            from = peer.toBuilder()
+                    .setPosition(page.getUpTo())
+                    .setHead(page.getHead())
+                    .build();
         }
         // Without a bound, or after a failure, an answer is news even if it is empty.
         long waitMillis = proven == null || health.hasTrouble() ? 0 : WAIT_MILLIS;
@@ -118,6 +121,9 @@ final class LinkCore {
         }
         waiting = new Fetched(Objects.requireNonNull(pulling), page);
         pulling = null;
+        Peer known = page.getReceiver();
+        long merged = known.getOrigin() == share.getOrigin() ? known.getPosition() : -1;
+        health.onPeerAt(merged, merged < share.getSequence(), page.getFull(), nowNanos);
         health.onAnswer(nowNanos);
     }
 

@@ -32,6 +32,12 @@ final class LinkHealth {
 
     private boolean progressed;
 
+    /** The other direction: how far the peer has merged this site's changes, and since when it has owed the next one. */
+    private long peerPosition;
+
+    private long owedNanos;
+    private boolean peerIsFull;
+
     /** @param warns whether the line reports trouble, and not its end */
     record LogLine(boolean warns, String text) {}
 
@@ -42,6 +48,19 @@ final class LinkHealth {
     void onAnswer(long nowNanos) {
         answers = true;
         answeredNanos = nowNanos;
+    }
+
+    /** Call this before {@link #onAnswer}. The time without answers does not count, since the peer may have been cut off. */
+    void onPeerAt(long position, boolean lacksChanges, boolean isFull, long nowNanos) {
+        if (position != peerPosition || !lacksChanges || !isConnected(nowNanos)) {
+            owedNanos = nowNanos;
+        }
+        peerPosition = position;
+        peerIsFull = isFull;
+    }
+
+    private boolean isConnected(long nowNanos) {
+        return answers && nowNanos - answeredNanos < QUIET_NANOS;
     }
 
     /** A refusal ends the connection at once, whereas a single lost call does not. */
@@ -77,15 +96,20 @@ final class LinkHealth {
     }
 
     PeerLink link(String site, long nowNanos) {
-        boolean connected = answers && nowNanos - answeredNanos < QUIET_NANOS;
+        boolean connected = isConnected(nowNanos);
         PeerLink.Builder link = PeerLink.newBuilder().setSite(site).setConnected(connected);
         if (trouble != null && (trouble.stops() || !connected || hasLasted(nowNanos))) {
             link.setProblem(trouble.text()).setStopped(trouble.stops());
+        } else if (connected && peerIsFull) {
+            link.setProblem("site " + site + " has the alarm NOSPACE, and can't merge the changes of this site: free"
+                    + " space there, then run kv alarm disarm");
+        } else if (connected && answeredNanos - owedNanos >= QUIET_NANOS) {
+            link.setProblem("site " + site + " does not merge the changes of this site: see kv site status there");
         }
         return link.build();
     }
 
-    private boolean hasLasted(long nowNanos) {
+    boolean hasLasted(long nowNanos) {
         return nowNanos - soundNanos >= QUIET_NANOS;
     }
 

@@ -8,6 +8,7 @@ import io.lockstep.node.read.StalenessBound;
 import io.lockstep.node.site.source.SourceClient;
 import io.lockstep.proto.share.Peer;
 import io.lockstep.proto.share.PeerLink;
+import io.lockstep.proto.share.PullRequest;
 import io.lockstep.proto.share.Share;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -126,6 +127,14 @@ public final class Links implements AutoCloseable {
         PeerConnection connection =
                 new PeerConnection((endpoints, received) -> new SourceClient(endpoints, access, loops, received));
         return new Link(new Link.Setup(site, this::execute, clock), connection, share, peer);
+    }
+
+    /** Tells a link where its peer says that it is now. Any thread may call. */
+    public void onAnnounced(PullRequest request) {
+        Link link = links.get(new Name(request.getPrefix(), request.getSite()));
+        if (link != null) {
+            link.onAnnounced(request.getEndpointsList());
+        }
     }
 
     /** Returns the state of the link to a peer, or empty if this node keeps no such link. Any thread may call. */

@@ -2,6 +2,7 @@ package io.lockstep.node.site.share;
 
 import com.google.protobuf.ByteString;
 import io.lockstep.proto.log.Command;
+import io.lockstep.proto.share.PullRequest;
 import io.lockstep.proto.share.Share;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -13,6 +14,9 @@ public interface SharingSite {
 
     /** Returns the shared prefixes as of the newest view. Any thread may call. */
     List<Share> shares();
+
+    /** Returns the request with this cluster's id and client URLs. */
+    PullRequest introduced(PullRequest request);
 
     /** Whether a command {@code tend_share} would have work for this prefix. May read from the disk. */
     boolean isDue(ByteString prefix);

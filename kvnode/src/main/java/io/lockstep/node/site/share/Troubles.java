@@ -9,6 +9,8 @@ import io.lockstep.node.site.source.CallFailure;
 import io.lockstep.node.site.source.SourceClient;
 import io.lockstep.proto.failure.Reason;
 import io.lockstep.proto.share.Peer;
+import java.util.List;
+import java.util.stream.Stream;
 
 /** Judges why a link has failed, and words that for the operator of this site. */
 final class Troubles {
@@ -18,7 +20,10 @@ final class Troubles {
     private Troubles() {}
 
     static Trouble cut(Peer peer) {
-        return of(Kind.REFUSED, "the link to " + name(peer) + " is cut: run kv site heal " + peer.getSite());
+        String why = peer.getRestored()
+                ? " is off, since this site was restored: unless it is a spare copy, run"
+                : " is cut: run";
+        return of(Kind.REFUSED, "the link to " + name(peer) + why + " kv site heal " + peer.getSite());
     }
 
     static Trouble ofForeignPage(Peer peer) {
@@ -32,9 +37,9 @@ final class Troubles {
                     Kind.REFUSED, site + " can't be asked, as its " + invalid.getMessage() + ": " + CORRECT_ENDPOINTS);
         }
         Status status = Status.fromThrowable(KvException.causeOf(failure));
-        String text = String.valueOf(status.getDescription());
-        if (text.startsWith(SHARE_REFUSED)) {
-            return of(Kind.REFUSED, site + " refuses the link: " + text.substring(SHARE_REFUSED.length()));
+        if (isPeersRefusal(failure)) {
+            return of(
+                    Kind.REFUSED, site + " refuses the link: " + textOf(failure).substring(SHARE_REFUSED.length()));
         }
         if (SourceClient.isSiteRefusal(failure)) {
             return of(Kind.REFUSED, site + " no longer leads: run kv site share with the site that has taken over");
@@ -59,6 +64,23 @@ final class Troubles {
                         Kind.PASSING,
                         site + " does not answer at " + String.join(",", peer.getEndpointsList()) + ": " + reason);
         };
+    }
+
+    static boolean isPeersRefusal(Throwable failure) {
+        return textOf(failure).startsWith(SHARE_REFUSED);
+    }
+
+    /** Returns the endpoints to which a site that does not lead has referred the caller; empty for other failures. */
+    static List<String> leadingSite(Throwable failure) {
+        String text = textOf(failure);
+        return Stream.of(KvError.SITE_FOLLOWS, KvError.SITE_SUPERSEDED)
+                .filter(error -> text.startsWith(error.text() + ": "))
+                .flatMap(error -> Stream.of(error.detailIn(text).split(", ")))
+                .toList();
+    }
+
+    private static String textOf(Throwable failure) {
+        return String.valueOf(Status.fromThrowable(KvException.causeOf(failure)).getDescription());
     }
 
     static Trouble ofMerge(Peer peer, Throwable failure) {

@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.proto.log.Command;
+import io.lockstep.proto.share.PullRequest;
 import io.lockstep.proto.share.Share;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,6 +30,11 @@ class TendingTest implements SharingSite {
     @Override
     public List<Share> shares() {
         return List.of(ADOPTING);
+    }
+
+    @Override
+    public PullRequest introduced(PullRequest request) {
+        return request;
     }
 
     @Override

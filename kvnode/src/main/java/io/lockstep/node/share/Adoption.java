@@ -1,0 +1,29 @@
+package io.lockstep.node.share;
+
+import io.lockstep.proto.share.Join;
+import io.lockstep.proto.share.Row;
+import io.lockstep.proto.share.ShareOrBuilder;
+
+/**
+ * The clocks of keys from before the sharing, from feature level 4 on. Nobody knows when such a key was written, so it
+ * ranks below every write. It may be the newer one all the same, so the rule NEWEST never drops it.
+ */
+final class Adoption {
+    /** A site that merges into others ranks lowest, so that it changes no key that they show. */
+    private static final long MERGED_MICROS = 1;
+
+    private static final long OWN_MICROS = 2;
+
+    private Adoption() {}
+
+    static long clockOf(Join join) {
+        return join.getKeys() == Join.Keys.MERGE ? MERGED_MICROS : OWN_MICROS;
+    }
+
+    /** Returns the time from which the retention counts for the versions that this row has just hidden. */
+    static long listedMillis(ShareOrBuilder share, Row row, long nowMillis) {
+        boolean stays = Proof.isKept(share)
+                && RowRules.differing(row).stream().anyMatch(version -> version.getClockMicros() <= OWN_MICROS);
+        return stays ? Long.MAX_VALUE : nowMillis;
+    }
+}

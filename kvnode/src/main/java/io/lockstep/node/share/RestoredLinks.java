@@ -1,0 +1,19 @@
+package io.lockstep.node.share;
+
+import io.lockstep.node.storage.ApplyBatch;
+import io.lockstep.node.storage.Family;
+import io.lockstep.proto.share.SetLinks;
+import io.lockstep.proto.share.Share;
+
+/** Turns the links of a restored store off. It may be a spare copy, which must neither pull nor take a site's place. */
+public final class RestoredLinks {
+    private RestoredLinks() {}
+
+    public static void cut(ApplyBatch batch) {
+        for (Share share : ShareRows.records(batch)) {
+            Share off = PeerChanges.setLinks(
+                    share, SetLinks.newBuilder().setCut(true).build());
+            batch.put(Family.META, ShareRows.recordKey(share), off.toByteArray());
+        }
+    }
+}
