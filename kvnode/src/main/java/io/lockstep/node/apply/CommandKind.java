@@ -148,7 +148,8 @@ public record CommandKind(
                         .withLevel(c -> FeatureLevel.MARKS);
 
             case CHANGE_SHARE ->
-                row(CLUSTER, ROOT, CommandExecutor::changeShare).withLevel(c -> 3);
+                row(CLUSTER, ROOT, CommandExecutor::changeShare)
+                        .withLevel(c -> c.getChangeShare().hasTerms() ? 4 : 3);
             case MERGE_PAGE ->
                 row(KEYS, MEMBERS_ONLY, (on, c) -> on.shares().merge(c))
                         .withCost(c -> WriteCost.of(c.getMergePage()))

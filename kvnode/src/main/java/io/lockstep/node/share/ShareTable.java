@@ -1,6 +1,5 @@
 package io.lockstep.node.share;
 
-import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
@@ -17,7 +16,6 @@ import io.lockstep.proto.share.ResolveResponse;
 import io.lockstep.proto.share.Share;
 import io.lockstep.proto.site.InheritedPage;
 import io.lockstep.proto.site.SharedRowsResponse;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -74,7 +72,9 @@ public final class ShareTable {
     }
 
     /** Called at a leading site before the first command of each term, from feature level 4 on. */
-    public void beginTerm(long mark) {}
+    public void beginTerm(long mark) {
+        shares.forEach(share -> put(Proof.begun(share, mark)));
+    }
 
     public boolean isShared(ByteString key) {
         return Prefixes.covering(shares, key) != null;
@@ -192,6 +192,7 @@ public final class ShareTable {
             case EXPEL -> put(PeerChanges.expel(find(prefix), request.getExpel()));
             case LINKS -> put(PeerChanges.setLinks(find(prefix), request.getLinks()));
             case ACCEPT_CLOCK -> put(PeerChanges.acceptClock(find(prefix), request.getAcceptClock()));
+            case TERMS -> put(PeerChanges.setTerms(find(prefix), request.getTerms(), command.getProposerWallMillis()));
             case CHANGE_NOT_SET -> throw Refusals.refused("the request names no change");
         };
     }
@@ -320,24 +321,8 @@ public final class ShareTable {
         return new SharedPrefix(batch, keys, withOrigin(share, command), command.getProposerWallMillis());
     }
 
-    /** Derives a missing origin from the command's, which holds a random number that its proposer drew at startup. */
-    private static Share withOrigin(Share share, Command command) {
-        if (share.getOrigin() != 0) {
-            return share;
-        }
-        long origin = Hashing.sha256()
-                .newHasher()
-                .putLong(command.getOrigin().getMemberId())
-                .putLong(command.getOrigin().getBootId())
-                .putLong(command.getOrigin().getCounter())
-                .putLong(command.getProposerWallMillis())
-                .putString(share.getSite(), StandardCharsets.UTF_8)
-                .hash()
-                .asLong();
-        return share.toBuilder()
-                .setOrigin(origin == 0 ? 1 : origin)
-                .setBeganAt(share.getSequence())
-                .build();
+    private Share withOrigin(Share share, Command command) {
+        return Origins.completed(share, command, level);
     }
 
     private Share put(Share share) {

@@ -91,7 +91,7 @@ final class SharedPrefix {
         }
     }
 
-    /** Gives a key from before the sharing its row. Its clock is that of the Join, so later writes win against it. */
+    /** Gives a key from before the sharing its row. Its clock was set by the Join: see {@link Adoption}. */
     KeyRow adopt(ByteString key, ByteString value) {
         KeyRow none = KeyRow.of(key, StoredRow.getDefaultInstance(), null);
         return store(none, RowRules.write(none.row(), newVersion(value, share.getJoinedMicros())), 0);
@@ -101,7 +101,8 @@ final class SharedPrefix {
     void inherit(Row row, long sequence) {
         KeyRow old = rows.row(row.getKey(), null);
         observe(row.getVersions(0).getClockMicros());
-        replace(old, old.changedTo(row, sequence, nowMillis()).inherited(), 0);
+        long listedMillis = Adoption.listedMillis(share, row, nowMillis());
+        replace(old, old.changedTo(row, sequence, listedMillis).inherited(), 0);
     }
 
     /** Gives a key the visible value of its inherited row. */
@@ -167,7 +168,8 @@ final class SharedPrefix {
     /** @param senderOrigin the origin that has sent exactly this row, and need not get it back; or 0 */
     KeyRow store(KeyRow old, Row next, long senderOrigin) {
         share.setSequence(share.getSequence() + 1);
-        return replace(old, old.changedTo(next, share.getSequence(), nowMillis()), senderOrigin);
+        long listedMillis = Adoption.listedMillis(share, next, nowMillis());
+        return replace(old, old.changedTo(next, share.getSequence(), listedMillis), senderOrigin);
     }
 
     private KeyRow replace(KeyRow old, KeyRow changed, long senderOrigin) {

@@ -24,6 +24,7 @@ import io.lockstep.proto.share.ConflictsRequest;
 import io.lockstep.proto.share.NextConflictsRequest;
 import io.lockstep.proto.share.PullRequest;
 import io.lockstep.proto.site.SharedRowsRequest;
+import io.lockstep.proto.share.ResolveRequest;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -80,7 +81,10 @@ final class CallerAccess {
         } else if (request instanceof PullRequest pull) {
             requirePrefix(access, pull.getPrefix());
         } else if (request instanceof SharedRowsRequest) {
-            view.shares().forEach(share -> requirePrefix(access, share.getPrefix()));
+            // A record has its site's secret, so only a user who may copy all keys gets it.
+            access.requireRead(ByteString.copyFrom(new byte[1]), ByteString.copyFrom(new byte[1]));
+        } else if (request instanceof ResolveRequest resolve) {
+            access.requireRead(resolve.getKey(), ByteString.EMPTY);
         } else if (request instanceof ConflictsRequest conflicts) {
             access.requireRead(conflicts.getKey(), conflicts.getRangeEnd());
         } else if (request instanceof NextConflictsRequest next) {
