@@ -48,6 +48,7 @@ public final class ImportedState implements AutoCloseable {
     private final ApplyBatch batch;
     private final ImportedKeys keys;
     private final LeaseTable leases;
+    private final EtcdRules rules = new EtcdRules();
     private @Nullable MvccWriter writer;
     private @Nullable CommandExecutor executor;
 
@@ -120,32 +121,18 @@ public final class ImportedState implements AutoCloseable {
     /**
      * Executes a command of etcd's log. A command that etcd rejected is rejected here too.
      *
-     * @throws IllegalArgumentException if the command is rejected here, but etcd may have executed it
+     * @throws IllegalArgumentException if etcd's outcome may differ from ours
      */
     public void execute(Command command) {
-        CommandExecutor.Outcome outcome = Objects.requireNonNull(executor).execute(command, 0, false);
+        CommandExecutor on = Objects.requireNonNull(executor);
+        rules.before(command, on.alarms().raised(), on.auth().permissions());
+        CommandExecutor.Outcome outcome = on.execute(command, 0, false);
         outcome.delivered().run();
         KvError rejection = outcome.rejection();
-        if (rejection != null && !etcdRejects(command, rejection)) {
+        if (rejection != null && !rules.rejectsToo(command, rejection)) {
             throw new IllegalArgumentException(rejection.text());
         }
         writeIfFull();
-    }
-
-    /**
-     * Returns whether etcd certainly rejected the command too. etcd has none of our limits, and its releases differ in
-     * the permissions for transactions and leases.
-     */
-    private static boolean etcdRejects(Command command, KvError rejection) {
-        return switch (rejection) {
-            case PERMISSION_DENIED, USER_EMPTY, AUTH_OLD_REVISION ->
-                !command.hasTxn()
-                        && !command.hasLeaseRevoke()
-                        && command.getPut().getLease() == 0;
-            case INVALID_AUTH_MANAGEMENT -> !command.hasRoleGrantPermission();
-            case DUPLICATE_KEY -> false;
-            default -> rejection.text().startsWith("etcdserver: ");
-        };
     }
 
     public Result finish() {

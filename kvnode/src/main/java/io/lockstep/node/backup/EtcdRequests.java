@@ -84,8 +84,10 @@ final class EtcdRequests {
                 throw new IllegalArgumentException("it has the unknown field " + number);
             }
         }
-        boolean listsAlarms = command.hasAlarm() && command.getAlarm().getAction() == AlarmRequest.AlarmAction.GET;
-        if (listsAlarms || command.getCommandCase() == Command.CommandCase.COMMAND_NOT_SET) {
+        AlarmRequest.AlarmAction action = command.getAlarm().getAction();
+        boolean changesAlarm =
+                action == AlarmRequest.AlarmAction.ACTIVATE || action == AlarmRequest.AlarmAction.DEACTIVATE;
+        if ((command.hasAlarm() && !changesAlarm) || command.getCommandCase() == Command.CommandCase.COMMAND_NOT_SET) {
             return Optional.empty();
         }
         hashPassword(command, place);

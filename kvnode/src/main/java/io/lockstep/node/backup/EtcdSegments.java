@@ -30,8 +30,14 @@ import org.jspecify.annotations.Nullable;
 final class EtcdSegments {
     private static final int CHECKSUM_KIND = 4;
     private static final int SECTOR_BYTES = 512;
-    /** The size that etcd preallocates for a log file. Only the file's last record can make it larger. */
+    /** The size that etcd preallocates for a log file. Only the file's last records can make it larger. */
     private static final long ALLOCATED_BYTES = 64_000_000;
+
+    /**
+     * More than etcd buffers of its log. It begins the next file once the bytes that have left the buffer fill this
+     * one, so the newest file may be full, but not by more than this.
+     */
+    private static final long UNWRITTEN_BYTES = 256 << 10;
 
     private static final int MAX_RECORD_BYTES = 128 << 20;
     private static final int BUFFER_BYTES = 64 << 10;
@@ -65,6 +71,7 @@ final class EtcdSegments {
     private void segment(Path file, InputStream in, boolean isLast) throws IOException {
         long size = Files.size(file);
         long at = 0;
+        boolean isOverfull = false;
         while (at < size) {
             long frame = littleEndian(Arrays.copyOf(in.readNBytes(Long.BYTES), Long.BYTES))
                     .getLong();
@@ -94,12 +101,13 @@ final class EtcdSegments {
             if (at > 0) {
                 pass(record, file, at);
             }
+            isOverfull |= end >= ALLOCATED_BYTES && Math.max(length, end - ALLOCATED_BYTES) > UNWRITTEN_BYTES;
             at = end;
         }
         if (size == 0) {
             throw damaged(file, 0);
         }
-        if (isLast && size >= ALLOCATED_BYTES) {
+        if (isLast && isOverfull) {
             throw new BackupException(
                     "etcd's log lacks the file after " + file.getFileName() + " in " + file.getParent()
                             + ", since that one is full: copy the whole data directory, or " + EtcdLog.ASK_ETCD);

@@ -130,6 +130,12 @@ class EtcdLogTest {
     }
 
     @Test
+    void lastFile_justFilledByASmallWrite_needsNoNextOne() throws IOException {
+        log.entry(1, 1, "x".repeat(63_999_000)).entry(1, 2, LONG).cut(3);
+        assertThat(after(1)).containsExactly(LONG);
+    }
+
+    @Test
     void log_behindTheDatabaseOrItsOwnCommitIndex_isRefused() throws IOException {
         log.entry(1, 1, "a").committed(2).end();
         assertThatThrownBy(() -> after(0)).hasMessageContaining("ends at entry 1, but etcd had reached entry 2");
