@@ -1,5 +1,6 @@
 package io.lockstep.cli.snapshot;
 
+import io.lockstep.api.StatusResponse;
 import io.lockstep.cli.command.ClientCommand;
 import io.lockstep.cli.command.Console;
 import io.lockstep.cli.command.Explain;
@@ -26,7 +27,7 @@ import picocli.CommandLine.Parameters;
         description = "Writes a backup of one member's state, with its history, to a file.",
         footer = {
             "",
-            "With several endpoints, the backup comes from the first that answers.",
+            "With several endpoints, the backup comes from the first that answers and is not corrupt.",
             "",
             "Examples:",
             "  kv snapshot save backup.db",
@@ -116,8 +117,13 @@ final class SnapshotSaveCommand extends ClientCommand {
     private Endpoint firstThatAnswers(KvClient client, List<Endpoint> endpoints) {
         for (Endpoint member : endpoints) {
             try {
-                Waiting.on(client.maintenance().status(member));
-                return member;
+                StatusResponse status = Waiting.on(client.maintenance().status(member));
+                String corrupt =
+                        "memberID:" + Long.toUnsignedString(status.getHeader().getMemberId()) + " alarm:CORRUPT ";
+                if (!status.getErrorsList().contains(corrupt)) {
+                    return member;
+                }
+                console().note("skipping " + member + ": it has the alarm CORRUPT");
             } catch (ClientException failed) {
                 if (Explain.isRefusedCaller(failed)) {
                     return member;

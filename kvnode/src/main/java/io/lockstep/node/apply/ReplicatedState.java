@@ -5,15 +5,19 @@ import io.lockstep.api.AlarmMember;
 import io.lockstep.api.RangeRequest;
 import io.lockstep.node.mvcc.KeyRange;
 import io.lockstep.node.mvcc.ReadView;
+import io.lockstep.node.storage.Damage;
 import io.lockstep.node.storage.Database;
 import io.lockstep.node.storage.Family;
 import io.lockstep.node.storage.StorageException;
+import io.lockstep.node.storage.Tables;
 import io.lockstep.node.writer.WriterSummary;
 import io.lockstep.proto.failure.Reason;
 import io.lockstep.proto.share.Share;
 import io.lockstep.proto.site.SiteRecord;
+import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -259,15 +263,48 @@ public final class ReplicatedState implements AutoCloseable {
         StateFormat.require(format, holder);
     }
 
-    /** Hard-links the published state into a directory that does not exist yet; blocks. Any thread except the apply thread. */
+    /**
+     * Hard-links the published state into a directory that does not exist yet, and verifies all of it; blocks. Any
+     * thread except the apply thread.
+     *
+     * @throws StorageException if that fails. After damage the state {@link #isDamaged}
+     */
     public Frozen freeze(Path target) {
         flush(); // first, so that the apply thread hardly waits for the checkpoint
+        Damage damage = views.live().database().damage();
         PublishedViews.Checkpoint frozen = views.checkpoint(target);
+        Frozen contents;
         try (ReadView view = frozen.view()) {
             long keys = view.range(COUNT_ALL_KEYS).count();
-            return new Frozen(
+            contents = new Frozen(
                     view.revision(), view.compactRevision(), view.appliedIndex(), view.term(), keys, frozen.format());
         }
+        try {
+            Tables.verify(target);
+            return contents;
+        } catch (Tables.Damaged e) {
+            damage.note(e);
+            throw new StorageException("the state is damaged: " + e.getMessage(), e);
+        } catch (IOException e) {
+            throw new StorageException("the state can't be verified: " + e.getMessage(), e);
+        }
+    }
+
+    /** Verifies the state's files as {@link #freeze} does, without keeping a copy. One thread at a time. */
+    public void verify() {
+        Path copy = setup.config().directory().resolve("db-0"); // never a state's name, but a start removes it like one
+        try {
+            freeze(copy);
+        } finally {
+            if (Files.exists(copy)) {
+                StateDirectory.delete(copy);
+            }
+        }
+    }
+
+    /** Whether this member has found one of the state's files damaged. Any thread. */
+    public boolean isDamaged() {
+        return views.live().database().damage().isFound();
     }
 
     /** Rewrites the files so that they hold only live data; blocks for as long as that takes. Any thread except the apply thread. */

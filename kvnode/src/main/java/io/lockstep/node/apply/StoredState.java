@@ -3,6 +3,7 @@ package io.lockstep.node.apply;
 import io.lockstep.node.mvcc.Revisions;
 import io.lockstep.node.storage.Database;
 import io.lockstep.node.storage.StorageMemory;
+import io.lockstep.node.storage.Tables;
 import io.lockstep.proto.log.MemberRecord;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -50,9 +51,22 @@ public record StoredState(long clusterId, List<MemberRecord> members, boolean is
         }
     }
 
-    /** Copies a state that nobody has open, by hard links where it can. Copies nothing if there is no state. */
+    /**
+     * Verifies a state that nobody has open, and copies it by hard links where it can. Copies nothing if there is no
+     * state.
+     *
+     * @throws StateOpenException with a one-line message for a person
+     */
     public static void copy(Path directory, Path target) {
         current(directory).ifPresent(database -> {
+            try {
+                Tables.verify(database);
+            } catch (IOException e) {
+                throw new StateOpenException(
+                        "the state in " + directory + " is damaged or unreadable (" + e.getMessage()
+                                + "): use another member's directory, or restore a backup",
+                        e);
+            }
             StateDirectory copy = StateDirectory.open(target);
             copy.makeCurrent(copy.bringIn(database));
         });

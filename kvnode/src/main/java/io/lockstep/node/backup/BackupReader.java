@@ -30,6 +30,14 @@ public final class BackupReader {
      */
     public record Backup(BackupManifest manifest, byte[] digest, long sizeBytes) {}
 
+    /** Looks at a file of a backup that has just been unpacked, and may delete it. */
+    @FunctionalInterface
+    public interface Unpacked {
+        void accept(Path file) throws IOException;
+    }
+
+    private record Target(Path directory, Unpacked then) {}
+
     private final Path file;
     private final InputStream in;
     private final MessageDigest digest = Digests.sha256();
@@ -58,10 +66,22 @@ public final class BackupReader {
      */
     public static Backup unpack(Path file, Path directory, boolean digestMayBeWrong, ReadListener listener)
             throws IOException {
-        return read(file, directory, digestMayBeWrong, listener);
+        return read(file, new Target(directory, BackupReader::sync), digestMayBeWrong, listener);
     }
 
-    private static Backup read(Path file, @Nullable Path directory, boolean digestMayBeWrong, ReadListener listener)
+    /** Verifies the backup, and passes its files on as they are unpacked. */
+    public static Backup unpackEach(Path file, Path directory, Unpacked then, ReadListener listener)
+            throws IOException {
+        return read(file, new Target(directory, then), false, listener);
+    }
+
+    private static void sync(Path file) throws IOException {
+        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
+            channel.force(true);
+        }
+    }
+
+    private static Backup read(Path file, @Nullable Target target, boolean digestMayBeWrong, ReadListener listener)
             throws IOException {
         long size;
         try {
@@ -78,12 +98,12 @@ public final class BackupReader {
             throw new BackupException(file + " is not a regular file: a backup is read twice, so save it to one first");
         }
         try (InputStream in = new BufferedInputStream(Files.newInputStream(file), BUFFER_BYTES)) {
-            String step = directory == null ? "checking the file" : "unpacking the file";
+            String step = target == null ? "checking the file" : "unpacking the file";
             BackupReader reader = new BackupReader(
                     file, in, size - Layout.DIGEST_BYTES, left -> listener.progress(step, size - left, size));
             BackupManifest manifest = reader.head();
             for (BackupFile each : manifest.getFilesList()) {
-                reader.content(each, directory);
+                reader.content(each, target);
             }
             reader.padding();
             return new Backup(manifest, reader.digest(digestMayBeWrong), size);
@@ -124,11 +144,12 @@ public final class BackupReader {
         }
     }
 
-    private void content(BackupFile entry, @Nullable Path directory) throws IOException {
-        if (directory == null) {
+    private void content(BackupFile entry, @Nullable Target into) throws IOException {
+        if (into == null) {
             copy(entry, OutputStream.nullOutputStream());
             return;
         }
+        Path directory = into.directory();
         String name = entry.getName();
         if (!name.matches("[A-Za-z0-9_.-]{1,255}") || name.startsWith(".") || Files.exists(directory.resolve(name))) {
             throw damaged("the name of a file in it");
@@ -137,9 +158,7 @@ public final class BackupReader {
         try (OutputStream out = Files.newOutputStream(target, StandardOpenOption.CREATE_NEW)) {
             copy(entry, out);
         }
-        try (FileChannel channel = FileChannel.open(target, StandardOpenOption.READ)) {
-            channel.force(true);
-        }
+        into.then().accept(target);
     }
 
     private void copy(BackupFile entry, OutputStream out) throws IOException {

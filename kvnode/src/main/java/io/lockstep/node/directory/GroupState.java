@@ -3,6 +3,7 @@ package io.lockstep.node.directory;
 import io.lockstep.node.apply.FeatureLevel;
 import io.lockstep.node.apply.ReplicatedState;
 import io.lockstep.node.raft.StateMachine;
+import io.lockstep.node.storage.Tables;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -55,6 +56,21 @@ public final class GroupState implements StateMachine {
     @Override
     public void install(Path checkpoint) throws IOException {
         state.install(checkpoint);
+    }
+
+    @Override
+    public void verify(Path checkpoint) throws IOException {
+        Tables.verify(checkpoint);
+    }
+
+    @Override
+    public void verify() {
+        state.verify();
+    }
+
+    @Override
+    public boolean isDamaged() {
+        return state.isDamaged();
     }
 
     @Override

@@ -190,6 +190,10 @@ public enum KvError {
     INVALID_AUTH_TOKEN(Code.UNAUTHENTICATED, "etcdserver: invalid auth token"),
     AUTH_NOT_ENABLED(Code.FAILED_PRECONDITION, "etcdserver: authentication is not enabled"),
     CORRUPT(Code.DATA_LOSS, "etcdserver: corrupt cluster"),
+    DAMAGED(
+            Code.DATA_LOSS,
+            "lockstep: this member's files are damaged, see its log: take the backup from another member, and replace"
+                    + " this one"),
     BOUND_ON_WRITE(
             Code.INVALID_ARGUMENT,
             "lockstep: max_staleness_millis and min_revision are for reads: this transaction may write"),

@@ -43,6 +43,10 @@ public final class Snapshots {
         return trigger;
     }
 
+    SnapshotChecks checks() {
+        return new SnapshotChecks(context, this::save);
+    }
+
     SnapshotFiles files() {
         return files;
     }

@@ -71,7 +71,7 @@ final class StallWatchdog {
             levels.put(work, pace.tick(mark, work == Work.APPLY && applyComputes(mark)));
         });
         List<Long> sound = List.of();
-        if (levels.values().stream().allMatch(level -> level == Level.SOUND)) {
+        if (!context.state().isDamaged() && levels.values().stream().allMatch(level -> level == Level.SOUND)) {
             peers.selfIsSound();
         } else {
             sound = peers.selfIsSlow(otherVoters());
@@ -115,10 +115,12 @@ final class StallWatchdog {
      * after each election. So after one election timeout the leader also falls silent, and the others elect a new one.
      */
     private void giveWay(RaftNode node, Verdict next, List<Long> sound) {
-        if (next.handsOver() && node.jraft().isLeader(false) && yieldingTicks % (3 * electionTicks) == 0) {
+        // A damaged member still votes and serves what it can read, but nobody could catch up from its snapshot.
+        boolean handsOver = next.handsOver() || (context.state().isDamaged() && !sound.isEmpty());
+        if (handsOver && node.jraft().isLeader(false) && yieldingTicks % (3 * electionTicks) == 0) {
             handOver.accept(sound);
         }
-        yieldingTicks = next.handsOver() ? yieldingTicks + 1 : 0;
+        yieldingTicks = handsOver ? yieldingTicks + 1 : 0;
         transport.abstention().set(next.standsAside(), next.standsAside() && yieldingTicks > electionTicks);
     }
 

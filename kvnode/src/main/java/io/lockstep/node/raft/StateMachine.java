@@ -29,6 +29,17 @@ public interface StateMachine {
     /** Makes the applied state durable, so that the next checkpoint is quick. Called by a background thread; blocks. */
     void flush() throws IOException;
 
+    /** Throws if the contents of a checkpoint are damaged. Reads all of it. Any thread except the apply thread. */
+    default void verify(Path checkpoint) throws IOException {}
+
+    /** The same for the state itself, which then {@link #isDamaged}. One background thread at a time. */
+    default void verify() throws IOException {}
+
+    /** Whether the state is known to be damaged, so that another member should lead. Any thread may call this. */
+    default boolean isDamaged() {
+        return false;
+    }
+
     /** Whether no release before 0.3.0 can open this member's data any more. Any thread may call this. */
     default boolean excludesOldReleases() {
         return false;

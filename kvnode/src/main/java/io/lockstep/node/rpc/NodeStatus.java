@@ -39,6 +39,11 @@ public interface NodeStatus {
     /** Bytes on disk that hold live data. */
     long dbSizeInUseBytes();
 
-    /** Alarms that are raised, by member id. */
+    /** The alarms to report: those that are raised, and CORRUPT for this member if it has found its files damaged. */
     List<AlarmMember> alarms();
+
+    /** The alarms that the cluster has raised, by member id. Only these make a member refuse calls. */
+    default List<AlarmMember> raisedAlarms() {
+        return alarms();
+    }
 }

@@ -46,6 +46,7 @@ public final class Database implements Reader, AutoCloseable {
     private final Path directory;
     private final DatabaseOptions options;
     private final RocksDB rocks;
+    private final Damage damage;
     private final List<ColumnFamilyHandle> handles;
     private final ReadOptions readOptions = new ReadOptions();
     private final WriteOptions writeOptions = new WriteOptions().setDisableWAL(true);
@@ -74,8 +75,9 @@ public final class Database implements Reader, AutoCloseable {
      */
     private volatile Runnable afterClose = () -> {};
 
-    private Database(Path directory, DatabaseOptions options, RocksDB rocks, List<ColumnFamilyHandle> handles) {
-        this.directory = directory;
+    private Database(Damage damage, DatabaseOptions options, RocksDB rocks, List<ColumnFamilyHandle> handles) {
+        this.directory = damage.directory();
+        this.damage = damage;
         this.options = options;
         this.rocks = rocks;
         this.handles = handles;
@@ -106,11 +108,12 @@ public final class Database implements Reader, AutoCloseable {
 
     public static Database open(Path directory, StorageMemory memory) {
         SortedRows.removeLeftovers(directory);
+        Damage damage = new Damage(directory);
         DatabaseOptions options = new DatabaseOptions(memory);
         List<ColumnFamilyHandle> handles = new ArrayList<>();
         try {
             RocksDB rocks = RocksDB.open(options.dbOptions(), directory.toString(), options.families(), handles);
-            return new Database(directory, options, rocks, handles);
+            return new Database(damage, options, rocks, handles);
         } catch (RocksDBException e) {
             options.close();
             throw new StorageException("cannot open the state database in " + directory + ": " + e.getMessage(), e);
@@ -119,6 +122,10 @@ public final class Database implements Reader, AutoCloseable {
 
     public Path directory() {
         return directory;
+    }
+
+    public Damage damage() {
+        return damage;
     }
 
     ColumnFamilyHandle handle(Family family) {
@@ -153,7 +160,7 @@ public final class Database implements Reader, AutoCloseable {
         try {
             return rocks.get(handle(family), how, key);
         } catch (RocksDBException e) {
-            throw new StorageException("cannot read the state database: " + e.getMessage(), e);
+            throw damage.failure("cannot read the state database", e);
         }
     }
 
@@ -185,7 +192,7 @@ public final class Database implements Reader, AutoCloseable {
         if (upperBound != null) {
             how.setIterateUpperBound(upperBound);
         }
-        return new RocksCursor(rocks.newIterator(handle(family), how), how, upperBound, from);
+        return new RocksCursor(rocks.newIterator(handle(family), how), how, upperBound, damage).startAt(from);
     }
 
     public Mutations newMutations() {
@@ -197,7 +204,7 @@ public final class Database implements Reader, AutoCloseable {
         try {
             rocks.write(writeOptions, mutations.batch());
         } catch (RocksDBException e) {
-            throw new StorageException("cannot write to the state database: " + e.getMessage(), e);
+            throw damage.failure("cannot write to the state database", e);
         }
     }
 
@@ -346,7 +353,7 @@ public final class Database implements Reader, AutoCloseable {
         try {
             call.run();
         } catch (RocksDBException e) {
-            throw new StorageException("the state database failed: " + e.getMessage(), e);
+            throw damage.failure("the state database failed", e);
         } finally {
             release();
         }

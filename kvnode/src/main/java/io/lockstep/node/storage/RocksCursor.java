@@ -13,13 +13,20 @@ final class RocksCursor implements Cursor {
     private final ReadOptions readOptions;
     private final @Nullable Slice upperBound;
     private final RocksIterator iterator;
+    private final Damage damage;
 
-    RocksCursor(RocksIterator iterator, ReadOptions readOptions, @Nullable Slice upperBound, byte[] from) {
+    RocksCursor(RocksIterator iterator, ReadOptions readOptions, @Nullable Slice upperBound, Damage damage) {
         this.iterator = iterator;
         this.readOptions = readOptions;
         this.upperBound = upperBound;
+        this.damage = damage;
+    }
+
+    /** Makes the first seek, and closes the cursor if that fails. */
+    Cursor startAt(byte[] from) {
         try {
             seek(from);
+            return this;
         } catch (RuntimeException e) {
             close();
             throw e;
@@ -79,7 +86,7 @@ final class RocksCursor implements Cursor {
             if (e.getStatus() != null && e.getStatus().getCode() == Status.Code.Incomplete) {
                 throw new WalkTooLongException();
             }
-            throw new StorageException("cannot read the state database: " + e.getMessage(), e);
+            throw damage.failure("cannot read the state database", e);
         }
     }
 

@@ -1,6 +1,7 @@
 package io.lockstep.node.wiring;
 
 import io.lockstep.api.AlarmMember;
+import io.lockstep.api.AlarmType;
 import io.lockstep.node.apply.ClusterLevel;
 import io.lockstep.node.apply.ReplicatedState;
 import io.lockstep.node.raft.RaftGroup;
@@ -9,6 +10,7 @@ import io.lockstep.node.rpc.NodeStatus;
 import io.lockstep.proto.site.SiteRecord;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 
 /** Supplies the client port with the status of the Raft group and the replicated state. */
 final class GroupStatus implements NodeStatus {
@@ -16,6 +18,7 @@ final class GroupStatus implements NodeStatus {
     private final ReplicatedState state;
     private final LeadershipEvents leadership;
     private final GroupLink link;
+    private final AlarmMember damaged;
 
     /** The highest term ever reported: clients drop a member whose term decreases. Any thread raises it. */
     private final AtomicLong highestTerm = new AtomicLong();
@@ -28,6 +31,10 @@ final class GroupStatus implements NodeStatus {
         this.state = storage.state;
         this.leadership = replication.leadership;
         this.link = replication.link;
+        this.damaged = AlarmMember.newBuilder()
+                .setMemberID(storage.identity.memberId())
+                .setAlarm(AlarmType.CORRUPT)
+                .build();
         this.lastStatus = group.status();
     }
 
@@ -106,6 +113,14 @@ final class GroupStatus implements NodeStatus {
 
     @Override
     public List<AlarmMember> alarms() {
+        List<AlarmMember> raised = state.alarms();
+        return state.isDamaged() && !raised.contains(damaged)
+                ? Stream.concat(raised.stream(), Stream.of(damaged)).toList()
+                : raised;
+    }
+
+    @Override
+    public List<AlarmMember> raisedAlarms() {
         return state.alarms();
     }
 }

@@ -9,6 +9,7 @@ import io.lockstep.node.error.KvException;
 import io.lockstep.node.identity.NodeIdentity;
 import io.lockstep.node.raft.DurableFiles;
 import io.lockstep.node.rpc.Backup;
+import io.lockstep.node.storage.StorageException;
 import io.lockstep.proto.backup.BackupManifest;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -48,7 +49,7 @@ final class OpenBackups {
     }
 
     /**
-     * Makes a checkpoint on a thread of its own, because the state is flushed for it.
+     * Makes a checkpoint on a thread of its own, because the state is flushed and verified for it.
      *
      * @param confirmed whether this member is known to have every acknowledged write
      */
@@ -81,6 +82,8 @@ final class OpenBackups {
             return new Open(checkpoint, new BackupSource(checkpoint, manifest.build()));
         } catch (IOException e) {
             throw discard(checkpoint, new UncheckedIOException("no backup can be made in " + directory, e));
+        } catch (StorageException e) {
+            throw discard(checkpoint, e.isDamage() ? new KvException.Failed(KvError.DAMAGED) : e);
         } catch (RuntimeException e) {
             throw discard(checkpoint, e);
         }

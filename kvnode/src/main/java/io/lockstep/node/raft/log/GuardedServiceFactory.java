@@ -17,14 +17,31 @@ public final class GuardedServiceFactory extends DefaultJRaftServiceFactory {
     private final GuardedLogStorage log;
     private final long stateAppliedIndex;
     private final Consumer<String> onBroken;
+    private final VerifyingSnapshotStorage.Contents snapshots;
     private final Activity voteWrites = new Activity();
     /** Written by the thread that starts JRaft, read by any thread that needs the term. */
     private volatile @Nullable GuardedVoteStorage votes;
 
-    public GuardedServiceFactory(GuardedLogStorage log, long stateAppliedIndex, Consumer<String> onBroken) {
+    public GuardedServiceFactory(
+            GuardedLogStorage log,
+            long stateAppliedIndex,
+            Consumer<String> onBroken,
+            VerifyingSnapshotStorage.Contents snapshots) {
+        this.snapshots = snapshots;
         this.log = log;
         this.stateAppliedIndex = stateAppliedIndex;
         this.onBroken = onBroken;
+    }
+
+    /** Checks only that snapshots arrive as they were sent. */
+    public GuardedServiceFactory(GuardedLogStorage log, long stateAppliedIndex, Consumer<String> onBroken) {
+        this(log, stateAppliedIndex, onBroken, new VerifyingSnapshotStorage.Contents() {
+            @Override
+            public void verifyReceived(Path checkpoint) {}
+
+            @Override
+            public void onOpened(Path snapshot) {}
+        });
     }
 
     /** The current term, as last made durable. */
@@ -56,6 +73,7 @@ public final class GuardedServiceFactory extends DefaultJRaftServiceFactory {
         return new VerifyingSnapshotStorage(
                 Path.of(options.getSnapshotUri()),
                 options.getRaftOptions(),
-                newest -> log.metaOf(stateAppliedIndex, newest));
+                newest -> log.metaOf(stateAppliedIndex, newest),
+                snapshots);
     }
 }

@@ -106,6 +106,11 @@ public final class SnapshotFiles {
         return bytes;
     }
 
+    /** Whether these are all files of a snapshot that is being copied. */
+    static boolean isComplete(Path snapshot, Set<String> arrived) throws IOException {
+        return arrived.contains(MANIFEST) && arrived.size() > read(snapshot).getFilesCount();
+    }
+
     /** Whether this snapshot was made by another member. */
     public boolean isForeign(Path snapshot) throws IOException {
         return read(snapshot).getMemberId() != memberId;

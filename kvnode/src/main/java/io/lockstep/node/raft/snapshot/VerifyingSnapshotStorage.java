@@ -19,26 +19,42 @@ import org.jspecify.annotations.Nullable;
 /**
  * JRaft's snapshot directory, with a check of the files that are copied from a peer: each must have the checksum that
  * the peer announced. JRaft itself checks nothing. It would replace the good snapshot by the damaged one, and every
- * later start would fail. A damaged copy is dropped, and JRaft asks for it again.
+ * later start would fail. The contents are verified too, because the peer's disk may have damaged them before it
+ * computed the checksums. A damaged copy is dropped, and JRaft asks for it again.
  */
 public final class VerifyingSnapshotStorage extends LocalSnapshotStorage {
+    /** Verifies the contents of snapshots that enter or leave this member. */
+    public interface Contents {
+        /** Throws if a checkpoint that has arrived is damaged. Blocks the thread that copies it. */
+        void verifyReceived(Path checkpoint) throws IOException;
+
+        /** Notes that JRaft has opened a snapshot, as a leader does to send it. Must not block. */
+        void onOpened(Path snapshot);
+    }
+
+    private final Contents contents;
     private final String temporary;
     private final RaftOptions options;
     private final StartingPoint.Finder start;
     /** Whether JRaft has opened its first reader. The starting thread opens that one, other threads the rest. */
     private final AtomicBoolean started = new AtomicBoolean();
 
-    public VerifyingSnapshotStorage(Path directory, RaftOptions options, StartingPoint.Finder start) {
+    public VerifyingSnapshotStorage(
+            Path directory, RaftOptions options, StartingPoint.Finder start, Contents contents) {
         super(directory.toString(), directory.resolve("temp").toString(), options);
         this.temporary = directory.resolve("temp").toString();
         this.options = options;
         this.start = start;
+        this.contents = contents;
     }
 
     @Override
     public @Nullable SnapshotReader open() {
         SnapshotReader newest = super.open();
         if (!started.compareAndSet(false, true)) {
+            if (newest != null) {
+                contents.onOpened(Path.of(newest.getPath()));
+            }
             return newest;
         }
         Optional<SnapshotMeta> state = start.find(newest == null ? null : newest.load());
@@ -60,9 +76,12 @@ public final class VerifyingSnapshotStorage extends LocalSnapshotStorage {
     }
 
     /** A snapshot writer that verifies the checksum of each file copied from a peer. */
-    static final class Writer extends LocalSnapshotWriter {
+    final class Writer extends LocalSnapshotWriter {
         /** Describes a damaged file; null if none was found. Used only by the thread that copies the snapshot. */
         private @Nullable String damage;
+
+        /** Whether files have arrived that were not verified as a whole. Used by the same thread. */
+        private boolean hasReceived;
 
         Writer(String path, LocalSnapshotStorage storage, RaftOptions options) {
             super(path, storage, options);
@@ -85,6 +104,7 @@ public final class VerifyingSnapshotStorage extends LocalSnapshotStorage {
             } catch (IOException e) {
                 damage = "file " + name + " of the snapshot can't be read: " + Reason.of(e);
             }
+            hasReceived = true;
             return super.addFile(name, meta);
         }
 
@@ -93,6 +113,11 @@ public final class VerifyingSnapshotStorage extends LocalSnapshotStorage {
             if (damage != null) {
                 // Only an exception makes JRaft ask again. An error code would stop the node.
                 throw new IOException(damage);
+            }
+            // JRaft syncs after each file, and would ignore an exception from closing the writer.
+            if (hasReceived && SnapshotFiles.isComplete(Path.of(getPath()), listFiles())) {
+                hasReceived = false;
+                contents.verifyReceived(SnapshotFiles.checkpointIn(Path.of(getPath())));
             }
             return super.sync();
         }

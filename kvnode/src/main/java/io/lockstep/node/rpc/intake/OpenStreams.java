@@ -136,7 +136,7 @@ public final class OpenStreams {
     }
 
     private boolean isCorrupt() {
-        return status.alarms().stream()
+        return status.raisedAlarms().stream()
                 .anyMatch(alarm -> alarm.getAlarm() == AlarmType.CORRUPT && alarm.getMemberID() == memberId);
     }
 

@@ -1,0 +1,172 @@
+package io.lockstep.node.embedded;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import com.google.protobuf.ByteString;
+import io.grpc.Channel;
+import io.lockstep.api.AlarmMember;
+import io.lockstep.api.AlarmRequest;
+import io.lockstep.api.AlarmType;
+import io.lockstep.api.DefragmentRequest;
+import io.lockstep.api.KVGrpc;
+import io.lockstep.api.MaintenanceGrpc;
+import io.lockstep.api.PutRequest;
+import io.lockstep.api.RangeRequest;
+import io.lockstep.node.KvNode;
+import io.lockstep.node.directory.StoppedMember;
+import io.lockstep.node.restore.RestorationTest;
+import io.lockstep.node.storage.Tables;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A disk changes a byte in a table. No copy is made of that, and the member does not stay healthy. */
+@Tag("cluster")
+public class DamagedTableTest {
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+
+    @TempDir
+    Path temp;
+
+    private static KVGrpc.KVBlockingStub kv(Channel channel) {
+        return KVGrpc.newBlockingStub(channel).withDeadlineAfter(30, TimeUnit.SECONDS);
+    }
+
+    private static MaintenanceGrpc.MaintenanceBlockingStub maintenance(Channel channel) {
+        return MaintenanceGrpc.newBlockingStub(channel).withDeadlineAfter(30, TimeUnit.SECONDS);
+    }
+
+    private static void put(Channel channel, int key) {
+        byte[] value = new byte[20_000];
+        new Random(key).nextBytes(value);
+        kv(channel)
+                .put(PutRequest.newBuilder()
+                        .setKey(ByteString.copyFromUtf8("k" + key))
+                        .setValue(ByteString.copyFrom(value))
+                        .build());
+    }
+
+    /** Leaves the values in one table. */
+    public static void fill(Channel channel) {
+        for (int key = 0; key < 10; key++) {
+            put(channel, key);
+        }
+        maintenance(channel).defragment(DefragmentRequest.getDefaultInstance());
+    }
+
+    /** Flips a bit in the middle of the largest table below the directory. A second call undoes that. */
+    public static void flip(Path directory) throws IOException {
+        try (Stream<Path> files = Files.walk(directory)) {
+            flipIn(files.filter(file -> file.toString().endsWith(".sst"))
+                    .max(Comparator.comparingLong(file -> file.toFile().length()))
+                    .orElseThrow());
+        }
+    }
+
+    private static void flipIn(Path file) throws IOException {
+        try (RandomAccessFile bytes = new RandomAccessFile(file.toFile(), "rw")) {
+            bytes.seek(bytes.length() / 2);
+            int before = bytes.read();
+            bytes.seek(bytes.length() / 2);
+            bytes.write(before ^ 1);
+        }
+    }
+
+    private static Path directory(EmbeddedCluster cluster, int node) {
+        return cluster.directory().resolve("n" + (node + 1));
+    }
+
+    private static List<AlarmMember> alarms(Channel channel) {
+        return maintenance(channel).alarm(AlarmRequest.getDefaultInstance()).getAlarmsList();
+    }
+
+    private static void awaitCorrupt(KvNode node) {
+        await().atMost(PATIENCE)
+                .ignoreExceptions()
+                .untilAsserted(() -> assertThat(alarms(node.channel()))
+                        .containsExactly(AlarmMember.newBuilder()
+                                .setMemberID(node.memberId())
+                                .setAlarm(AlarmType.CORRUPT)
+                                .build()));
+    }
+
+    @Test
+    void leader_withADamagedTable_makesNoBackupAndHandsOver_whileTheOthersContinue() throws IOException {
+        try (EmbeddedCluster cluster = EmbeddedCluster.start(3)) {
+            int leader = cluster.awaitLeader();
+            Channel other = cluster.channel((leader + 1) % 3);
+            fill(cluster.channel(leader));
+            flip(directory(cluster, leader).resolve("state"));
+
+            assertThatThrownBy(() -> RestorationTest.save(cluster.channel(leader), temp.resolve("bad.db")))
+                    .hasMessageStartingWith("DATA_LOSS: lockstep: this member's files are damaged");
+
+            awaitCorrupt(cluster.node(leader));
+            await().atMost(PATIENCE).until(() -> cluster.leader().orElse(leader) != leader);
+            await().atMost(PATIENCE).ignoreExceptions().untilAsserted(() -> put(other, 10));
+            assertThat(alarms(other)).isEmpty();
+            assertThat(RestorationTest.save(other, temp.resolve("good.db"))).isNotEmptyFile();
+        }
+    }
+
+    @Test
+    void damage_foundByARead_outlastsARestart_untilTheFileIsSoundAgain() throws IOException {
+        try (EmbeddedCluster cluster = EmbeddedCluster.start(1)) {
+            Path directory = directory(cluster, 0);
+            fill(cluster.channel(0));
+            cluster.stop(0);
+            flip(directory.resolve("state"));
+            assertThatThrownBy(() -> StoppedMember.read(directory, temp))
+                    .hasMessageContainingAll("is damaged", ".sst", "another member");
+
+            cluster.restart(0);
+            RangeRequest.Builder keys = RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("k0"));
+            await().atMost(PATIENCE)
+                    .ignoreExceptions()
+                    .until(() -> alarms(cluster.channel(0)).isEmpty());
+            assertThatThrownBy(() -> kv(cluster.channel(0))
+                            .range(keys.clone()
+                                    .setRangeEnd(ByteString.copyFromUtf8("l"))
+                                    .build()))
+                    .hasMessageContaining("see this member's log");
+            awaitCorrupt(cluster.node(0));
+
+            cluster.stop(0);
+            cluster.restart(0);
+            awaitCorrupt(cluster.node(0));
+            assertThat(kv(cluster.channel(0)).range(keys.build()).getCount()).isOne();
+
+            cluster.stop(0);
+            flip(directory.resolve("state"));
+            cluster.restart(0);
+            await().atMost(PATIENCE)
+                    .ignoreExceptions()
+                    .until(() -> alarms(cluster.channel(0)).isEmpty());
+        }
+    }
+
+    @Test
+    void listOfTables_damaged_isFoundToo() throws IOException {
+        try (EmbeddedCluster cluster = EmbeddedCluster.start(1)) {
+            fill(cluster.channel(0));
+            cluster.stop(0);
+            Path database = directory(cluster, 0).resolve("state/db-1");
+            Tables.verify(database);
+            flipIn(database.resolve(
+                    Files.readString(database.resolve("CURRENT")).strip()));
+            assertThatThrownBy(() -> Tables.verify(database)).isInstanceOf(Tables.Damaged.class);
+        }
+    }
+}
