@@ -34,6 +34,11 @@ final class NoSpaceTest {
                     .contains("NOSPACE", "kv compact", "kv defrag --cluster", "kv alarm disarm")
                     .doesNotContain("may or may not")
                     .hasLineCount(1);
+
+            KvRun.Result health = kv.run("endpoint", "health", "--endpoints", endpoint);
+
+            assertThat(health.exitCode()).isEqualTo(1);
+            assertThat(health.out()).endsWith(" is unhealthy: failed to commit proposal: Active Alarm(s): NOSPACE \n");
         }
     }
 }

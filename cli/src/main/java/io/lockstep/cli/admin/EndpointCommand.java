@@ -1,6 +1,7 @@
 package io.lockstep.cli.admin;
 
 import io.lockstep.api.RangeRequest;
+import io.lockstep.api.StatusResponse;
 import io.lockstep.cli.command.ClientCommand;
 import io.lockstep.cli.command.Console;
 import io.lockstep.cli.command.Members;
@@ -16,11 +17,13 @@ import io.lockstep.client.KvClient;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -182,9 +185,10 @@ public abstract sealed class EndpointCommand extends ClientCommand {
 
     @Command(
             name = "health",
-            description = "Checks that each server can answer a linearizable read.",
+            description = "Checks that each server can answer a linearizable read, and that no alarm is active.",
             footer = {"", "Examples:", "  kv endpoint health", "  kv endpoint health --cluster -w table"})
     static final class Health extends EndpointCommand {
+        private static final String ALARM = "alarm:";
         private static final RangeRequest ANY_KEY = RangeRequest.newBuilder()
                 .setKey(Bytes.of("health"))
                 .setCountOnly(true)
@@ -196,25 +200,46 @@ public abstract sealed class EndpointCommand extends ClientCommand {
 
         @Override
         public int run(KvClient client, Text out) {
-            var answers = super.askEach(client, endpoint -> client.raw().range(endpoint, ANY_KEY));
+            var answers = super.askEach(client, endpoint -> check(client, endpoint));
             List<Printer.EndpointHealth> results = answers.stream()
-                    .map(answer -> isHealthy(answer)
-                            ? new Printer.EndpointHealth(answer.endpoint(), true, answer.tookNanos(), "")
-                            : new Printer.EndpointHealth(answer.endpoint(), false, answer.tookNanos(), answer.error()))
+                    .map(answer -> new Printer.EndpointHealth(
+                            answer.endpoint(),
+                            "".equals(answer.message()),
+                            answer.tookNanos(),
+                            Objects.requireNonNullElse(answer.message(), answer.error())))
                     .toList();
             output.printer().health(out, results);
-            long unhealthy =
-                    results.stream().filter(result -> !result.healthy()).count();
-            if (unhealthy == 0) {
+            long silent =
+                    answers.stream().filter(answer -> answer.message() == null).count();
+            if (silent > 0) {
+                console().error(silent + " of " + results.size() + " servers cannot read with a quorum");
+            } else if (results.stream().allMatch(Printer.EndpointHealth::healthy)) {
                 return CommandFailed.DONE;
+            } else {
+                console().error("an alarm is active: docs/operate/alarms.md says what to do");
             }
-            console().error(unhealthy + " of " + results.size() + " servers cannot read with a quorum");
             return CommandFailed.FAILED;
         }
 
-        /** A server that denies permission is healthy, since it has processed the read. */
-        private static boolean isHealthy(Answer<?> answer) {
-            return answer.message() != null || answer.error().equals("etcdserver: permission denied");
+        /** Reads, and then returns the alarms in etcdctl's words; an empty text if there are none. */
+        private static CompletableFuture<String> check(KvClient client, Endpoint endpoint) {
+            return client.raw()
+                    .range(endpoint, ANY_KEY)
+                    .thenApply(read -> true)
+                    // A server that denies permission has processed the read.
+                    .exceptionallyCompose(error -> reason(error).equals("etcdserver: permission denied")
+                            ? CompletableFuture.completedFuture(true)
+                            : CompletableFuture.failedFuture(error))
+                    // Unlike the list of alarms, the status needs no root. A user who may not see it gets no alarms.
+                    .thenCompose(read -> client.maintenance()
+                            .status(endpoint)
+                            .exceptionally(error -> StatusResponse.getDefaultInstance()))
+                    .thenApply(status -> status.getErrorsList().stream()
+                            .filter(error -> error.contains(ALARM))
+                            .map(error -> error.substring(error.indexOf(ALARM) + ALARM.length()))
+                            .distinct()
+                            .collect(Collectors.joining()))
+                    .thenApply(alarms -> alarms.isEmpty() ? "" : "Active Alarm(s): " + alarms);
         }
     }
 }

@@ -10,6 +10,7 @@ import io.lockstep.node.config.Upkeep;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.loops.DaemonThreads;
 import io.lockstep.node.mvcc.KeyRange;
+import io.lockstep.node.mvcc.ReadView;
 import io.lockstep.node.propose.Proposer;
 import io.lockstep.node.rpc.LiveMetrics;
 import io.lockstep.node.rpc.Space;
@@ -25,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,9 +36,12 @@ final class NodeUpkeep implements Space, AutoCloseable {
     /** The capacity of the task queue. It is ample, because at most one task of each kind is queued. */
     private static final int MAX_WAITING = 16;
 
+    private static final long DISARM_NANOS = TimeUnit.SECONDS.toNanos(5);
+
     private final long memberId;
     private final ReplicatedState state;
     private final Proposer proposer;
+    private final BooleanSupplier leads;
     private final FileStore disk;
     private final ThreadPoolExecutor thread;
     private final SpaceGuard space;
@@ -47,11 +52,14 @@ final class NodeUpkeep implements Space, AutoCloseable {
      * start one.
      */
     private CompletableFuture<Void> compacting = CompletableFuture.completedFuture(null);
+    /** The newest proposal that disarms an alarm. Clock thread only. */
+    private CompletableFuture<?> disarming = CompletableFuture.completedFuture(null);
 
     NodeUpkeep(Upkeep settings, NodeStorage storage, NodeReplication replication) throws IOException {
         this.memberId = storage.identity.memberId();
         this.state = storage.state;
         this.proposer = replication.proposer;
+        this.leads = replication::leads;
         this.disk = Files.getFileStore(storage.directory);
         this.thread = new ThreadPoolExecutor(
                 1,
@@ -123,10 +131,28 @@ final class NodeUpkeep implements Space, AutoCloseable {
     }
 
     private CompletableFuture<?> raiseNoSpace(long deadlineNanos) {
+        return change(alarm(AlarmType.NOSPACE), AlarmRequest.AlarmAction.ACTIVATE, deadlineNanos);
+    }
+
+    /**
+     * Disarms the alarms of removed members, whose full or corrupt disks no longer matter. It uses the operator's
+     * command, so that members of every release agree.
+     */
+    private void disarmForRemoved(long nowNanos) {
+        try (ReadView view = state.acquireView()) {
+            state.alarms().stream()
+                    .filter(alarm -> view.goneMembers().contains(alarm.getMemberID()))
+                    .findFirst()
+                    .ifPresent(alarm ->
+                            disarming = change(alarm, AlarmRequest.AlarmAction.DEACTIVATE, nowNanos + DISARM_NANOS));
+        }
+    }
+
+    private CompletableFuture<?> change(AlarmMember alarm, AlarmRequest.AlarmAction action, long deadlineNanos) {
         AlarmRequest request = AlarmRequest.newBuilder()
-                .setAction(AlarmRequest.AlarmAction.ACTIVATE)
-                .setMemberID(memberId)
-                .setAlarm(AlarmType.NOSPACE)
+                .setAction(action)
+                .setMemberID(alarm.getMemberID())
+                .setAlarm(alarm.getAlarm())
                 .build();
         return proposer.propose(Command.newBuilder().setByCluster(true).setAlarm(request), deadlineNanos);
     }
@@ -146,6 +172,9 @@ final class NodeUpkeep implements Space, AutoCloseable {
     void onTick(long nowNanos) {
         space.onTick(nowNanos);
         compaction.ifPresent(rule -> rule.onTick(nowNanos));
+        if (!state.alarms().isEmpty() && disarming.isDone() && leads.getAsBoolean()) {
+            disarmForRemoved(nowNanos);
+        }
     }
 
     @Override
