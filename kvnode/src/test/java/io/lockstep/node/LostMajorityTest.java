@@ -6,11 +6,14 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
+import io.lockstep.api.AlarmRequest;
+import io.lockstep.api.AlarmType;
 import io.lockstep.api.AuthGrpc;
 import io.lockstep.api.AuthUserAddRequest;
 import io.lockstep.api.AuthUserListRequest;
 import io.lockstep.api.MaintenanceGrpc;
 import io.lockstep.api.Member;
+import io.lockstep.api.MemberRemoveRequest;
 import io.lockstep.api.RangeRequest;
 import io.lockstep.api.StatusRequest;
 import io.lockstep.node.apply.StoredState;
@@ -20,6 +23,7 @@ import io.lockstep.node.config.HostPort;
 import io.lockstep.node.config.Recovery;
 import io.lockstep.node.directory.StoppedMember;
 import io.lockstep.node.raft.DurableFiles;
+import io.lockstep.node.raft.RaftStartException;
 import io.lockstep.node.restore.Restoration;
 import io.lockstep.node.restore.RestorationTest;
 import io.lockstep.proto.backup.BackupManifest;
@@ -97,6 +101,8 @@ class LostMajorityTest {
         nodes.start(nodes.settings("b", "a", "b"));
         await().atMost(NamedNodes.PATIENCE).until(() -> !nodes.fatals.isEmpty());
         assertThat(nodes.fatals).singleElement().asString().contains("member b", "was removed");
+        nodes.crash("b");
+        assertThatThrownBy(() -> nodes.start(nodes.settings("b", "a", "b"))).hasMessageContaining("was removed");
 
         nodes.wipe("b");
         nodes.add("a", "b", false);
@@ -116,16 +122,131 @@ class LostMajorityTest {
     }
 
     @Test
-    void force_whileTheOthersHaveAMajority_isRefusedAndChangesNothing() {
+    void force_whileTheOthersHaveAMajority_isRefusedUntilAStartWithoutIt() {
         nodes.found(Recovery.NONE, "a", "b", "c");
         nodes.node("a").close();
         nodes.put("b", "k");
 
         assertThatThrownBy(() -> nodes.start(nodes.settings("a", "a", "b", "c").recovery(FORCE)))
-                .hasMessageContaining("the cluster has a majority");
+                .hasMessageContaining("the cluster has a majority")
+                .rootCause()
+                .isInstanceOfSatisfying(
+                        RaftStartException.class,
+                        why -> assertThat(why.isFinal()).isTrue());
+        nodes.crash("b", "c");
+        assertThatThrownBy(() -> nodes.start(nodes.settings("a", "a", "b", "c").recovery(FORCE)))
+                .hasMessageContainingAll("refused at an earlier start", "the cluster has a majority");
 
         nodes.start(nodes.settings("a", "a", "b", "c"));
+        nodes.start(nodes.settings("b", "a", "b", "c"));
         assertThat(nodes.keys("a")).containsExactly("k");
+        assertThat(nodes.directory("a").resolve("FORCED")).doesNotExist();
+    }
+
+    @Test
+    void force_nextToASurvivor_isRefusedIfTheyAreAMajorityOrItHasMore() {
+        nodes.found(Recovery.NONE, "a", "b", "c");
+        nodes.add("a", "learner", true);
+        nodes.start(nodes.settings("learner", "a", "b", "c", "learner").joining());
+        nodes.awaitMembers("a", "a", "b", "c", "learner");
+        nodes.crash("learner");
+        nodes.put("a", "k");
+        nodes.crash("b", "c");
+
+        assertThatThrownBy(() -> nodes.start(nodes.settings("b", "a", "b", "c").recovery(FORCE)))
+                .hasMessageContaining("are a majority: start without the flag");
+        assertThatThrownBy(
+                        () -> nodes.start(nodes.settings("learner", "learner").recovery(FORCE)))
+                .hasMessageContaining("has entries up to");
+    }
+
+    @Test
+    void force_ofTwoSurvivors_leavesOneClusterAndUsesNoRevisionTwice() throws IOException {
+        nodes.found(Recovery.NONE, "a", "b", "c");
+        nodes.put("a", "shared");
+        nodes.keys("c");
+        nodes.crash("c");
+        long seen = nodes.put("a", "lost").getRevision();
+        nodes.crash("a", "b");
+        nodes.start(nodes.settings("c", "a", "b", "c").recovery(FORCE));
+        long first = nodes.put("c", "first").getRevision();
+
+        assertThat(first).isGreaterThan(seen + 1_000_000_000);
+        RangeRequest old = RangeRequest.newBuilder()
+                .setKey(ByteString.copyFromUtf8("lost"))
+                .setRevision(seen)
+                .build();
+        assertThatThrownBy(() -> nodes.kv("c").range(old)).hasMessageContaining("has been compacted");
+        assertThatThrownBy(() -> nodes.start(nodes.settings("a", "a", "b", "c").recovery(FORCE)))
+                .hasMessageContaining("has forced a new cluster already");
+
+        nodes.crash("c");
+        nodes.start(nodes.settings("b", "a", "b", "c").recovery(FORCE));
+        assertThat(nodes.put("b", "second").getRevision()).isGreaterThan(first);
+        nodes.start(nodes.settings("c", "a", "b", "c"));
+
+        assertThat(nodes.awaitFatal()).contains("member c", "have both forced a new cluster");
+        assertThat(nodes.keys("b")).containsExactly("lost", "second", "shared");
+    }
+
+    @Test
+    void force_ofADirectoryThatWasJustRestoredForSeveral_isRefused() throws IOException {
+        nodes.found(Recovery.NONE, "source");
+        Path file = RestorationTest.save(nodes.node("source").channel(), temp.resolve("backup.db"));
+        nodes.restore(file, "a", "b");
+
+        assertThatThrownBy(() -> nodes.start(nodes.settings("a", "a", "b").recovery(FORCE)))
+                .hasMessageContaining("was restored for 2 members");
+    }
+
+    /** etcd #20893: a forced cluster kept its learner. The learner itself may be all that is left, too. */
+    @Test
+    void force_withALearner_leavesOneVoter() throws IOException {
+        nodes.found(Recovery.NONE, "a");
+        nodes.put("a", "k");
+        for (String survivor : List.of("a", "b")) {
+            nodes.add("a", "b", true);
+            nodes.start(nodes.settings("b", "a", "b").joining());
+            nodes.awaitMembers("a", "a", "b");
+            nodes.awaitStale("b", "k");
+            nodes.crash("a", "b");
+
+            nodes.start(nodes.settings(survivor, "a", "b").recovery(FORCE));
+
+            nodes.put(survivor, survivor);
+            assertThat(nodes.members(survivor)).extracting(Member::getIsLearner).containsExactly(false);
+            assertThat(nodes.keys(survivor)).contains("k");
+            DurableFiles.delete(nodes.directory(survivor.equals("a") ? "b" : "a"));
+        }
+    }
+
+    @Test
+    void alarms_ofMembersThatAreRemovedOrForcedOut_areCleared() {
+        nodes.found(Recovery.NONE, "a", "b", "c");
+        long gone = nodes.node("c").inner().memberId();
+        raise(gone, AlarmType.CORRUPT);
+        nodes.crash("c");
+        NamedNodes.served(() -> nodes.cluster("a")
+                .memberRemove(MemberRemoveRequest.newBuilder().setID(gone).build()));
+        nodes.put("a", "after the removal");
+
+        raise(nodes.node("b").inner().memberId(), AlarmType.NOSPACE);
+        raise(0, AlarmType.CORRUPT);
+        nodes.crash("a", "b");
+        nodes.start(nodes.settings("a", "a", "b", "c").recovery(FORCE));
+
+        nodes.put("a", "after the force");
+        assertThat(nodes.keys("a")).hasSize(2);
+    }
+
+    private void raise(long memberId, AlarmType kind) {
+        AlarmRequest request = AlarmRequest.newBuilder()
+                .setAction(AlarmRequest.AlarmAction.ACTIVATE)
+                .setMemberID(memberId)
+                .setAlarm(kind)
+                .build();
+        NamedNodes.served(
+                () -> MaintenanceGrpc.newBlockingStub(nodes.node("a").channel()).alarm(request));
     }
 
     @Test
@@ -161,13 +282,7 @@ class LostMajorityTest {
         nodes.start(nodes.settings("b", "a", "b"));
         nodes.awaitMembers("a", "a", "b");
         nodes.put("a", "in the log");
-        RangeRequest newest = RangeRequest.newBuilder()
-                .setKey(ByteString.copyFromUtf8("in the log"))
-                .setSerializable(true)
-                .build();
-        await().atMost(NamedNodes.PATIENCE)
-                .ignoreExceptions()
-                .until(() -> nodes.kv("b").range(newest).getCount() == 1);
+        nodes.awaitStale("b", "in the log");
         nodes.crash("b");
         DurableFiles.delete(state);
         Files.move(temp.resolve("old"), state);

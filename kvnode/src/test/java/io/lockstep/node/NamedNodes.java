@@ -13,12 +13,15 @@ import io.lockstep.api.PutRequest;
 import io.lockstep.api.RangeRequest;
 import io.lockstep.api.ResponseHeader;
 import io.lockstep.node.config.EmbeddedConfig;
+import io.lockstep.node.config.HostPort;
 import io.lockstep.node.config.NodeConfig;
 import io.lockstep.node.config.Recovery;
 import io.lockstep.node.raft.DurableFiles;
+import io.lockstep.node.restore.Restoration;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -121,6 +124,31 @@ public final class NamedNodes implements AutoCloseable {
         DurableFiles.delete(directory(name));
     }
 
+    /** Copies a member's directory. A node that runs must be idle, as for a snapshot of its machine. */
+    void copy(String name, String copy) throws IOException {
+        try (Stream<Path> tree = Files.walk(directory(name))) {
+            for (Path file : tree.filter(each -> !each.endsWith("LOCK")).toList()) {
+                Files.copy(file, directory(copy).resolve(directory(name).relativize(file)));
+            }
+        }
+    }
+
+    /** Crashes a member, and puts a copy in the place of its directory. */
+    void setBack(String name, String copy) throws IOException {
+        wipe(name);
+        Files.move(directory(copy), directory(name));
+    }
+
+    /** Gives members new addresses for their next start. */
+    void renumber(String... names) {
+        Stream.of(names).forEach(name -> urls.put(name, "http://127.0.0.1:" + freePort()));
+    }
+
+    /** Waits until a node stops, and returns the reason. */
+    String awaitFatal() {
+        return await().atMost(PATIENCE).until(fatals::poll, Objects::nonNull);
+    }
+
     /** Repeats a call until the cluster serves it. */
     public static <T> T served(Callable<T> call) {
         return await().atMost(PATIENCE)
@@ -152,6 +180,26 @@ public final class NamedNodes implements AutoCloseable {
         return served(() -> kv(name).range(all)).getKvsList().stream()
                 .map(found -> found.getKey().toStringUtf8())
                 .toList();
+    }
+
+    /** Waits until the member itself has the key. This works on a learner too. */
+    void awaitStale(String name, String key) {
+        RangeRequest request = RangeRequest.newBuilder()
+                .setKey(ByteString.copyFromUtf8(key))
+                .setSerializable(true)
+                .build();
+        await().atMost(PATIENCE)
+                .ignoreExceptions()
+                .until(() -> kv(name).range(request).getCount() == 1);
+    }
+
+    /** Restores the directories of a cluster with these members. */
+    void restore(Path backup, String... cluster) throws IOException {
+        Map<String, HostPort> peers =
+                Stream.of(cluster).collect(Collectors.toMap(name -> name, name -> HostPort.parse("peers", url(name))));
+        for (String name : cluster) {
+            new Restoration(name, directory(name), peers, "token", 0, false, false).from(backup);
+        }
     }
 
     List<Member> members(String name) {

@@ -13,6 +13,30 @@ import java.util.List;
  * @param revision the newest revision of that state
  */
 public record RestoredSite(SiteRecord now, long clusterId, long revision) {
+    /** More revisions than the lost members can have used without this one. */
+    private static final long MIN_SKIPPED = 1_000_000_000;
+
+    /** A clock beyond this time, the year 2112, is wrong, and must not use up the revisions below 2^53. */
+    private static final long MAX_MICROS = 1L << 52;
+
+    /**
+     * Returns how many revisions a forced member skips, because clients may have seen revisions that it lacks. As after
+     * a promotion, it continues at the time in microseconds, so that a member that is forced later starts above all
+     * that this one has written. If the revisions are ahead of the clock, the time still keeps the two apart.
+     */
+    public static long skippedByForce(long revision, long nowMicros) {
+        return Math.max(
+                MIN_SKIPPED + Math.floorMod(nowMicros, MIN_SKIPPED), nowMicros > MAX_MICROS ? 0 : nowMicros - revision);
+    }
+
+    /**
+     * Whether a forced cluster may skip revisions. A site that does not lead must keep its source's. And a standby
+     * accepts a gap only if a timeline explains it, so a site that has standbys but no timelines skips none either.
+     */
+    boolean maySkip() {
+        return now.getRole() == Role.LEADS && (now.getTimelinesCount() > 0 || now.getStandbysCount() == 0);
+    }
+
     /**
      * Returns the record of a cluster that is restored from a backup of this site, and leads. All members must come to
      * the same record, so the new timeline has no id yet.
@@ -25,6 +49,7 @@ public record RestoredSite(SiteRecord now, long clusterId, long revision) {
         long epoch = timelines.get(timelines.size() - 1).getEpoch();
         return SiteRecord.newBuilder()
                 .setEpoch(epoch)
+                .addAllMarks(now.getMarksList())
                 .addAllTimelines(SiteRecords.newest(timelines))
                 .addTimelines(Timeline.newBuilder()
                         .setCause(Timeline.Cause.RESTORE)
@@ -38,11 +63,12 @@ public record RestoredSite(SiteRecord now, long clusterId, long revision) {
      * Returns the record after one member of this site has become a cluster of its own. It may lack the newest writes,
      * so a leading site begins a timeline, as after a restore. It keeps its role, and the sites that it knows.
      */
-    public SiteRecord forced() {
+    public SiteRecord forced(long skippedRevisions) {
         return now.getRole() == Role.LEADS
                 ? now.toBuilder()
+                        .clearMarkedTerm()
                         .clearTimelines()
-                        .addAllTimelines(restored(0).getTimelinesList())
+                        .addAllTimelines(restored(skippedRevisions).getTimelinesList())
                         .build()
                 : now;
     }

@@ -1,8 +1,10 @@
 package io.lockstep.node.apply;
 
+import io.lockstep.api.AlarmMember;
 import io.lockstep.node.lease.LeaseEvents;
 import io.lockstep.node.mvcc.MvccWriter;
 import io.lockstep.node.mvcc.Revisions;
+import io.lockstep.node.share.RestoredLinks;
 import io.lockstep.node.share.ShareTable;
 import io.lockstep.node.storage.ApplyBatch;
 import io.lockstep.node.storage.Database;
@@ -12,6 +14,8 @@ import io.lockstep.proto.site.SiteRecord;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Turns the state of a backup into the initial state of a new cluster. Keys, leases and users stay; members, alarms and
@@ -20,6 +24,7 @@ import java.util.List;
  * <p>A member that continues its cluster alone converts its own state in the same way: see {@link Cause}.
  */
 public final class RestoredState {
+    private static final Logger LOG = LoggerFactory.getLogger(RestoredState.class);
     private static final long CACHE_BYTES = 32L << 20;
     /** The first state format that supports following another site. */
     private static final int SITES_FORMAT = StateFormat.of(2);
@@ -30,7 +35,7 @@ public final class RestoredState {
         RESTORED,
         /**
          * One member continues its cluster without the others. They count as removed, so they stop if they return.
-         * Writes that only they had are lost.
+         * Writes that only they had are lost, so a leading site skips the given number of revisions.
          */
         FORCED,
         /** A single-member cluster gets a new peer address. Nothing else changes. */
@@ -68,6 +73,11 @@ public final class RestoredState {
         /** The changes for a member that continues its cluster alone. */
         public static Changes alone(long clusterId, MemberRecord member, Cause cause) {
             return new Changes(clusterId, List.of(member), 0, false, List.of(), cause);
+        }
+
+        /** Returns these changes, with revisions skipped and the history before them marked as compacted. */
+        public Changes skipping(long revisions) {
+            return new Changes(clusterId, founders, revisions, revisions > 0, source, cause);
         }
     }
 
@@ -118,18 +128,29 @@ public final class RestoredState {
         undoCopy(database, found.clusterId());
         ApplyBatch batch = new ApplyBatch(database);
         Revisions before = StateMeta.position(database).revisions();
-        StateMeta.putSite(batch, site(StateMeta.site(database), found.clusterId(), before.current(), changes));
+        RestoredSite site = new RestoredSite(StateMeta.site(database), found.clusterId(), before.current());
+        boolean isForced = changes.cause() == Cause.FORCED;
+        long skipped = isForced && !site.maySkip() ? 0 : changes.bumpRevisions();
+        StateMeta.putSite(batch, site(site, skipped, changes));
         int format = changes.source().isEmpty() ? found.format() : Math.max(found.format(), SITES_FORMAT);
         StateMeta.putIdentity(batch, new StateMeta.Identity(format, changes.clusterId()));
         replaceMembers(database, batch, changes);
         if (changes.cause() != Cause.MOVED) {
+            clearAlarms(database, batch);
+        }
+        boolean isStandby = site.now().getRole() == SiteRecord.Role.FOLLOWS;
+        // A forced standby keeps what it has of its source's shared prefixes.
+        if (changes.cause() == Cause.RESTORED || (isForced && !isStandby)) {
             ShareTable.restore(batch, !changes.source().isEmpty());
         }
-        long current = before.current() + changes.bumpRevisions();
+        // A copy under another id may run next to its original, so it must not call the original's peers.
+        if (changes.cause() == Cause.RESTORED || (changes.clusterId() != found.clusterId() && !isStandby)) {
+            RestoredLinks.cut(batch);
+        }
+        long current = before.current() + skipped;
+        boolean isCompacted = changes.markCompacted() && (!isForced || skipped > 0);
         StateMeta.putPosition(
-                batch,
-                AppliedPosition.NOTHING,
-                new Revisions(current, changes.markCompacted() ? current : before.compact()));
+                batch, AppliedPosition.NOTHING, new Revisions(current, isCompacted ? current : before.compact()));
         batch.write();
         database.flush();
         return format;
@@ -145,7 +166,14 @@ public final class RestoredState {
         changes.founders().forEach(founder -> StateMeta.putMember(batch, founder));
         if (changes.cause() == Cause.RESTORED) {
             StateMeta.gone(database).forEach(member -> StateMeta.deleteGone(batch, member));
-            StateMeta.alarms(database).forEach(alarm -> StateMeta.deleteAlarm(batch, alarm));
+        }
+    }
+
+    /** The alarms name members that the new cluster does not have. A full disk raises its alarm again. */
+    private static void clearAlarms(Database database, ApplyBatch batch) {
+        for (AlarmMember alarm : StateMeta.alarms(database)) {
+            LOG.warn("the alarm {} of member {} is cleared", alarm.getAlarm(), Long.toHexString(alarm.getMemberID()));
+            StateMeta.deleteAlarm(batch, alarm);
         }
     }
 
@@ -167,15 +195,12 @@ public final class RestoredState {
     }
 
     /** Returns the new cluster's site record, which says whether it leads or follows. */
-    private static SiteRecord site(SiteRecord before, long clusterId, long revision, Changes changes) {
-        RestoredSite rules = new RestoredSite(before, clusterId, revision);
+    private static SiteRecord site(RestoredSite rules, long skipped, Changes changes) {
         return switch (changes.cause()) {
-            case MOVED -> before;
-            case FORCED -> rules.forced();
+            case MOVED -> rules.now();
+            case FORCED -> rules.forced(skipped);
             case RESTORED ->
-                changes.source().isEmpty()
-                        ? rules.restored(changes.bumpRevisions())
-                        : rules.restoredToFollow(changes.source());
+                changes.source().isEmpty() ? rules.restored(skipped) : rules.restoredToFollow(changes.source());
         };
     }
 }

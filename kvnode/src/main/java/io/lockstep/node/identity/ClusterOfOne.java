@@ -1,5 +1,6 @@
 package io.lockstep.node.identity;
 
+import io.lockstep.node.apply.RestoredSite;
 import io.lockstep.node.apply.RestoredState;
 import io.lockstep.node.apply.StoredState;
 import io.lockstep.node.config.ConfigException;
@@ -7,27 +8,30 @@ import io.lockstep.node.config.HostPort;
 import io.lockstep.node.config.NodeConfig;
 import io.lockstep.node.directory.DataDirectory;
 import io.lockstep.node.directory.StoppedMember;
-import io.lockstep.node.ports.NodeTls;
 import io.lockstep.node.raft.DurableFiles;
 import io.lockstep.node.raft.Identity;
 import io.lockstep.node.raft.PeerAddress;
-import io.lockstep.node.raft.Probes;
 import io.lockstep.node.raft.RaftStartException;
 import io.lockstep.node.version.Version;
 import io.lockstep.proto.log.MemberRecord;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Gives a member a new Raft log in which it is the only member, before the node starts. This is needed for
  * {@code --force-new-cluster}, and for a single-member cluster whose peer address has changed, because Raft's log names
- * the members by their addresses. The cluster id stays the same.
+ * the members by their addresses. The cluster id stays the same, because standbys, sessions and tokens of released
+ * versions name a site by it.
  *
  * <p><b>Crash safety.</b> The new state is built next to the old one, from the old state and the whole log. One rename,
  * to {@code NEXT}, commits the change. Before it, nothing has changed. After it, each start {@linkplain #resume
@@ -39,6 +43,9 @@ import org.slf4j.LoggerFactory;
  * <p><b>A flag that stays in the settings</b> would remove the new members at the next restart. So a forced start
  * leaves the file {@code FORCED}, and while that file exists the flag has no effect. A start without the flag deletes
  * the file.
+ *
+ * <p><b>A flag that was refused</b> would act at the first restart at which the other members happen to be away. So the
+ * same file keeps the reason, and the refusal is repeated for as long as it exists.
  */
 final class ClusterOfOne {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterOfOne.class);
@@ -73,7 +80,9 @@ final class ClusterOfOne {
                 new Identity.Owner(made.clusterId(), made.members().get(0).getMemberId(), 0);
         Identity.foundAlone(directory, owner, Version.TEXT);
         RestoreMark.write(directory, "its own log");
-        if (Files.exists(directory.resolve(NEXT).resolve(FORCED))) {
+        Path formerPeers = directory.resolve(NEXT).resolve(FORCED);
+        if (Files.exists(formerPeers)) {
+            Identity.forced(directory, Files.readAllBytes(formerPeers));
             DurableFiles.write(directory.resolve(FORCED), new byte[0]);
         }
         // Remove the directory NEXT by a rename, which is atomic and durable. If NEXT reappeared after a power cut, the
@@ -92,6 +101,10 @@ final class ClusterOfOne {
             Files.deleteIfExists(mark);
             return Optional.empty();
         }
+        if (Files.exists(mark) && Files.size(mark) > 0) {
+            throw RaftStartException.forGood("--force-new-cluster was refused at an earlier start, since "
+                    + Files.readString(mark) + ". Start without it, or delete " + mark + " to try it again");
+        }
         if (Files.exists(mark)) {
             LOG.warn(
                     "--force-new-cluster has had its effect and is ignored: remove it from the settings. To force a new"
@@ -100,36 +113,24 @@ final class ClusterOfOne {
             return Optional.empty();
         }
         try (StoppedMember old = StoppedMember.replay(directory, scratch())) {
-            requireNoMajority(old);
+            Optional<String> objection = new ForceChecks(config, old).objection();
+            if (objection.isPresent()) {
+                DurableFiles.write(mark, objection.get().getBytes(StandardCharsets.UTF_8));
+                throw RaftStartException.forGood("--force-new-cluster is refused, since " + objection.get()
+                        + ". The refusal stands until a start without the flag, or until you delete " + mark);
+            }
             MemberRecord self = MemberRecord.newBuilder()
                     .setMemberId(DurableFiles.newNonce())
                     .addPeerUrls(forcedUrl(old))
                     .build();
             decide(old, self, RestoredState.Cause.FORCED);
             LOG.warn(
-                    "--force-new-cluster: this member continues alone at revision {}, with all that {}. Remove the"
+                    "--force-new-cluster: this member continues alone with all that {}, up to revision {}. Remove the"
                             + " setting, and add the other members again",
-                    old.revision(),
-                    old.hasLog() ? "its log holds" : "its state holds, since it has no log");
+                    old.hasLog() ? "its log holds" : "its state holds (it has no log)",
+                    old.revision());
         }
         return Optional.of(finish());
-    }
-
-    /**
-     * Refuses {@code --force-new-cluster} while the old cluster still works: this member would tell the others that
-     * they were removed.
-     */
-    private void requireNoMajority(StoppedMember old) throws RaftStartException {
-        List<PeerAddress> others = old.members().stream()
-                .filter(member -> !NodeIdentity.isAt(member, config.advertisePeerUrl()))
-                .map(NodeIdentity::address)
-                .toList();
-        Optional<PeerAddress> serving = new Probes(others, new NodeTls(config).peer()).withMajority(old.clusterId());
-        if (serving.isPresent()) {
-            throw new RaftStartException("--force-new-cluster is refused, since the cluster has a majority (says "
-                    + serving.get().hostPort()
-                    + "): start without it. For a second cluster with this data, restore a backup");
-        }
     }
 
     private String forcedUrl(StoppedMember old) {
@@ -211,12 +212,17 @@ final class ClusterOfOne {
     private void decide(StoppedMember old, MemberRecord self, RestoredState.Cause cause) throws IOException {
         Path next = Files.createDirectory(directory.resolve(WORK).resolve(NEXT));
         DataDirectory.create(next.resolve(DataDirectory.STATE));
+        long skipped = cause == RestoredState.Cause.FORCED
+                ? RestoredSite.skippedByForce(old.revision(), ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now()))
+                : 0;
         RestoredState.make(
                 next.resolve(DataDirectory.STATE),
                 old::copyInto,
-                RestoredState.Changes.alone(old.clusterId(), self, cause));
+                RestoredState.Changes.alone(old.clusterId(), self, cause).skipping(skipped));
         if (cause == RestoredState.Cause.FORCED) {
-            DurableFiles.write(next.resolve(FORCED), new byte[0]);
+            String formerPeers = new ForceChecks(config, old)
+                    .others().stream().map(peer -> peer.hostPort() + "\n").collect(Collectors.joining());
+            DurableFiles.write(next.resolve(FORCED), formerPeers.getBytes(StandardCharsets.UTF_8));
         }
         DurableFiles.sync(next);
         rename(next, directory.resolve(NEXT));

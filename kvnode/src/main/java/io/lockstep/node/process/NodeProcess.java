@@ -44,8 +44,8 @@ import picocli.CommandLine.Mixin;
                     + " n1=http://10.0.0.1:2380,n2=http://10.0.0.2:2380,n3=http://10.0.0.3:2380 \\",
             "      --listen-peer-urls http://10.0.0.1:2380 --listen-client-urls http://10.0.0.1:2379",
             "",
-            "Exit codes: 1 could not start, 2 a setting is wrong, 3 could not continue; 143 and 130 after SIGTERM and"
-                    + " SIGINT.",
+            "Exit codes: 1 could not start, 2 a setting is wrong, 3 refused for good or could not continue; 143 and 130"
+                    + " after SIGTERM and SIGINT.",
         })
 public class NodeProcess implements Callable<Integer> {
     public static final int EXIT_NOT_STARTED = 1;
@@ -153,7 +153,7 @@ public class NodeProcess implements Callable<Integer> {
             return refuse(e.getMessage() + sources.place(e));
         } catch (Node.NotStarted e) {
             System.err.println("kv node: " + OneLine.of(String.valueOf(e.getMessage())));
-            return EXIT_NOT_STARTED;
+            return e.isFinal() ? EXIT_FATAL : EXIT_NOT_STARTED;
         }
         Thread stop = new Thread(node::close, "lockstep-stop");
         Runtime.getRuntime().addShutdownHook(stop);

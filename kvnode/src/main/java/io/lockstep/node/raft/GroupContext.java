@@ -1,6 +1,8 @@
 package io.lockstep.node.raft;
 
+import java.io.IOException;
 import java.util.concurrent.Executor;
+import org.slf4j.LoggerFactory;
 
 /**
  * The objects that all parts of the Raft group share.
@@ -13,4 +15,19 @@ record GroupContext(
         RaftMetrics metrics,
         Lifecycle life,
         GroupView view,
-        Executor background) {}
+        Executor background) {
+    /**
+     * Stops this member, and makes every later start fail for the same reason. A restart alone must not undo the
+     * decision, because the member that it came from may be away by then. Writes a file; any thread.
+     */
+    void stopForGood(String why) {
+        try {
+            if (life.isOpen()) {
+                Identity.refuse(config.directory(), why);
+            }
+        } catch (IOException e) {
+            LoggerFactory.getLogger(GroupContext.class).error("the reason for this stop can't be saved", e);
+        }
+        life.onFatal(why, null);
+    }
+}

@@ -29,6 +29,7 @@ import java.util.stream.Stream;
 public final class Identity {
     private static final String FILE = "FORMAT";
     private static final String RAFT = "raft";
+    private static final String REFUSED = "refused";
     private static final int FORMAT = 1;
 
     private Identity() {}
@@ -38,6 +39,11 @@ public final class Identity {
         Path file = config.directory().resolve(FILE);
         try {
             Files.createDirectories(config.directory());
+            Optional<String> refusal = refusal(config.directory());
+            if (refusal.isPresent()) {
+                throw RaftStartException.forGood(refusal.get() + ". An earlier start found this; to check it again,"
+                        + " delete " + config.raftDirectory().resolve(REFUSED));
+            }
             if (Files.exists(file)) {
                 check(config, file);
             } else if (holdsRaftData(config.raftDirectory())) {
@@ -95,12 +101,33 @@ public final class Identity {
      */
     public static void foundAlone(Path directory, Owner owner, String productVersion) throws IOException {
         Path raft = directory.resolve(RAFT);
-        for (String part : List.of("log", "log.mark", "snapshot")) {
+        for (String part : List.of("log", "log.mark", "snapshot", RunKeeper.FILE)) {
             DurableFiles.delete(raft.resolve(part));
         }
         Joining.forget(directory);
         Bootstrap.foundAlone(raft);
         write(directory, owner, productVersion);
+    }
+
+    /**
+     * Notes that the directory's member has forced a new cluster, which ends any {@link #refusal} of the old member.
+     *
+     * @param formerPeers one host and port a line
+     */
+    public static void forced(Path directory, byte[] formerPeers) throws IOException {
+        Files.deleteIfExists(directory.resolve(RAFT).resolve(REFUSED));
+        DurableFiles.write(directory.resolve(RAFT).resolve(Twins.FILE), formerPeers);
+    }
+
+    /** Synchronized, because several event loops may come to this decision at once, and share the temporary file. */
+    static synchronized void refuse(Path directory, String why) throws IOException {
+        DurableFiles.write(directory.resolve(RAFT).resolve(REFUSED), why.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Returns why the directory's member has stopped for good, as one line for a person; empty if it has not. */
+    public static Optional<String> refusal(Path directory) throws IOException {
+        Path file = directory.resolve(RAFT).resolve(REFUSED);
+        return Files.exists(file) ? Optional.of(Files.readString(file)) : Optional.empty();
     }
 
     /** Returns the owner of a data directory; empty if the directory has no FORMAT file. */

@@ -26,8 +26,10 @@ final class NodeStart implements Lifecycle.Starter {
     private final PeerTransport transport;
     private final CommitNews news;
     private final Snapshots snapshots;
+    private final RunKeeper runs;
 
-    NodeStart(GroupContext context, PeerTransport transport, CommitNews news, Snapshots snapshots) {
+    NodeStart(GroupContext context, PeerTransport transport, CommitNews news, Snapshots snapshots, RunKeeper runs) {
+        this.runs = runs;
         this.context = context;
         this.config = context.config();
         this.transport = transport;
@@ -40,7 +42,7 @@ final class NodeStart implements Lifecycle.Starter {
         RaftOptions raftOptions = JRaftOptions.raft(config);
         GuardedLogStorage log = openLog(raftOptions);
         GuardedServiceFactory storages =
-                new GuardedServiceFactory(log, context.state().appliedIndex(), this::fail);
+                new GuardedServiceFactory(log, context.state().appliedIndex(), this::fail, snapshots.checks());
         RaftNodeOptions options = JRaftOptions.node(config, transport, raftOptions, storages);
         options.setFsm(new RaftFsm(context, log, news, snapshots));
 
@@ -51,7 +53,10 @@ final class NodeStart implements Lifecycle.Starter {
         RaftNode node = new RaftNode(config, jraft, log, storages, requests);
         boolean started = false;
         try {
-            started = jraft.init(options);
+            if (jraft.init(options)) {
+                runs.begin(node.term(), Math.max(node.durableIndex(), newestSnapshot()));
+                started = true;
+            }
         } finally {
             if (!started) {
                 node.stop();

@@ -5,9 +5,12 @@ import io.lockstep.node.raft.transport.JoinClient;
 import io.lockstep.proto.peer.FoundingRecord;
 import io.lockstep.proto.peer.JoinReply;
 import io.lockstep.proto.peer.JoinRequest;
+import io.lockstep.proto.peer.Standing;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -34,6 +37,18 @@ public record Probes(List<PeerAddress> members, Optional<PeerTls> tls) {
                 .orElse(0L);
         return ask(
                 JoinRequest.newBuilder().setProbe(true).setFoundingNonce(nonce).build());
+    }
+
+    /** Returns the members that take part in this cluster, with or without a majority. Older releases don't say. */
+    public Map<PeerAddress, Standing> running(long clusterId) {
+        List<JoinReply> replies = ask(JoinRequest.newBuilder().setProbe(true).build());
+        Map<PeerAddress, Standing> running = new LinkedHashMap<>();
+        for (int i = 0; i < members.size(); i++) {
+            if (replies.get(i).getStanding().getClusterId() == clusterId) {
+                running.put(members.get(i), replies.get(i).getStanding());
+            }
+        }
+        return running;
     }
 
     /**

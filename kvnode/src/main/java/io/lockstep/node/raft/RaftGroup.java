@@ -52,6 +52,9 @@ public final class RaftGroup implements AutoCloseable {
     private final Bootstrap bootstrap;
     private final NodeStart nodeStart;
     private final FirstStart firstStart;
+    private final GroupContext context;
+    private final RunKeeper runs;
+    private final Twins twins;
 
     /**
      * Opens the peer port and starts this member of the Raft group.
@@ -61,7 +64,7 @@ public final class RaftGroup implements AutoCloseable {
     public static RaftGroup start(RaftConfig config, EventLoops clientLoops, RaftOwner owner)
             throws RaftStartException {
         if (config.cluster().members().gone().contains(config.me().memberId())) {
-            throw new RaftStartException(config.removal());
+            throw RaftStartException.forGood(config.removal());
         }
         SystemProperties.apply();
         Identity.claim(config);
@@ -88,12 +91,15 @@ public final class RaftGroup implements AutoCloseable {
         this.life = new Lifecycle(config.title(), owner.fatal());
         this.bootstrap = openBootstrap(config);
         this.background = newBackground(config);
-        GroupContext context = new GroupContext(config, state, owner.metrics(), life, view, background);
-        this.transport =
-                PeerTransport.start(config, new UnknownMembers(context)::mayBelong, clientLoops, owner.metrics());
+        this.context = new GroupContext(config, state, owner.metrics(), life, view, background);
+        this.runs = new RunKeeper(context, !bootstrap.isDone() && !config.joined());
+        this.twins = new Twins(context);
+        PeerTransport.Checks checks = new PeerTransport.Checks(new UnknownMembers(context)::mayBelong, runs);
+        this.transport = PeerTransport.start(config, checks, clientLoops, owner.metrics());
+        transport.calls().handle(RunKeeper.KIND, runs::hear);
         this.membership = new Membership(context, transport);
         this.snapshots = new Snapshots(context, transport);
-        this.watchdog = new WatchdogThread(context, transport, membership);
+        this.watchdog = new WatchdogThread(context, transport, membership, runs);
         this.news = new CommitNews(
                 transport.calls(), view::leadership, view::members, transport::tellsCommitted, this::takeCommitted);
         this.readIndex = new ReadIndex(
@@ -103,7 +109,7 @@ public final class RaftGroup implements AutoCloseable {
                 this::durableTerm,
                 () -> Math.max(transport.toldCommitted(), state.appliedIndex()),
                 config.electionTimeout().multipliedBy(2));
-        this.nodeStart = new NodeStart(context, transport, news, snapshots);
+        this.nodeStart = new NodeStart(context, transport, news, snapshots, runs);
         this.firstStart = new FirstStart(context, bootstrap, transport, nodeStart);
     }
 
@@ -122,12 +128,21 @@ public final class RaftGroup implements AutoCloseable {
         transport.calls().handle(Bootstrap.KIND, bootstrap::answer);
         transport.calls().handle(CommitNews.KIND, (from, payload) -> news.hear(payload));
         transport.calls().handle(ReadIndex.KIND, (from, payload) -> readIndex.tellTerm());
-        transport.onRemoved(() -> life.onFatal(config.removal(), null));
+        transport.onRemoved(this::onRemoved);
         watchdog.start();
         if (bootstrap.isDone() || config.joined()) {
             life.start(nodeStart);
         } else {
             firstStart.start();
+        }
+        twins.start();
+    }
+
+    private void onRemoved() {
+        if (life.node() == null) {
+            life.onFatal(config.removal(), null); // the directory counts as empty, and may join as another member
+        } else {
+            context.stopForGood(config.removal());
         }
     }
 
@@ -279,12 +294,14 @@ public final class RaftGroup implements AutoCloseable {
 
     /** Sets the handler for requests to join the cluster. The group answers {@link Probes} itself. */
     public void answerJoins(Function<JoinRequest, CompletableFuture<JoinReply>> handler) {
-        transport.answerJoins(request -> request.getProbe()
-                ? CompletableFuture.completedFuture(JoinReply.newBuilder()
-                        .setTryAgain(true)
-                        .setRunning(bootstrap.isDoneWithout(request.getFoundingNonce()))
-                        .build())
-                : handler.apply(request));
+        transport.answerJoins(request ->
+                request.getProbe() ? CompletableFuture.completedFuture(answerProbe(request)) : handler.apply(request));
+    }
+
+    private JoinReply answerProbe(JoinRequest probe) {
+        JoinReply.Builder reply =
+                JoinReply.newBuilder().setTryAgain(true).setRunning(bootstrap.isDoneWithout(probe.getFoundingNonce()));
+        return (life.running() == null ? reply : reply.setStanding(twins.standing())).build();
     }
 
     /**
@@ -333,12 +350,14 @@ public final class RaftGroup implements AutoCloseable {
             return;
         }
         watchdog.close();
+        twins.close();
         if (handOver && running != null) {
             running.handOver(view);
         }
         firstStart.close();
         life.stopNode();
         transport.close();
+        runs.saveNews();
         // A flush may be in progress, and the state is closed next.
         background.shutdown();
         try {

@@ -6,11 +6,27 @@ import org.jspecify.annotations.Nullable;
 public final class RaftStartException extends Exception {
     private static final long serialVersionUID = 1L;
 
+    private final boolean isFinal;
+
     public RaftStartException(String message) {
-        super(message);
+        this(message, null);
     }
 
     public RaftStartException(String message, @Nullable Throwable cause) {
+        this(message, cause, false);
+    }
+
+    private RaftStartException(String message, @Nullable Throwable cause, boolean isFinal) {
         super(message, cause);
+        this.isFinal = isFinal;
+    }
+
+    /** A refusal that lasts until an operator acts, so that a service manager must not retry the start. */
+    public static RaftStartException forGood(String message) {
+        return new RaftStartException(message, null, true);
+    }
+
+    public boolean isFinal() {
+        return isFinal;
     }
 }

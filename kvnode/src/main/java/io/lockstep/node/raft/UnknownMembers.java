@@ -30,13 +30,10 @@ final class UnknownMembers {
         boolean isRemoved = context.view().members().gone().contains(guest.memberId());
         if (context.view().leads() && !isRemoved) {
             RaftConfig config = context.config();
-            context.life()
-                    .onFatal(
-                            config.title() + " has bootstrapped the cluster "
-                                    + Long.toHexString(config.cluster().id())
-                                    + " a second time: " + guest.idText() + " at "
-                                    + guest.address().hostPort() + " was a member before; " + Bootstrap.REMEDY,
-                            null);
+            context.stopForGood(config.title() + " has bootstrapped the cluster "
+                    + Long.toHexString(config.cluster().id())
+                    + " a second time: " + guest.idText() + " at "
+                    + guest.address().hostPort() + " was a member before; " + Bootstrap.REMEDY);
         }
         return false;
     }

@@ -17,6 +17,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The threads of the watchdogs. One checks once a second for a silent leader, and acts on the verdicts of {@link
  * ReplicationWatchdog}; it may wait for JRaft's lock. The other one runs the {@link StallWatchdog}, which must not wait.
+ * Both also drive the {@link RunKeeper}.
  */
 final class WatchdogThread implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(WatchdogThread.class);
@@ -26,10 +27,12 @@ final class WatchdogThread implements AutoCloseable {
     private final Membership membership;
     private final ReplicationWatchdog watchdog;
     private final StallWatchdog stalls;
+    private final RunKeeper runs;
     private final ScheduledExecutorService timer;
     private final ScheduledExecutorService stallTimer;
 
-    WatchdogThread(GroupContext context, PeerTransport transport, Membership membership) {
+    WatchdogThread(GroupContext context, PeerTransport transport, Membership membership, RunKeeper runs) {
+        this.runs = runs;
         this.context = context;
         this.transport = transport;
         this.membership = membership;
@@ -48,8 +51,13 @@ final class WatchdogThread implements AutoCloseable {
     void start() {
         Runnable check = DaemonThreads.loggingFailure(LOG, "a check of replication failed", this::look);
         var unused = timer.scheduleWithFixedDelay(check, 1, 1, TimeUnit.SECONDS);
-        Runnable tick = DaemonThreads.loggingFailure(LOG, "a check for a stall failed", stalls::tick);
+        Runnable tick = DaemonThreads.loggingFailure(LOG, "a check for a stall failed", this::tick);
         var unusedToo = stallTimer.scheduleWithFixedDelay(tick, 0, Pace.TICK_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    private void tick() {
+        stalls.tick();
+        runs.report(transport);
     }
 
     /** Transfers leadership directly, because the threads of {@link Membership} may be waiting for the disk. */
@@ -71,6 +79,7 @@ final class WatchdogThread implements AutoCloseable {
         if (node == null) {
             return;
         }
+        runs.saveNews();
         stalls.voters(node.newestVoters());
         node.requests().standIfLeaderIsGone();
         Verdict verdict = watchdog.check(

@@ -1,5 +1,6 @@
 package io.lockstep.node.wiring;
 
+import com.google.common.base.Throwables;
 import io.grpc.Channel;
 import io.lockstep.node.apply.StateOpenException;
 import io.lockstep.node.config.HostPort;
@@ -125,6 +126,13 @@ public final class Node implements AutoCloseable {
 
         private NotStarted(String message, Throwable cause) {
             super(message, cause);
+        }
+
+        /** Whether every further start fails too, until an operator acts. */
+        public boolean isFinal() {
+            return Throwables.getCausalChain(this).stream()
+                    .anyMatch(cause -> (cause instanceof RaftStartException refusal && refusal.isFinal())
+                            || (cause instanceof StorageException storage && storage.isDamage()));
         }
     }
 

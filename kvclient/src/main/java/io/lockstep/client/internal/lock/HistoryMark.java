@@ -5,7 +5,7 @@ import io.lockstep.api.ResponseHeader;
 /**
  * The cluster id and the revision in the server's latest response about a lease.
  *
- * <p>A restore or a promotion can bring back a key that this client has deleted, together with its lease. No thread
+ * <p>A restore, a promotion or a forced cluster can bring back a key that this client has deleted, together with its lease. No thread
  * would hold that lock or item, but the client would keep it alive. So the managed lease ends when the cluster's
  * history breaks. The lease also ends if a break is merely possible, which costs no more than any other lost lease.
  */
@@ -15,6 +15,9 @@ record HistoryMark(long clusterId, long revision) {
      * a jump suggests a promotion.
      */
     private static final long SKIPPED = 1_000_000;
+
+    /** A forced cluster keeps its id, and skips at least this many revisions. */
+    private static final long SKIPPED_BY_FORCE = 1_000_000_000;
 
     static HistoryMark of(ResponseHeader header) {
         return new HistoryMark(header.getClusterId(), header.getRevision());
@@ -27,6 +30,8 @@ record HistoryMark(long clusterId, long revision) {
      */
     boolean continuesIn(HistoryMark later, boolean knowsSites) {
         long advance = later.revision - revision;
-        return later.clusterId == clusterId || (knowsSites && advance >= 0 && advance < SKIPPED);
+        return later.clusterId == clusterId
+                ? advance < SKIPPED_BY_FORCE
+                : knowsSites && advance >= 0 && advance < SKIPPED;
     }
 }

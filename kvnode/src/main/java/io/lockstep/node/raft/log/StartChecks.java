@@ -91,6 +91,6 @@ public final class StartChecks {
     }
 
     private static RaftStartException refused(String what) {
-        return new RaftStartException(what + ". " + RESTORE);
+        return RaftStartException.forGood(what + ". " + RESTORE);
     }
 }

@@ -6,6 +6,7 @@ import io.lockstep.node.raft.RaftConfig;
 import io.lockstep.proto.peer.Hello;
 import io.lockstep.proto.peer.HelloReply;
 import io.lockstep.proto.peer.Lane;
+import io.lockstep.proto.peer.Testimony;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -22,9 +23,11 @@ final class Greeting {
     private final RaftConfig config;
     private final Roster roster;
     private final Predicate<PeerMember> guests;
+    private final Witness witness;
 
     /** @param guests tests whether a node that is missing from the member list may still belong to the cluster */
-    Greeting(RaftConfig config, Roster roster, Predicate<PeerMember> guests) {
+    Greeting(RaftConfig config, Roster roster, Predicate<PeerMember> guests, Witness witness) {
+        this.witness = witness;
         this.config = config;
         this.roster = roster;
         this.guests = guests;
@@ -41,7 +44,18 @@ final class Greeting {
                 .setLane(lane)
                 .setProductVersion(config.productVersion())
                 .setFromAddress(config.me().address().hostPort())
+                .setRemembered(witness.remembered(peer.memberId()))
                 .build();
+    }
+
+    boolean isReady() {
+        return witness.isReady();
+    }
+
+    /** See {@link Witness#objection}. */
+    @Nullable
+    String objection(PeerMember peer, Testimony testimony) {
+        return witness.objection(peer, testimony);
     }
 
     /** Returns a one-line reason for refusing the stream; null if the stream is accepted. */
@@ -64,7 +78,8 @@ final class Greeting {
                     + " was meant, but here is " + self.idText() + " incarnation "
                     + self.address().incarnation() + ": check the peer addresses of the initial cluster";
         }
-        return refusalOfSender(hello);
+        String refusal = refusalOfSender(hello);
+        return refusal == null && !isReady() ? NOT_YET : refusal;
     }
 
     private @Nullable String refusalOfSender(Hello hello) {
@@ -107,26 +122,30 @@ final class Greeting {
         }
     }
 
-    /** Whether the greeting comes from a member that was removed from this cluster. */
+    /**
+     * Whether the greeting comes from a member that was removed from this cluster, or from the one that this cluster
+     * was recovered from. A restore may use the same member ids again, so only a working cluster says the latter.
+     */
     private boolean isOfGone(Hello hello) {
-        return hello.getClusterId() == config.cluster().id() && roster.isGone(hello.getFromMember());
+        return roster.isGone(hello.getFromMember())
+                && (hello.getClusterId() == config.cluster().id()
+                        || witness.testify(hello).getHasLeader());
     }
 
-    HelloReply accept() {
-        return reply(true, "", false);
+    HelloReply accept(Hello hello) {
+        return reply(true, "", false).setTestimony(witness.testify(hello)).build();
     }
 
     HelloReply refuse(Hello hello, String why) {
-        return reply(false, why, isOfGone(hello));
+        return reply(false, why, isOfGone(hello)).build();
     }
 
-    private HelloReply reply(boolean accepted, String refusal, boolean removed) {
+    private HelloReply.Builder reply(boolean accepted, String refusal, boolean removed) {
         return HelloReply.newBuilder()
                 .setAccepted(accepted)
                 .setRefusal(refusal)
                 .setRemoved(removed)
                 .setProtocolVersion(PROTOCOL_VERSION)
-                .setProductVersion(config.productVersion())
-                .build();
+                .setProductVersion(config.productVersion());
     }
 }

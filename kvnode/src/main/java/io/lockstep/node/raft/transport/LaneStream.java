@@ -14,6 +14,7 @@ import io.lockstep.node.raft.RaftConfig;
 import io.lockstep.node.raft.transport.FrameCodec.Inbound;
 import io.lockstep.proto.peer.Hello;
 import io.lockstep.proto.peer.HelloReply;
+import io.lockstep.proto.peer.Testimony;
 import java.util.ArrayList;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -27,6 +28,10 @@ import org.jspecify.annotations.Nullable;
 final class LaneStream {
     /** Receives the events of a stream, on an event loop or on the timer thread. */
     interface Owner {
+        /** Returns why a stream that the peer has accepted must not be used; null if it may be. */
+        @Nullable
+        String objection(Testimony testimony);
+
         void accepted(LaneStream stream);
 
         /** Called once: the peer has refused the stream for the given reason, or the connection is lost. */
@@ -193,17 +198,18 @@ final class LaneStream {
         }
 
         private void greeted(HelloReply reply) {
+            String why = reply.getAccepted() ? owner.objection(reply.getTestimony()) : reply.getRefusal();
             synchronized (LaneStream.this) {
                 if (state != State.GREETING) {
                     return;
                 }
-                if (reply.getAccepted()) {
+                if (why == null) {
                     state = State.OPEN;
                 } else {
-                    refusal = reply.getRefusal();
+                    refusal = why;
                 }
             }
-            if (reply.getAccepted()) {
+            if (why == null) {
                 owner.accepted(LaneStream.this);
             } else {
                 call.cancel("refused", null);

@@ -9,6 +9,7 @@ import io.lockstep.node.raft.PeerMember;
 import io.lockstep.node.raft.PeerMetrics;
 import io.lockstep.node.raft.RaftConfig;
 import io.lockstep.proto.peer.Lane;
+import io.lockstep.proto.peer.Testimony;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -214,7 +215,7 @@ final class PeerLink implements LaneStream.Owner {
     }
 
     private synchronized void openMissing(long nowNanos) {
-        if (closed || cut) {
+        if (closed || cut || !greeting.isReady()) {
             return;
         }
         boolean due = nowNanos - nextAttemptNanos >= 0;
@@ -290,6 +291,11 @@ final class PeerLink implements LaneStream.Owner {
 
     private synchronized List<ManagedChannel> takeChannels(List<Connection> from) {
         return from.stream().map(Connection::take).filter(Objects::nonNull).toList();
+    }
+
+    @Override
+    public @Nullable String objection(Testimony testimony) {
+        return greeting.objection(peer, testimony);
     }
 
     @Override

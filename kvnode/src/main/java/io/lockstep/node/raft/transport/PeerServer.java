@@ -201,7 +201,7 @@ final class PeerServer implements AutoCloseable {
                     end(Status.FAILED_PRECONDITION.withDescription("not a member any more"));
                     return;
                 }
-                call.sendMessage(FrameCodec.encode(0, greeting.accept()));
+                call.sendMessage(FrameCodec.encode(0, greeting.accept(hello)));
                 InboundStream accepted = new InboundStream(call, from, gate, requests.metricsOf(from));
                 stream = accepted;
                 greeted.add(accepted);

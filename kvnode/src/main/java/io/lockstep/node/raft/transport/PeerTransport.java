@@ -114,16 +114,18 @@ public final class PeerTransport implements AutoCloseable {
      */
     public static PeerTransport start(RaftConfig config, Predicate<PeerMember> guests, EventLoops clientLoops)
             throws RaftStartException {
-        return start(config, guests, clientLoops, RaftMetrics.NONE);
+        return start(config, new Checks(guests, Witness.NONE), clientLoops, RaftMetrics.NONE);
     }
 
+    /** The checks of a greeting that need more than the member list. */
+    public record Checks(Predicate<PeerMember> guests, Witness witness) {}
+
     /** Opens the port, starts to connect to the peers, and records metrics of the traffic with each of them. */
-    public static PeerTransport start(
-            RaftConfig config, Predicate<PeerMember> guests, EventLoops clientLoops, RaftMetrics metrics)
+    public static PeerTransport start(RaftConfig config, Checks checks, EventLoops clientLoops, RaftMetrics metrics)
             throws RaftStartException {
         PortTls tls = tls(config);
         try {
-            return new PeerTransport(config, guests, clientLoops, tls, metrics);
+            return new PeerTransport(config, checks, clientLoops, tls, metrics);
         } catch (IOException | RuntimeException e) {
             Throwable cause = e.getCause() == null ? e : e.getCause();
             String addresses = config.port().listeners().stream()
@@ -150,11 +152,7 @@ public final class PeerTransport implements AutoCloseable {
     }
 
     private PeerTransport(
-            RaftConfig config,
-            Predicate<PeerMember> guests,
-            EventLoops clientLoops,
-            @Nullable PortTls tls,
-            RaftMetrics metrics)
+            RaftConfig config, Checks checks, EventLoops clientLoops, @Nullable PortTls tls, RaftMetrics metrics)
             throws IOException {
         this.metrics = metrics;
         this.config = config;
@@ -174,7 +172,7 @@ public final class PeerTransport implements AutoCloseable {
         this.clientCalls = calls.on(Lane.CLIENTS);
         this.loops = new EventLoops(EVENT_LOOPS, name);
         this.roster = new Roster(config.cluster().members());
-        this.greeting = new Greeting(config, roster, guests);
+        this.greeting = new Greeting(config, roster, checks.guests(), checks.witness());
         try {
             this.server = new PeerServer(config, greeting, roster, joins, tls, loops, timer, new Requests());
         } catch (IOException | RuntimeException e) {

@@ -16,6 +16,7 @@ import io.lockstep.node.rpc.RpcCall;
 import io.lockstep.node.rpc.access.Authorization;
 import io.lockstep.node.rpc.intake.OpenCalls;
 import io.lockstep.proto.site.SiteRecord;
+import io.lockstep.proto.site.Timeline;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.Set;
@@ -244,6 +245,16 @@ public final class Reads {
                     KvError.OTHER_CLUSTER,
                     "it has seen revision " + minRevision + " of a site that was lost, of which revision "
                             + site.getSharedRevision() + " was the last to arrive here");
+        }
+        // A forced cluster has skipped revisions too. The last skipped one is its own, since it starts there.
+        Timeline newest = site.getTimelinesCount() == 0
+                ? Timeline.getDefaultInstance()
+                : site.getTimelines(site.getTimelinesCount() - 1);
+        if (minRevision > newest.getParentRevision() && minRevision < newest.getFirstRevision() - 1) {
+            throw new KvException.Rejected(
+                    KvError.OTHER_CLUSTER,
+                    "it has seen revision " + minRevision + ", but this cluster was recovered from revision "
+                            + newest.getParentRevision());
         }
     }
 

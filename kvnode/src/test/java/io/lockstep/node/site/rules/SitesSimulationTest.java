@@ -178,7 +178,7 @@ class SitesSimulationTest {
                 store.content = last.parent;
                 store.revision--;
             }
-            store.record = store.asRestored().forced();
+            store.record = store.asRestored().forced(0);
             store.software = Software.CURRENT;
             store.bootstrapRevision = store.revision;
             store.promotingMillis = machines.nowMillis + LEASE_MILLIS;

@@ -1,0 +1,229 @@
+package io.lockstep.node.raft;
+
+import com.google.common.hash.Hashing;
+import com.google.common.primitives.Bytes;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.lockstep.node.error.KvError;
+import io.lockstep.node.error.KvException;
+import io.lockstep.node.raft.log.StartChecks;
+import io.lockstep.node.raft.transport.PeerTransport;
+import io.lockstep.node.raft.transport.Witness;
+import io.lockstep.proto.failure.Reason;
+import io.lockstep.proto.peer.Hello;
+import io.lockstep.proto.peer.Progress;
+import io.lockstep.proto.peer.RunRecord;
+import io.lockstep.proto.peer.Testimony;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The shell around {@link Runs}: keeps the file, exchanges reports with the other members, and stops this member. No
+ * write waits for any of this.
+ */
+final class RunKeeper implements Witness {
+    /** The name of the call that carries a report. Releases before 0.4.0 answer it with STOPPED. */
+    static final String KIND = "progress";
+
+    static final String FILE = "runs";
+
+    private static final Logger LOG = LoggerFactory.getLogger(RunKeeper.class);
+    private static final String ADVICE = ". Keep this data directory, since it may hold writes that no other has. If"
+            + " the other members have a majority, replace this one. Otherwise run \"kv recover\""
+            + " (docs/operate/members.md)";
+
+    private final GroupContext context;
+    private final Path file;
+    private final Runs earlier;
+    private final boolean bootstraps;
+    /** The peers' newest reports. Event loops write them, and a background thread saves them. */
+    private final Map<Long, Progress> peers = new ConcurrentHashMap<>();
+    /** The newest report to each peer. The watchdog adds it; an event loop removes it if the peer may lack it. */
+    private final Map<Long, Progress> sent = new ConcurrentHashMap<>();
+    /** Set by the watchdog, cleared by the background thread. */
+    private final AtomicBoolean isSaving = new AtomicBoolean();
+    /** Set by event loops, cleared by the watchdog. */
+    private final AtomicBoolean hasNews = new AtomicBoolean();
+    /** Null until the current run is on disk. Written by the thread that starts JRaft, read by all others. */
+    private volatile @Nullable Runs runs;
+    /** A peer that remembers a run of a member that is still bootstrapping. Written by event loops. */
+    private volatile @Nullable PeerMember earlyWitness;
+
+    /** @param bootstraps whether this member must talk to the others before it can begin its first run */
+    RunKeeper(GroupContext context, boolean bootstraps) throws RaftStartException {
+        this.context = context;
+        this.bootstraps = bootstraps;
+        this.file = context.config().raftDirectory().resolve(FILE);
+        RunRecord stored = read(file);
+        this.earlier = new Runs(stored.getStartsList());
+        peers.putAll(stored.getPeersMap());
+    }
+
+    private static RunRecord read(Path file) throws RaftStartException {
+        try {
+            if (!Files.exists(file)) {
+                return RunRecord.getDefaultInstance();
+            }
+            byte[] all = Files.readAllBytes(file);
+            byte[] record = Arrays.copyOf(all, Math.max(0, all.length - Integer.BYTES));
+            // A flipped bit must not accuse a sound member.
+            if (Arrays.equals(all, withChecksum(record))) {
+                return RunRecord.parseFrom(record);
+            }
+            throw RaftStartException.forGood(file + " is damaged. " + StartChecks.RESTORE);
+        } catch (IOException e) {
+            throw new RaftStartException(file + " can't be read: " + Reason.of(e) + "; check the disk", e);
+        }
+    }
+
+    private static byte[] withChecksum(byte[] record) {
+        return Bytes.concat(record, Hashing.crc32c().hashBytes(record).asBytes());
+    }
+
+    private void save(Runs own) throws IOException {
+        peers.keySet().removeAll(context.view().members().gone());
+        RunRecord.Builder record = RunRecord.newBuilder().addAllStarts(own.starts());
+        DurableFiles.write(file, withChecksum(record.putAllPeers(peers).build().toByteArray()));
+    }
+
+    /** Begins a run with what the disk holds. Must return before JRaft gets a message. */
+    void begin(long term, long lastIndex) throws RaftStartException {
+        PeerMember witness = earlyWitness;
+        if (witness != null) {
+            String why = setBack(witness, "all of the member's earlier starts");
+            context.stopForGood(why);
+            throw RaftStartException.forGood(why);
+        }
+        Runs begun = earlier.begin(DurableFiles.newNonce(), term, lastIndex);
+        try {
+            save(begun);
+        } catch (IOException e) {
+            throw new RaftStartException(file + " can't be written: " + Reason.of(e) + "; check the disk", e);
+        }
+        runs = begun;
+    }
+
+    private Progress now(Runs own) {
+        RaftNode node = context.life().node();
+        return own.newest().toBuilder()
+                .setTerm(node == null ? own.newest().getTerm() : node.term())
+                .setIndex(context.state().appliedIndex())
+                .build();
+    }
+
+    /** Sends this member's progress to each peer that lacks it. Called by the watchdog; does not block. */
+    void report(PeerTransport transport) {
+        Runs own = runs;
+        if (own == null) {
+            return;
+        }
+        Progress now = now(own);
+        for (PeerMember peer : context.view().members().members()) {
+            long id = peer.memberId();
+            if (transport.isUsable(id) && !now.equals(sent.put(id, now))) {
+                var unused = transport
+                        .calls()
+                        .call(id, KIND, now.toByteString(), context.config().electionTimeout())
+                        .whenComplete((answer, failure) -> {
+                            if (failure instanceof KvException known && known.error() != KvError.STOPPED) {
+                                sent.remove(id);
+                            }
+                        });
+            }
+        }
+    }
+
+    /** Notes a peer's report. Called by an event loop. */
+    CompletableFuture<ByteString> hear(long memberId, ByteString payload) {
+        try {
+            peers.put(memberId, Progress.parseFrom(payload));
+            hasNews.set(true);
+            return CompletableFuture.completedFuture(ByteString.EMPTY);
+        } catch (InvalidProtocolBufferException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    /** Saves new reports in the background. Called by the watchdog, and when the group closes. */
+    void saveNews() {
+        Runs own = runs;
+        if (own != null && hasNews.get() && isSaving.compareAndSet(false, true)) {
+            hasNews.set(false);
+            context.background().execute(() -> {
+                try {
+                    save(own);
+                } catch (IOException e) {
+                    LOG.warn("the other members' progress can't be saved in {}: {}", file, Reason.of(e));
+                } finally {
+                    isSaving.set(false);
+                }
+            });
+        }
+    }
+
+    @Override
+    public boolean isReady() {
+        return bootstraps || runs != null;
+    }
+
+    @Override
+    public Progress remembered(long memberId) {
+        return peers.getOrDefault(memberId, Progress.getDefaultInstance());
+    }
+
+    @Override
+    public Testimony testify(Hello hello) {
+        Runs own = runs;
+        return Testimony.newBuilder()
+                .setRemembered(remembered(hello.getFromMember()))
+                .setLacks(own == null ? "" : own.lacks(hello.getRemembered(), now(own)))
+                .setHasLeader(context.view().leadership().isKnown())
+                .build();
+    }
+
+    @Override
+    public @Nullable String objection(PeerMember peer, Testimony testimony) {
+        sent.remove(peer.memberId()); // the peer may have restarted before it had saved the last report
+        Runs own = runs;
+        if (own == null) {
+            // If the disk is empty, Bootstrap finds that out, and the member may be replaced automatically.
+            if (testimony.getRemembered().getRun() > 0) {
+                earlyWitness = peer;
+            }
+            return null;
+        }
+        String lacks = own.lacks(testimony.getRemembered(), now(own));
+        Runs.Side mine =
+                new Runs.Side(!lacks.isEmpty(), context.view().leadership().isKnown());
+        Runs.Side theirs = new Runs.Side(!testimony.getLacks().isEmpty(), testimony.getHasLeader());
+        if (!mine.lacks() && !theirs.lacks()) {
+            return null;
+        }
+        String why = theirs.lacks() ? parted(peer, testimony.getLacks()) : setBack(peer, lacks);
+        if (mine.yieldsTo(theirs)) {
+            context.stopForGood(why);
+        }
+        return why;
+    }
+
+    private String setBack(PeerMember witness, String lacks) {
+        return "the data directory of " + context.config().title() + " is an older copy, or from another restore: it"
+                + " lacks " + lacks + ", which the member at "
+                + witness.address().hostPort() + " remembers" + ADVICE;
+    }
+
+    private String parted(PeerMember peer, String lacks) {
+        return context.config().title() + " has another history than the member at "
+                + peer.address().hostPort() + ", which was set back or restored again: that disk lacks " + lacks
+                + ADVICE;
+    }
+}

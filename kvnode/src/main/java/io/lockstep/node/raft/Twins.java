@@ -1,0 +1,97 @@
+package io.lockstep.node.raft;
+
+import io.lockstep.node.loops.DaemonThreads;
+import io.lockstep.proto.peer.Standing;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+
+/**
+ * Stops one of two members that have each forced a new cluster out of the same one.
+ *
+ * <p><b>Problem.</b> A member that is being forced asks the others first, but can't see one that is down, or is being
+ * forced at the same moment. Both clusters then accept writes under one cluster id, and neither calls the other.
+ *
+ * <p><b>Rule.</b> As long as a forced member is alone, it keeps asking the addresses of its former peers. If it finds
+ * another forced member that has run for longer, or whose cluster has grown, it stops for good.
+ */
+final class Twins implements AutoCloseable {
+    /** The file in the Raft directory that lists the former peers, one host and port a line. */
+    static final String FILE = "former";
+
+    private static final long MIN_PAUSE_MILLIS = 1_000;
+    private static final long MAX_PAUSE_MILLIS = 60_000;
+
+    private final GroupContext context;
+    private final List<PeerAddress> former;
+    private final long sinceMicros = ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now());
+    private final Thread thread = DaemonThreads.newThread(this::watch, "raft-twins");
+
+    Twins(GroupContext context) throws RaftStartException {
+        this.context = context;
+        Path file = context.config().raftDirectory().resolve(FILE);
+        try {
+            this.former = !Files.exists(file)
+                    ? List.of()
+                    : Files.readAllLines(file).stream()
+                            .map(line -> PeerAddress.parse(line, 0))
+                            .toList();
+        } catch (IOException | IllegalArgumentException e) {
+            throw new RaftStartException(file + " can't be read: delete it", e);
+        }
+    }
+
+    void start() {
+        if (!former.isEmpty()) {
+            thread.start();
+        }
+    }
+
+    /** What this member answers to a probe. */
+    Standing standing() {
+        return Standing.newBuilder()
+                .setClusterId(context.config().cluster().id())
+                .setMemberId(context.config().me().memberId())
+                .setAppliedIndex(context.state().appliedIndex())
+                .setForcedSinceMicros(former.isEmpty() ? 0 : isAlone() ? sinceMicros : 1)
+                .build();
+    }
+
+    private boolean isAlone() {
+        return context.view().members().members().size() == 1;
+    }
+
+    private void watch() {
+        Probes probes = new Probes(former, context.config().port().tls());
+        try {
+            for (long pause = MIN_PAUSE_MILLIS;
+                    isAlone() && context.life().isOpen();
+                    pause = Math.min(MAX_PAUSE_MILLIS, pause + pause / 10)) {
+                probes.running(context.config().cluster().id()).forEach(this::compare);
+                Thread.sleep(pause);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void compare(PeerAddress address, Standing other) {
+        // A former member stops by itself, even if it has once forced the cluster that this one continues.
+        boolean isTwin = other.getForcedSinceMicros() > 0
+                && !context.view().members().gone().contains(other.getMemberId());
+        if (isTwin && other.getForcedSinceMicros() < standing().getForcedSinceMicros()) {
+            context.stopForGood(context.config().title() + " and the member at " + address.hostPort()
+                    + " have both forced a new cluster, and that one continues. Keep this data directory, since it"
+                    + " may hold writes that no other has: move it away, and add this member to that cluster"
+                    + " (docs/operate/members.md)");
+        }
+    }
+
+    @Override
+    public void close() {
+        thread.interrupt();
+    }
+}

@@ -1,0 +1,33 @@
+package io.lockstep.node.raft.transport;
+
+import io.lockstep.node.raft.PeerMember;
+import io.lockstep.proto.peer.Hello;
+import io.lockstep.proto.peer.Progress;
+import io.lockstep.proto.peer.Testimony;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Compares, in each greeting, what two members remember of each other with what their disks hold. Event loops and the
+ * timer call it. The default methods remember nothing and accept everybody.
+ */
+public interface Witness {
+    Witness NONE = new Witness() {};
+
+    /** Whether this member knows what its disk holds. Until then it opens no stream and accepts none. */
+    default boolean isReady() {
+        return true;
+    }
+
+    default Progress remembered(long memberId) {
+        return Progress.getDefaultInstance();
+    }
+
+    default Testimony testify(Hello hello) {
+        return Testimony.getDefaultInstance();
+    }
+
+    /** Returns why this member must not use a stream that the peer has accepted; null if it may. */
+    default @Nullable String objection(PeerMember peer, Testimony testimony) {
+        return null;
+    }
+}

@@ -1,0 +1,212 @@
+package io.lockstep.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.lockstep.api.MaintenanceGrpc;
+import io.lockstep.api.Member;
+import io.lockstep.api.StatusRequest;
+import io.lockstep.node.config.EmbeddedConfig;
+import io.lockstep.node.config.NodeConfig;
+import io.lockstep.node.config.Recovery;
+import io.lockstep.node.raft.DurableFiles;
+import io.lockstep.node.restore.RestorationTest;
+import io.lockstep.proto.peer.Progress;
+import io.lockstep.proto.peer.RunRecord;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Members return with an older disk, with the disk of another history, or with other names and addresses. */
+@Tag("cluster")
+class ReturningMemberTest {
+    private static final String[] ALL = {"a", "b", "c"};
+
+    @TempDir
+    Path temp;
+
+    private NamedNodes nodes;
+
+    @BeforeEach
+    void found() {
+        nodes = new NamedNodes(temp);
+        nodes.found(Recovery.NONE, ALL);
+        nodes.put("a", "old");
+        Stream.of(ALL).forEach(nodes::keys);
+    }
+
+    @AfterEach
+    void close() {
+        nodes.close();
+    }
+
+    private void start(String... names) {
+        Stream.of(names).forEach(name -> nodes.start(nodes.settings(name, ALL)));
+    }
+
+    /** Writes, and waits until the witness has saved that the others have applied the write in their current runs. */
+    private void putAndReport(String key, String witness, String... others) {
+        nodes.put(witness, key);
+        long index = MaintenanceGrpc.newBlockingStub(nodes.node(witness).channel())
+                .status(StatusRequest.getDefaultInstance())
+                .getRaftAppliedIndex();
+        for (String other : others) {
+            long id = nodes.node(other).inner().memberId();
+            await().atMost(NamedNodes.PATIENCE).until(() -> remembered(witness, id) >= index);
+        }
+    }
+
+    private long remembered(String witness, long memberId) throws IOException {
+        byte[] file = Files.readAllBytes(nodes.directory(witness).resolve("raft/runs"));
+        return RunRecord.parseFrom(Arrays.copyOf(file, file.length - Integer.BYTES))
+                .getPeersOrDefault(memberId, Progress.getDefaultInstance())
+                .getIndex();
+    }
+
+    @Test
+    void member_setBackWithinOneRun_stopsAndDoesNotStartWhileItsWitnessIsAway() throws IOException {
+        nodes.copy("c", "copy");
+        nodes.crash("b");
+        putAndReport("new", "a", "c");
+        nodes.crash("a");
+        nodes.setBack("c", "copy");
+
+        start("a", "c");
+
+        assertThat(nodes.awaitFatal()).contains("member c", "is an older copy", "lacks entries");
+        nodes.crash("a", "c");
+        assertThatThrownBy(() -> start("c")).hasMessageContainingAll("is an older copy", "An earlier start found");
+        start("a", "b");
+        assertThat(nodes.keys("b")).containsExactly("new", "old");
+        assertThat(nodes.fatals).isEmpty();
+    }
+
+    @Test
+    void member_whoseOthersWereSetBackAndContinued_stopsAndCanBeForced() throws IOException {
+        nodes.crash(ALL);
+        nodes.copy("a", "copy of a");
+        nodes.copy("b", "copy of b");
+        start(ALL);
+        putAndReport("only at c", "c", "a", "b");
+        nodes.crash("c");
+        nodes.setBack("a", "copy of a");
+        nodes.setBack("b", "copy of b");
+        start("a", "b");
+        nodes.put("a", "other");
+
+        start("c");
+
+        assertThat(nodes.awaitFatal()).contains("member c", "has another history", "start number 2");
+        assertThat(nodes.keys("b")).containsExactly("old", "other");
+        assertThat(nodes.fatals).isEmpty();
+        nodes.crash(ALL);
+        nodes.start(nodes.settings("c", ALL).recovery(new Recovery(true, false)));
+        assertThat(nodes.keys("c")).containsExactly("old", "only at c");
+    }
+
+    @Test
+    void member_ofAnEarlierRestoreOfTheSameFile_stopsAndTheClusterContinues() throws IOException {
+        Path backup = RestorationTest.save(nodes.node("a").channel(), temp.resolve("backup.db"));
+        restore(backup);
+        putAndReport("first", "c", "a", "b");
+        nodes.crash("c");
+        nodes.copy("c", "first");
+        restore(backup);
+        putAndReport("second", "a", "c");
+        nodes.setBack("c", "first");
+
+        start("c");
+
+        assertThat(nodes.awaitFatal()).contains("member c", "has another history");
+        nodes.put("a", "third");
+        assertThat(nodes.keys("b")).containsExactly("old", "second", "third");
+        assertThat(nodes.fatals).isEmpty();
+    }
+
+    private void restore(Path backup) throws IOException {
+        for (String name : ALL) {
+            nodes.wipe(name);
+        }
+        nodes.restore(backup, ALL);
+        start(ALL);
+    }
+
+    @Test
+    void runs_withAFlippedBit_refuseTheStartAndAccuseNobody() throws IOException {
+        nodes.crash("c");
+        Path file = nodes.directory("c").resolve("raft/runs");
+        byte[] content = Files.readAllBytes(file);
+        content[content.length - Integer.BYTES - 1] ^= 64;
+        Files.write(file, content);
+
+        assertThatThrownBy(() -> start("c")).hasMessageContaining("runs is damaged");
+    }
+
+    /** ZooKeeper PR 2141: a crash just after a new log file was created left a member that could not start. */
+    @Test
+    void members_withAnEmptyNewestLogFile_startWithAllWrites() throws IOException {
+        nodes.crash(ALL);
+        for (String name : ALL) {
+            Files.createFile(nodes.directory(name).resolve("raft/log/999999.log"));
+        }
+
+        start(ALL);
+
+        nodes.put("a", "new");
+        assertThat(nodes.keys("c")).containsExactly("new", "old");
+    }
+
+    /** Vault #10620: a node that joined under the leader's name took the leader's place, and ended the cluster. */
+    @Test
+    void newMember_withTheLeadersName_isAMemberOfItsOwn() {
+        String leader = Stream.of(ALL)
+                .filter(name -> nodes.node(name).isLeader())
+                .findAny()
+                .orElse("a");
+        String other = leader.equals("a") ? "b" : "a";
+        nodes.add("a", "d", false);
+        EmbeddedConfig namesake = NodeConfig.embedded(nodes.directory("d"))
+                .memberOf(leader, Map.of(leader, nodes.url("d"), other, nodes.url(other)), "token")
+                .clientUrls()
+                .recovery(new Recovery(false, true))
+                .joining();
+
+        try (KvNode joined = KvNode.start(namesake.build(), (what, cause) -> nodes.fatals.add(what))) {
+            nodes.awaitMembers(leader, "a", "b", "c", leader);
+            nodes.put(leader, "new");
+
+            assertThat(nodes.members(other))
+                    .extracting(Member::getID)
+                    .doesNotHaveDuplicates()
+                    .contains(joined.inner().memberId());
+            assertThat(nodes.fatals).isEmpty();
+        }
+    }
+
+    /** Vault #8489: after all addresses had changed, the members could not be brought together again. */
+    @Test
+    void members_whoseAddressesHaveAllChanged_continueFromOneThatIsForced() throws IOException {
+        nodes.crash(ALL);
+        nodes.renumber(ALL);
+
+        nodes.start(nodes.settings("a", ALL).recovery(new Recovery(true, false)));
+        nodes.awaitMembers("a", "a");
+        DurableFiles.delete(nodes.directory("b"));
+        nodes.add("a", "b", false);
+        nodes.start(nodes.settings("b", "a", "b").joining());
+
+        assertThat(nodes.keys("b")).containsExactly("old");
+        assertThat(nodes.members("b"))
+                .flatExtracting(Member::getPeerURLsList)
+                .containsExactlyInAnyOrder(nodes.url("a"), nodes.url("b"));
+    }
+}
