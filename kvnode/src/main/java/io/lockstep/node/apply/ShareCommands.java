@@ -107,6 +107,12 @@ final class ShareCommands implements VisibleKeys {
                     "this site accepts no writes, so it can't share a prefix: use the site that leads, "
                             + SiteRefusal.addresses(site));
         }
+        if (site.getRole() == SiteRecord.Role.FOLLOWS && table.level() >= FeatureLevel.MARKS) {
+            throw new KvException.Rejected(
+                    KvError.SHARE_REFUSED,
+                    "this site is a standby, and takes its shared prefixes from the site that leads: change them there, at "
+                            + SiteRefusal.addresses(site));
+        }
         return table.change(command);
     }
 

@@ -98,9 +98,14 @@ public final class Permissions {
      * @throws KvException.Rejected USER_EMPTY or PERMISSION_DENIED, if auth is on and the caller lacks the root role
      */
     public void requireRoot(Asker asker) {
-        if (enabled && !grants(asker).root()) {
+        if (enabled && !isRoot(asker)) {
             throw new KvException.Rejected(KvError.PERMISSION_DENIED);
         }
+    }
+
+    /** Whether the caller has the root role. Only meaningful while auth is enabled. */
+    public boolean isRoot(Asker asker) {
+        return grants(asker).root();
     }
 
     /**

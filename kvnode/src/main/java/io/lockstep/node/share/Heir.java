@@ -73,6 +73,8 @@ record Heir(SharedPrefix prefix) {
         return (isComplete ? source : own)
                 .toBuilder()
                         .setSequence(page.getUpTo())
+                        .clearMarks()
+                        .addAllMarks(source.getMarksList())
                         .setForgotten(source.getForgotten())
                         .setConflicts(own.getConflicts())
                         .setDeletions(own.getDeletions())

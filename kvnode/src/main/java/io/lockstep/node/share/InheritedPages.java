@@ -7,6 +7,7 @@ import io.lockstep.proto.share.Row;
 import io.lockstep.proto.share.Share;
 import io.lockstep.proto.site.InheritedPage;
 import io.lockstep.proto.site.SharedRowsResponse;
+import io.lockstep.proto.timeline.Marks;
 import java.util.List;
 import java.util.Optional;
 
@@ -45,6 +46,7 @@ final class InheritedPages {
                 && share.getSlot() == copy.getSlot()
                 && share.getOrigin() == copy.getOrigin()
                 && share.getSequence() >= copy.getSequence()
+                && Marks.fork(share.getMarksList(), copy.getMarksList()) >= copy.getSequence()
                 && share.getForgotten()
                         <= Math.max(copy.getSequence(), copy.getInheritance().getFloor());
     }

@@ -51,10 +51,16 @@ public final class ShareReader {
     /**
      * Returns the next rows for a standby that has these copies of the records.
      *
+     * @param withSecrets whether the caller may take this site's place at its peers, and so write below the prefixes
      * @throws KvException.Rejected SHARE_REFUSED
      */
-    public SharedRowsResponse.Builder inheritedPages(List<Share> known) {
-        return new InheritedPages(reader, shares).after(known);
+    public SharedRowsResponse.Builder inheritedPages(List<Share> known, boolean withSecrets) {
+        List<Share> shown = withSecrets
+                ? shares
+                : shares.stream()
+                        .map(share -> share.toBuilder().clearSecret().build())
+                        .toList();
+        return new InheritedPages(reader, shown).after(known);
     }
 
     public ConflictsResponse conflicts(ConflictsRequest request) {

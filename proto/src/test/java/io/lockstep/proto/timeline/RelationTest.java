@@ -10,12 +10,15 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class RelationTest {
-    /** Reads "7>1 9>100 @120": timeline 7 from an empty store, timeline 9 after revision 100, and revision 120. */
+    /** Reads "7>1 9>100 @120": timeline 7 from an empty store, timeline 9 after revision 100, and revision 120. "#3>50" is mark 3 after revision 50. */
     private static History history(String text) {
         History.Builder history = History.newBuilder();
         for (String word : text.split(" +")) {
             if (word.startsWith("@")) {
                 history.setRevision(Long.parseLong(word.substring(1)));
+            } else if (word.startsWith("#")) {
+                String[] mark = word.substring(1).split(">");
+                history.addMarksBuilder().setId(Long.parseLong(mark[0])).setAfter(Long.parseLong(mark[1]));
             } else {
                 history.addTimelines(Timeline.newBuilder()
                         .setId(Long.parseLong(word.split(">")[0]))
@@ -41,6 +44,14 @@ class RelationTest {
             the source is an etcd        | 7>1 @120        | @300               | UNKNOWN   | 0
             this site was upgraded       | @120            | 7>1 @300           | UNKNOWN   | 0
             the other list began late    | 7>1 @120        | 9>100 @300         | UNKNOWN   | 0
+            the source elected a leader  | 7>1 #1>1 @80    | 7>1 #1>1 #2>80 @120 | BEHIND   | 80
+            it knows a mark ahead of it  | 7>1 #1>1 #2>90 @80 | 7>1 #1>1 #3>85 @120 | BEHIND | 80
+            the source was set back      | 7>1 #1>1 @80    | 7>1 #1>1 #2>60 @60 | AHEAD     | 60
+            set back, and written again  | 7>1 #1>1 #2>70 @80 | 7>1 #1>1 #3>60 @120 | PARTED | 60
+            set back to the empty store  | 7>1 #1>1 @80    | 7>1 #2>1 @120      | PARTED    | 1
+            set back to before its marks | 7>1 #1>50 @80   | 7>1 #2>70 @120     | PARTED    | 0
+            the source dropped old marks | 7>1 #1>1 @80    | 7>1 #9>100 @120    | BEHIND    | 80
+            only the source has marks    | 7>1 @80         | 7>1 #1>50 @120     | BEHIND    | 80
             """)
     void histories_compared_giveTheLastSharedRevision(
             String situation, String mine, String theirs, Relation.Kind kind, long shared) {

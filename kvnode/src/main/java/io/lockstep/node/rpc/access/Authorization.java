@@ -5,6 +5,7 @@ import com.google.protobuf.Message;
 import io.lockstep.api.WatchCreateRequest;
 import io.lockstep.node.apply.CommandAccess;
 import io.lockstep.node.auth.Asker;
+import io.lockstep.node.auth.Permissions;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.mvcc.ReadView;
@@ -146,6 +147,12 @@ public final class Authorization {
         } catch (KvException.Rejected denied) {
             return false;
         }
+    }
+
+    /** Whether a caller that has passed {@link #judge} with this view may do everything. */
+    public boolean isRoot(RpcCall call, ReadView view) {
+        Permissions permissions = view.permissions();
+        return !permissions.enabled() || permissions.isRoot(access.asker(call, permissions));
     }
 
     /**

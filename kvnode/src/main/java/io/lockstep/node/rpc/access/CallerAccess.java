@@ -23,8 +23,8 @@ import io.lockstep.node.share.Prefixes;
 import io.lockstep.proto.share.ConflictsRequest;
 import io.lockstep.proto.share.NextConflictsRequest;
 import io.lockstep.proto.share.PullRequest;
-import io.lockstep.proto.site.SharedRowsRequest;
 import io.lockstep.proto.share.ResolveRequest;
+import io.lockstep.proto.site.SharedRowsRequest;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -81,7 +81,6 @@ final class CallerAccess {
         } else if (request instanceof PullRequest pull) {
             requirePrefix(access, pull.getPrefix());
         } else if (request instanceof SharedRowsRequest) {
-            // A record has its site's secret, so only a user who may copy all keys gets it.
             access.requireRead(ByteString.copyFrom(new byte[1]), ByteString.copyFrom(new byte[1]));
         } else if (request instanceof ResolveRequest resolve) {
             access.requireRead(resolve.getKey(), ByteString.EMPTY);

@@ -17,6 +17,7 @@ import io.lockstep.node.rpc.Rpc;
 import io.lockstep.node.rpc.RpcCall;
 import io.lockstep.node.rpc.Sites;
 import io.lockstep.node.rpc.UnaryRpc;
+import io.lockstep.node.rpc.access.Authorization;
 import io.lockstep.node.rpc.kv.AckedWrites;
 import io.lockstep.node.rpc.kv.Reads;
 import io.lockstep.proto.log.Command;
@@ -57,11 +58,13 @@ public final class SitesService {
     private static final int MAX_TRIES = 3;
 
     private final Sites sites;
+    private final Authorization authorization;
     private final Reads reads;
     private final AckedWrites writes;
 
     public SitesService(NodeServices services, Reads reads, AckedWrites writes) {
         this.sites = services.sites();
+        this.authorization = new Authorization(services);
         this.reads = reads;
         this.writes = writes;
     }
@@ -135,7 +138,8 @@ public final class SitesService {
         return reads.ofCluster(
                 call,
                 Reads.Cost.SCAN,
-                (view, header) -> view.shared(rows -> rows.inheritedPages(request.getKnownList()))
+                (view, header) -> view.shared(
+                                rows -> rows.inheritedPages(request.getKnownList(), authorization.isRoot(call, view)))
                         .setHeader(header)
                         .setTimeline(Timelines.newestId(view.site().getTimelinesList()))
                         .setMark(Marks.at(view.site().getMarksList(), view.revision()))

@@ -67,10 +67,11 @@ public final class Rivals {
     /** Whether the marks prove that this leading site lacks changes which it once sent to the other site. */
     public static boolean wasSetBack(SiteState here, SiteState other) {
         long fork = Marks.fork(here.record().getMarksList(), other.record().getMarksList());
+        // A later timeline also leaves changes behind, but its cause is known.
         return fork < other.revision()
                 && !other.leads()
                 && !other.record().getCopyFirst()
-                && other.sharesTimelineWith(here);
+                && newest(other).getId() == newest(here).getId();
     }
 
     private static boolean isSame(Site listed, SiteState other) {
