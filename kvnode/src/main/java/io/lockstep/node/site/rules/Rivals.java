@@ -67,11 +67,11 @@ public final class Rivals {
     /** Whether the marks prove that this leading site lacks changes which it once sent to the other site. */
     public static boolean wasSetBack(SiteState here, SiteState other) {
         long fork = Marks.fork(here.record().getMarksList(), other.record().getMarksList());
-        // A later timeline also leaves changes behind, but its cause is known.
+        // A promotion or a restore also leaves changes behind, but begins a timeline that the other site lacks.
         return fork < other.revision()
                 && !other.leads()
                 && !other.record().getCopyFirst()
-                && newest(other).getId() == newest(here).getId();
+                && other.timelines().contains(newest(here));
     }
 
     private static boolean isSame(Site listed, SiteState other) {

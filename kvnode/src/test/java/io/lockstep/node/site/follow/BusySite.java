@@ -18,6 +18,10 @@ import java.util.concurrent.CompletableFuture;
 final class BusySite implements Standby {
     final CompletableFuture<Command> firstProposed = new CompletableFuture<>();
     final List<Place> placed = new ArrayList<>();
+    /** The site inherits the prefix "shared/". The test completes {@link #rows} when they are to be here. */
+    final CompletableFuture<?> askedForRows = new CompletableFuture<>();
+
+    final CompletableFuture<Long> rows = new CompletableFuture<>();
     private boolean refuses;
 
     @Override
@@ -84,11 +88,12 @@ final class BusySite implements Standby {
 
     @Override
     public boolean isShared(ByteString key) {
-        return false;
+        return key.toStringUtf8().startsWith("shared/");
     }
 
     @Override
     public CompletableFuture<Long> inherit(SourceClient source) {
-        throw new AssertionError("this site inherits nothing");
+        askedForRows.complete(null);
+        return rows;
     }
 }

@@ -10,38 +10,65 @@ import io.lockstep.node.embedded.EmbeddedCluster;
 import io.lockstep.node.loops.EventLoops;
 import io.lockstep.node.site.source.SourceClient;
 import io.lockstep.proto.site.SiteRecord;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("cluster")
 @Tag("full")
 class FollowingTest {
+    private final BusySite site = new BusySite();
+    private final ExecutorService thread = Executors.newSingleThreadExecutor();
+    private final EmbeddedCluster source = EmbeddedCluster.start(1);
+    private final EventLoops loops = new EventLoops(1, "following-test");
+    private final SourceClient client = new SourceClient(source.endpoints(), SiteAccess.NONE, loops, new LongAdder());
+
+    @AfterEach
+    void close() {
+        thread.shutdown();
+        client.close();
+        loops.close();
+        source.close();
+    }
+
+    private Following followPutOf(String key, @Nullable EarlyWatch early) {
+        var unused = KVGrpc.newBlockingStub(source.channel(0))
+                .put(PutRequest.newBuilder()
+                        .setKey(ByteString.copyFromUtf8(key))
+                        .build());
+        Link link = new Link(site, client, SiteRecord.getDefaultInstance(), new LeaseTtls(client));
+        return new Following(link, thread, early, false);
+    }
+
     @Test
     void watchOfTheCopy_hasEnded_changesArriveByANewOne() throws Exception {
-        BusySite site = new BusySite();
         EarlyWatch ended = new EarlyWatch(2);
         ended.close();
-        ExecutorService thread = Executors.newSingleThreadExecutor();
-        try (EmbeddedCluster source = EmbeddedCluster.start(1);
-                EventLoops loops = new EventLoops(1, "following-test");
-                SourceClient client = new SourceClient(source.endpoints(), SiteAccess.NONE, loops, new LongAdder())) {
-            var unused = KVGrpc.newBlockingStub(source.channel(0))
-                    .put(PutRequest.newBuilder()
-                            .setKey(ByteString.copyFromUtf8("k"))
-                            .build());
-            Link link = new Link(site, client, SiteRecord.getDefaultInstance(), new LeaseTtls(client));
 
-            Following following = new Following(link, thread, ended, false);
+        Following following = followPutOf("k", ended);
 
-            assertThat(site.firstProposed.get(20, TimeUnit.SECONDS).getFollow().getEventsList())
-                    .hasSize(1);
-            thread.submit(following::stop).get();
-        } finally {
-            thread.shutdown();
-        }
+        assertThat(site.firstProposed.get(20, TimeUnit.SECONDS).getFollow().getEventsList())
+                .hasSize(1);
+        assertThat(site.askedForRows).isNotDone();
+        thread.submit(following::stop).get();
+    }
+
+    @Test
+    void revisionWithASharedKey_isProposedOnlyAfterItsRows() throws Exception {
+        Following following = followPutOf("shared/k", null);
+        CompletableFuture.anyOf(site.askedForRows, site.firstProposed).get(20, TimeUnit.SECONDS);
+        thread.submit(() -> {}).get();
+        assertThat(site.firstProposed).as("S11: a revision before its rows").isNotDone();
+
+        site.rows.complete(2L);
+
+        assertThat(site.firstProposed.get(20, TimeUnit.SECONDS).hasFollow()).isTrue();
+        thread.submit(following::stop).get();
     }
 }

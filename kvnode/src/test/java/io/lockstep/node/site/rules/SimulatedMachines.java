@@ -11,6 +11,7 @@ import io.lockstep.proto.log.SetSite;
 import io.lockstep.proto.site.Site;
 import io.lockstep.proto.site.SiteRecord.Role;
 import io.lockstep.proto.site.Timeline;
+import io.lockstep.proto.timeline.Marks;
 import io.lockstep.proto.timeline.Relation;
 import io.lockstep.proto.timeline.Timelines;
 import java.util.ArrayList;
@@ -165,15 +166,26 @@ final class SimulatedMachines {
         if (!accepts(store)) {
             return false;
         }
+        if (store.keepsMarks && store.record.getMarkedTerm() == 0) {
+            store.record = SiteRecords.marked(store.record, random.nextLong() | 1, store.revision)
+                    .setMarkedTerm(1)
+                    .build();
+        }
         store.content = new Change(store.content, ++store.revision);
         long timeline = Timelines.newestId(store.record.getTimelinesList());
-        assertThat(timeline == 0 || written.add(List.of(timeline, store.revision)))
+        assertThat(timeline == 0
+                        || written.add(List.of(timeline, Marks.newestId(store.record.getMarksList()), store.revision)))
                 .as("T4: a timeline and a revision name one change")
                 .isTrue();
         assertThat(!store.reign.byPromotion || writtenAfterPromotions.add(store.revision))
                 .as("T4: promotions share no revision")
                 .isTrue();
         return true;
+    }
+
+    /** Allows a site whose disk is set back to use these revisions again. */
+    void release(long after, long upTo) {
+        writtenAfterPromotions.removeIf(revision -> revision > after && revision <= upTo);
     }
 
     Advice advice(SimulatedStore store) {

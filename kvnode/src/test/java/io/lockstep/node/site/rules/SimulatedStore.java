@@ -78,6 +78,9 @@ final class SimulatedStore {
     @Nullable
     Reign followed;
 
+    /** Whether it uses feature level 4. */
+    boolean keepsMarks;
+
     long bootstrapRevision;
     long heardRevision;
     long promotingMillis;
@@ -100,7 +103,10 @@ final class SimulatedStore {
                 Site.newBuilder().setClusterId(clusterId).addEndpoints(address).build(),
                 revision,
                 record,
-                SiteFitness.newBuilder().setLeaseMillis(leaseMillis).build(),
+                SiteFitness.newBuilder()
+                        .setLeaseMillis(leaseMillis)
+                        .setFeatureLevel(keepsMarks ? FeatureLevel.MARKS : 0)
+                        .build(),
                 software);
     }
 
@@ -152,6 +158,11 @@ final class SimulatedStore {
         followed = null;
     }
 
+    /** Begins another term, as every start does. */
+    void elect() {
+        record = record.toBuilder().clearMarkedTerm().build();
+    }
+
     void undoCopy() {
         record = record.toBuilder().clearCopiedRevision().build();
         halfCopied = null;
@@ -164,6 +175,7 @@ final class SimulatedStore {
         copy.revision = revision;
         copy.compacted = compacted;
         copy.content = content;
+        copy.keepsMarks = keepsMarks;
         return copy;
     }
 

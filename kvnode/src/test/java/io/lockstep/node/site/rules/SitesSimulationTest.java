@@ -7,6 +7,7 @@ import io.lockstep.node.error.KvException;
 import io.lockstep.node.site.rules.SimulatedStore.Change;
 import io.lockstep.node.site.rules.SiteState.Software;
 import io.lockstep.proto.site.Site;
+import io.lockstep.proto.site.SiteRecord;
 import io.lockstep.proto.timeline.Timelines;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,6 +16,7 @@ import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -39,7 +41,8 @@ class SitesSimulationTest {
             }
         }
         System.out.println(SEEDS + " seeds, " + (long) SEEDS * STEPS + " steps; carried out: " + done);
-        assertThat(done).containsKeys("abort", "detach", "follow --force", "promote", "restore --follow", "switch");
+        assertThat(done)
+                .containsKeys("abort", "detach", "follow --force", "promote", "restore --follow", "set back", "switch");
         assertThat(done).containsKeys("advice: forget", "advice: promote", "advice: switch");
     }
 
@@ -51,6 +54,8 @@ class SitesSimulationTest {
         private final List<String> story = new ArrayList<>();
         private final List<SimulatedStore> backups = new ArrayList<>();
         private final long leaseMillis;
+        /** Whether the sites use feature level 4. Only then are their disks set back. */
+        private final boolean keepMarks;
 
         Run(int seed, Map<String, Long> done) {
             this.random = new Random(new SplittableRandom(seed).nextLong());
@@ -58,6 +63,7 @@ class SitesSimulationTest {
             this.operator = new SimulatedOperator(machines);
             this.done = done;
             this.leaseMillis = seed % 4 == 1 ? LEASE_MILLIS : 0;
+            this.keepMarks = seed % 4 == 3 || seed % 8 == 1;
             Software first = seed % 4 == 2 ? Software.OLD : Software.CURRENT;
             int sites = 2 + random.nextInt(3);
             for (int site = 0; site < sites; site++) {
@@ -69,6 +75,7 @@ class SitesSimulationTest {
         private SimulatedStore bootstrapped(String address, Software software) {
             SimulatedStore store = new SimulatedStore(address, address.hashCode(), software, leaseMillis);
             store.bootstrapRevision = software == Software.CURRENT ? Timelines.EMPTY : 0;
+            store.keepsMarks = keepMarks;
             return store;
         }
 
@@ -93,6 +100,7 @@ class SitesSimulationTest {
             if (!store.runs) {
                 store.checked = false;
                 store.heardRevision = 0;
+                store.elect();
                 store.runs = dice < 40;
             } else if (dice < 20) {
                 machines.stores.stream().filter(machines::write).forEach(each -> count("write", each));
@@ -139,7 +147,8 @@ class SitesSimulationTest {
 
         private void fault(SimulatedStore store, SimulatedStore other) {
             String link = store.address + ">" + other.address;
-            switch (random.nextInt(16)) {
+            switch (random.nextInt(keepMarks ? 20 : 16)) {
+                case 16, 17, 18, 19 -> run("set back", store, () -> setBack(store));
                 case 0, 1, 2 -> run("crash", store, () -> store.runs = false);
                 case 3, 4 -> run("cut", store, () -> machines.cuts.add(link));
                 case 5, 6 -> run("heal", store, machines.cuts::clear);
@@ -164,10 +173,34 @@ class SitesSimulationTest {
                     ? backup.asRestored().restored(bump)
                     : backup.asRestored().restoredToFollow(source);
             store.content = backup.content;
+            store.keepsMarks = keepMarks;
             store.revision = backup.revision + bump;
             store.bootstrapRevision = store.revision;
             store.compacted = backup.compacted;
             replace(old, store);
+        }
+
+        /** The standbys get a few writes that the disk then loses. The site makes others before they look again. */
+        private void setBack(SimulatedStore store) {
+            SimulatedStore image = store.backup();
+            for (int writes = 1 + random.nextInt(3); writes > 0; writes--) {
+                if (!machines.write(store)) {
+                    throw OtherSite.refusal("it accepts no writes");
+                }
+            }
+            SiteRecord written = store.record;
+            machines.settle();
+            if (store.leads() && store.record.getTimelinesList().equals(written.getTimelinesList())) {
+                store.record = store.record.toBuilder()
+                        .clearMarks()
+                        .addAllMarks(image.record.getMarksList())
+                        .build();
+                machines.release(image.revision, store.revision);
+                store.content = image.content;
+                store.revision = image.revision;
+                store.elect();
+                IntStream.range(0, random.nextInt(5)).forEach(write -> machines.write(store));
+            }
         }
 
         /** The member that is left may lack the newest write. */
