@@ -70,7 +70,6 @@ public final class BackupBuilder implements AutoCloseable {
         return state.leases();
     }
 
-    /** @throws IllegalArgumentException with a one-line message, if the attached keys exceed a lease's limits */
     public void grant(long lease, long ttlSeconds) {
         state.grant(lease, ttlSeconds);
     }

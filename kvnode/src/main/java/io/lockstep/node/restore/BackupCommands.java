@@ -189,6 +189,7 @@ public class BackupCommands {
                 Settings.INITIAL_ADVERTISE_PEER_URLS,
                 Settings.LISTEN_PEER_URLS,
                 Settings.INITIAL_CLUSTER_TOKEN,
+                Settings.QUOTA_BACKEND_BYTES,
                 Settings.CONFIG_FILE));
 
         @Option(
@@ -236,7 +237,8 @@ public class BackupCommands {
             try {
                 BackupManifest manifest = restore.from(
                         Objects.requireNonNull(file),
-                        Objects.requireNonNull(parent).listener());
+                        Objects.requireNonNull(parent).listener(),
+                        flags.value(Settings.QUOTA_BACKEND_BYTES));
                 System.out.println("restored revision " + (manifest.getRevision() + bump) + " with "
                         + manifest.getKeys() + " keys for member " + name + " in " + target
                         + (source.isEmpty() ? "" : ", to follow " + String.join(",", source)));

@@ -19,6 +19,7 @@ record BackupSummary(int hash, long revision, long keys, long sizeBytes) {
     static BackupSummary of(Path path, ReadListener listener) throws IOException {
         if (!EtcdStore.isAt(path)) {
             BackupReader.Backup backup = check(path, false, listener);
+            BackupTables.check(path, listener);
             return of(backup.digest(), backup.manifest(), backup.sizeBytes());
         }
         try (EtcdStore store = EtcdStore.open(path, EtcdStore.Digest.CHECKED_IF_PRESENT, listener)) {

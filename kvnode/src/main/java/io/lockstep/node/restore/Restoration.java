@@ -12,6 +12,7 @@ import io.lockstep.node.config.Founding;
 import io.lockstep.node.config.HostPort;
 import io.lockstep.node.directory.DataDirectory;
 import io.lockstep.node.directory.NativeCode;
+import io.lockstep.node.directory.RestoreWarnings;
 import io.lockstep.node.directory.UnfinishedRestore;
 import io.lockstep.node.identity.FirstIdentity;
 import io.lockstep.node.identity.RestoreMark;
@@ -83,12 +84,13 @@ public record Restoration(
      * @throws IOException with a one-line message for a person
      */
     public BackupManifest from(Path file) throws IOException {
-        return from(file, ReadListener.NONE);
+        return from(file, ReadListener.NONE, 0);
     }
 
-    BackupManifest from(Path file, ReadListener listener) throws IOException {
+    BackupManifest from(Path file, ReadListener listener, long quotaBytes) throws IOException {
         try (UnfinishedRestore unfinished = UnfinishedRestore.begin(directory)) {
             BackupManifest manifest = restore(file, listener);
+            RestoreWarnings.of(directory, quotaBytes).forEach(listener::warning);
             unfinished.finish();
             return manifest;
         } catch (StateOpenException e) {
@@ -111,7 +113,7 @@ public record Restoration(
             throw new BackupException(String.valueOf(e.getMessage()));
         }
         NativeCode.load(directory);
-        found(backup.digest(), database -> BackupReader.unpack(file, database, skipDigest, listener));
+        found(backup.digest(), database -> BackupTables.unpack(file, database, skipDigest, listener));
         return backup.manifest();
     }
 
