@@ -103,6 +103,7 @@ public final class Commands {
                             "io.lockstep.node.restore.BackupCommands",
                             "Creates a member's data directory from a backup."),
                     withServer("snapshot import", "snapshot.SnapshotImportCommand"),
+                    withServer("recover", "recover.RecoverCommand"),
                     group("site", "Manages standbys and shared prefixes"),
                     command("site status", "site.SiteStatusCommand"),
                     command("site follow", "site.SiteFollowCommand"),

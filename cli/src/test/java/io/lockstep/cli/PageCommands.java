@@ -28,7 +28,7 @@ final class PageCommands {
             exec 3<&0 4>&1 < typed > printed 2>&1
             call() {
                 call=$(mktemp -d "$PWD/call.XXXXXX")
-                case "$2 $3" in put* | import* | 'user passwd') cat ;; esac > "$call/in"
+                case "$2 $3" in put* | import* | recover* | 'user passwd') cat ;; esac > "$call/in"
                 printf '%s\\0' "$@" > "$call/arguments"
                 echo "$call" >&4
                 read -r code <&3
@@ -72,7 +72,8 @@ final class PageCommands {
     KvRun.Result attempt(String name, Machines.Machine on, String typed) throws IOException, InterruptedException {
         Path work = Files.createTempDirectory(folder, "shell");
         Files.writeString(work.resolve("typed"), typed);
-        String script = PRELUDE + on.withOwnFiles(Objects.requireNonNull(blocks.get(name), name));
+        String hostname = "hostname() { echo " + on.file("/").getFileName() + "; }\n";
+        String script = PRELUDE + hostname + on.withOwnFiles(Objects.requireNonNull(blocks.get(name), name));
         Process shell =
                 new ProcessBuilder("sh", "-c", script).directory(work.toFile()).start();
         try (BufferedReader calls = shell.inputReader(StandardCharsets.UTF_8);
@@ -92,13 +93,23 @@ final class PageCommands {
         List<String> words = List.of(Files.readString(call.resolve("arguments")).split("\0"));
         List<String> arguments = words.subList(1, words.size());
         KvRun.Result result = switch (words.get(0)) {
-            case "kv" -> on.kv(Files.readString(call.resolve("in")), arguments);
+            case "kv" -> kv(Files.readString(call.resolve("in")), arguments, on);
             case "curl" -> new KvRun.Result(0, on.get(words.get(words.size() - 1)), "");
             default -> systemctl(arguments, on);
         };
         Files.writeString(call.resolve("out"), result.out(), StandardCharsets.ISO_8859_1);
         Files.writeString(call.resolve("err"), result.err(), StandardCharsets.ISO_8859_1);
         return result.exitCode();
+    }
+
+    /** A recovery reads its answer only from a terminal. */
+    private static KvRun.Result kv(String input, List<String> arguments, Machines.Machine on) {
+        System.setProperty("kv.typed", Boolean.toString(arguments.get(0).equals("recover") && !input.isEmpty()));
+        try {
+            return on.kv(input, arguments);
+        } finally {
+            System.clearProperty("kv.typed");
+        }
     }
 
     /** As with the package's service, a start returns once the node serves. */

@@ -31,7 +31,8 @@ public final class RealEtcd implements AutoCloseable {
         this.port = port;
     }
 
-    public static RealEtcd start(Path directory) throws IOException {
+    /** Returns the program, or skips the test if there is none. */
+    static Path program() {
         Optional<Path> etcd = find();
         if (etcd.isEmpty()) {
             String what = "no etcd: set ETCD_BIN to the path of an etcd 3.5, or have it on the PATH";
@@ -41,11 +42,16 @@ public final class RealEtcd implements AutoCloseable {
             }
             abort(what);
         }
+        return etcd.orElseThrow();
+    }
+
+    public static RealEtcd start(Path directory) throws IOException {
+        Path etcd = program();
         int port = freePort();
         String client = "http://127.0.0.1:" + port;
         String peer = "http://127.0.0.1:" + freePort();
         Process process = new ProcessBuilder(
-                        etcd.orElseThrow().toString(),
+                        etcd.toString(),
                         "--data-dir=" + directory.resolve("etcd"),
                         "--listen-client-urls=" + client,
                         "--advertise-client-urls=" + client,
@@ -55,7 +61,7 @@ public final class RealEtcd implements AutoCloseable {
                 .redirectErrorStream(true)
                 .redirectOutput(directory.resolve("etcd.log").toFile())
                 .start();
-        return new RealEtcd(etcd.orElseThrow().resolveSibling("etcdctl"), process, port);
+        return new RealEtcd(etcd.resolveSibling("etcdctl"), process, port);
     }
 
     private static Optional<Path> find() {

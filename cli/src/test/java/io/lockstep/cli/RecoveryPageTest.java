@@ -8,8 +8,10 @@ import io.lockstep.api.AlarmType;
 import io.lockstep.api.MaintenanceGrpc;
 import io.lockstep.cli.Machines.Machine;
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
@@ -90,36 +92,82 @@ final class RecoveryPageTest {
 
     @Test
     void disks_oneThenTheMajorityThenAllLost_clusterReturnsEachTime() throws Exception {
-        List<Machine> cluster = machines.cluster("10.0.0", 3, "replace-lost-members: true");
+        List<Machine> cluster = machines.cluster("10.0.0", 5, "replace-lost-members: true");
         Machine n1 = cluster.get(0);
+        Machine n2 = cluster.get(1);
         Machine n3 = cluster.get(2);
         n1.done("put", "k", "v");
         page.run("move the data away", n3);
         page.run("start again", n3);
-        n1.awaitMembers(3);
+        n1.awaitMembers(5);
         assertThat(value(n3, "k")).isEqualTo("v\n");
 
+        n2.powerOff();
         n1.done("put", "k", "last");
+        n1.done("get", "k");
         cluster.forEach(Machine::powerOff);
         n1.start();
         assertThat(n1.kv("snapshot", "save", "lacking.db").err())
                 .contains("may lack acknowledged writes", "--data-dir");
-        assertThat(page.run("save a stopped member", n1)).contains("includes this member's whole log");
-        assertThat(page.run("force a new cluster", n1).lines()).hasSize(1);
-        assertThat(value(n1, "k")).isEqualTo("last\n");
+        assertThat(n1.kv("recover").err()).contains("no majority", "--config-file");
+        page.run("report", n1);
+        page.run("report", n2);
+        copy("*.report", n1, n2);
+        copy("*.report", n2, n1);
+        assertThat(page.attempt("recover", n2, "y\n").out()).contains("The best copy is n1", "run there");
+        assertThat(page.attempt("recover", n1, "n\n").out()).contains("n3 is lost", "nothing was changed");
+        assertThat(page.attempt("recover", n1, "y\n").exitCode()).isZero();
+        copy("recovery-*.db", n1, n2);
+        page.run("join the recovery", n2);
+        assertThat(value(n2, "k")).isEqualTo("last\n");
         page.run("move the data away", n3);
         page.run("add the member", n3);
-        n1.awaitMembers(2);
+        n1.awaitMembers(3);
 
-        byte[] backup = Files.readAllBytes(n1.file("/var/backups/lockstep.db"));
-        cluster.forEach(Machine::powerOff);
-        for (Machine machine : cluster) {
-            Files.write(machine.file("/var/backups/lockstep.db"), backup);
-            Files.move(machine.file("/var/lib/lockstep"), machine.file("/var/lib/lost"));
-            page.run("restore", machine);
+        List<Machine> left = cluster.subList(0, 3);
+        n1.done("snapshot", "save", "backup.db");
+        for (Machine machine : left) {
+            page.run("move the data away", machine);
+        }
+        for (Machine machine : left) {
+            page.run("report", machine);
+            copy("*.report", machine, n1);
+        }
+        KvRun.Result restored = n1.kv(
+                "recover",
+                "--config-file",
+                n1.file("/etc/lockstep/lockstep.yaml").toString(),
+                "backup.db",
+                "var/backups/10.0.0.2.report",
+                "var/backups/10.0.0.3.report",
+                "--yes");
+        assertThat(restored.exitCode()).as(restored.err()).isZero();
+        n1.start();
+        for (Machine machine : List.of(n2, n3)) {
+            // The advice works as printed, although the first recovery has left its file.
+            String name = machine == n2 ? "  n2: kv " : "  n3: kv ";
+            String advised = restored.out()
+                    .lines()
+                    .filter(line -> line.startsWith(name))
+                    .findAny()
+                    .orElseThrow();
+            assertThat(machine.kvAsTyped(advised.substring(name.length()).split(" "))
+                            .out())
+                    .contains("Now start");
+            machine.start();
         }
         n1.awaitMembers(3);
         assertThat(value(n3, "k")).isEqualTo("last\n");
+    }
+
+    /** Copies the files that the first machine has made. */
+    private static void copy(String glob, Machine from, Machine to) throws IOException {
+        String own = glob.replace("*.report", from.file("/").getFileName() + ".report");
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(from.file("/var/backups"), own)) {
+            for (Path file : files) {
+                Files.copy(file, to.file("/var/backups/" + file.getFileName()), StandardCopyOption.REPLACE_EXISTING);
+            }
+        }
     }
 
     @Test
@@ -167,7 +215,7 @@ final class RecoveryPageTest {
         cluster.get(1).powerOff();
         assertThat(n1.kv("snapshot", "save", "b.db", "--user", "root:new").err())
                 .contains("b.db --data-dir DIR");
-        assertThat(page.run("save a stopped member", n1)).contains("Snapshot saved");
+        assertThat(page.run("report", n1)).contains("n1 has a log up to");
     }
 
     @Test
@@ -206,5 +254,22 @@ final class RecoveryPageTest {
         a.done("put", "k", "again");
         assertThat(value(a, "unsent") + value(a, "new")).isEqualTo("w\nx\n");
         assertThat(page.attempt("abort", a, "").out()).contains("no switch is under way");
+
+        // After a second loss, neither the page nor a replay of the first list brings back a deleted key.
+        a.done("del", "unsent");
+        b.done("get", "unsent");
+        a.powerOff();
+        await().atMost(Machines.PATIENCE)
+                .until(() -> b.kv("site", "status").out().contains("does not answer"));
+        assertThat(page.run("promote", b)).doesNotContain(" answers");
+        a.start();
+        a.awaitMembers(1);
+        assertThat(page.run("rejoin", a)).contains("all of its changes");
+        try (DirectoryStream<Path> lists = Files.newDirectoryStream(a.file("/var/backups"))) {
+            assertThat(b.kv("site", "replay", lists.iterator().next().toString())
+                            .err())
+                    .contains("nothing was written", "earlier loss");
+        }
+        assertThat(b.done("get", "unsent")).isEmpty();
     }
 }

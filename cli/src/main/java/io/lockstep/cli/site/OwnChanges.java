@@ -3,6 +3,7 @@ package io.lockstep.cli.site;
 import io.lockstep.cli.command.Console;
 import io.lockstep.cli.command.OutputFile;
 import io.lockstep.cli.command.Waiting;
+import io.lockstep.cli.input.Words;
 import io.lockstep.cli.output.SitePrinter;
 import io.lockstep.cli.usage.CommandFailed;
 import io.lockstep.client.ClientException;
@@ -84,6 +85,33 @@ final class OwnChanges implements AutoCloseable {
             return Optional.empty();
         }
         Path file = name == null ? newFile() : console.folder().resolve(name);
+        long count;
+        try {
+            count = write(site, comparison, source, file, console);
+        } catch (CommandFailed failed) {
+            throw failed.reworded(failed.getMessage() + ", and this site accepts no writes: repeat the command with"
+                    + " another --save FILE, or with --discard");
+        }
+        if (count == 0) {
+            return Optional.empty();
+        }
+        String changes = SitePrinter.number(count) + " changes";
+        return Optional.of(
+                comparison.sharedRevision() == 0
+                        ? "all " + changes + " of this site are saved in " + file + doubt(comparison)
+                        : changes + " that only this site has are saved in " + file + ": "
+                                + SiteCommand.advice(source.orElseThrow(), "replay " + Words.escape(file.toString()))
+                                + " writes them back");
+    }
+
+    private static String doubt(Comparison comparison) {
+        return comparison.kind() == Comparison.Kind.UNRELATED
+                ? ""
+                : "; the other site may have them too, but it did not answer this command or could not prove it";
+    }
+
+    /** Saves the changes after the shared revision, and returns their number. Leaves no file if there are none. */
+    static long write(KvClient site, Comparison comparison, Optional<KvClient> source, Path file, Console console) {
         if (Files.exists(file)) {
             throw notSaved(file + " exists already, and may hold an earlier list");
         }
@@ -94,28 +122,24 @@ final class OwnChanges implements AutoCloseable {
                             .changes());
             if (count[0] == 0) {
                 Files.delete(file);
-                return Optional.empty();
             }
+            return count[0];
         } catch (IOException | UncheckedIOException | ClientException | CommandFailed failed) {
             throw notSaved(file + " can't be written: " + Reason.of(failed));
         }
-        String changes = SitePrinter.number(count[0]) + " changes";
-        return Optional.of(
-                comparison.sharedRevision() == 0
-                        ? "all " + changes + " of this site are saved in " + file
-                        : changes + " that only this site has are saved in " + file + ": "
-                                + SiteCommand.advice(source.orElseThrow(), "replay " + file) + " writes them back");
     }
 
     private Path newFile() {
-        Path folder =
-                Files.isWritable(console.folder()) ? console.folder() : Path.of(System.getProperty("java.io.tmpdir"));
+        return newFileIn(
+                Files.isWritable(console.folder()) ? console.folder() : Path.of(System.getProperty("java.io.tmpdir")));
+    }
+
+    static Path newFileIn(Path folder) {
         return folder.resolve("lost-" + TIME.format(Instant.now()) + ".jsonl");
     }
 
     private static CommandFailed notSaved(String why) {
-        return new CommandFailed(why + "; nothing was deleted, and this site accepts no writes: repeat the command with"
-                + " another --save FILE, or with --discard");
+        return new CommandFailed(why + "; nothing was deleted");
     }
 
     @Override

@@ -54,17 +54,18 @@ final class SitePromoteCommand extends SiteCommand {
         long revision = site.status().revision();
         long newest = site.status().link().map(link -> link.newestRevision()).orElse(0L);
         Optional<Duration> heard = site.status().link().flatMap(link -> link.heardAgo());
-        // A source that answers but can't be followed may have a different history, so its revision is not comparable.
-        boolean isRefused = site.status()
+        // A source that can't be followed may have a different history, so its revision is not comparable. The link
+        // counts as connected for a while after the last answer, so it says nothing about the present.
+        Optional<String> refusal = site.status()
                 .link()
-                .filter(link -> link.connected() && link.problem().isPresent())
-                .isPresent();
+                .filter(link -> link.connected())
+                .flatMap(link -> link.problem())
+                .filter(problem -> !problem.startsWith("the source does not answer"));
         print(console()
                 .text()
                 .line(
-                        isRefused
-                                ? site.other()
-                                        + " answers, but its changes don't arrive: what is missing after revision "
+                        refusal.isPresent()
+                                ? "the changes of " + site.other() + " don't arrive: what is missing after revision "
                                         + SitePrinter.number(revision) + " is not known"
                                 : missing(site.other(), newest, revision, heard)));
         if (!yes && !Question.isAgreed("Promote " + site.name() + " without the missing changes?", console())) {

@@ -5,6 +5,7 @@ import io.lockstep.cli.command.ClientCommand;
 import io.lockstep.cli.command.Console;
 import io.lockstep.cli.command.Explain;
 import io.lockstep.cli.command.Progress;
+import io.lockstep.cli.command.Waiting;
 import io.lockstep.cli.output.LostChange;
 import io.lockstep.cli.output.Shown;
 import io.lockstep.cli.output.SitePrinter;
@@ -14,6 +15,7 @@ import io.lockstep.cli.usage.Bytes;
 import io.lockstep.cli.usage.CommandFailed;
 import io.lockstep.client.ClientException;
 import io.lockstep.client.KvClient;
+import io.lockstep.client.SiteStatus;
 import io.lockstep.client.UnknownOutcome;
 import java.io.IOException;
 import java.io.InputStream;
@@ -59,6 +61,9 @@ final class SiteReplayCommand extends ClientCommand {
     @Option(names = "--dry-run", description = "Only show what would happen.")
     boolean dryRun;
 
+    @Option(names = "--force", description = "Replay the list even if it is from before the site's newest promotion.")
+    boolean force;
+
     private List<LostChange> changes = List.of();
 
     SiteReplayCommand(Console console) {
@@ -72,7 +77,10 @@ final class SiteReplayCommand extends ClientCommand {
 
     @Override
     public void check() {
-        String name = readsInput() ? "standard input" : Bytes.text(file);
+        load(readsInput() ? "standard input" : Bytes.text(file));
+    }
+
+    void load(String name) {
         if (readsInput()) {
             console().prompt("Paste the list, and end it with Ctrl-D:");
         }
@@ -104,6 +112,9 @@ final class SiteReplayCommand extends ClientCommand {
 
     @Override
     public int run(KvClient client, Text out) {
+        if (!force) {
+            requireNewestLoss(client);
+        }
         Replay replay = new Replay(client, changes);
         ReplayPlan plan = new ReplayPlan(changes, replay.found());
         if (!dryRun) {
@@ -124,6 +135,25 @@ final class SiteReplayCommand extends ClientCommand {
                 + SitePrinter.number(counts.getOrDefault(Verdict.LEASED, 0L)) + " skipped, "
                 + SitePrinter.number(conflicts) + " in conflict");
         return conflicts == 0 ? CommandFailed.DONE : CommandFailed.FAILED;
+    }
+
+    /**
+     * A list's revisions tell which loss it belongs to: they follow the last revision that the promoted site had
+     * received. An older list would bring back keys that were replayed before, and have been deleted since.
+     */
+    private void requireNewestLoss(KvClient client) {
+        long newest = changes.stream()
+                .mapToLong(change -> change.revision().number())
+                .max()
+                .orElse(0);
+        long shared = Waiting.on(SiteLook.ask(client, client.endpoints()))
+                .map(SiteStatus::sharedRevision)
+                .orElse(0L);
+        if (newest > 0 && newest <= shared) {
+            throw new CommandFailed("nothing was written: this list ends at revision " + SitePrinter.number(newest)
+                    + ", but the site's newest promotion lost only changes after " + SitePrinter.number(shared)
+                    + ". If the list is of an earlier loss and was never replayed, add --force");
+        }
     }
 
     private void write(Replay replay, ReplayPlan plan, Progress progress) {

@@ -180,7 +180,7 @@ public final class EmbeddedConfig {
      * be reachable.
      */
     private HostPort madeUpAddress() {
-        EtcdData.refuse(dataDirectory, "", Map.of());
+        EtcdData.refuse(dataDirectory);
         Path file = dataDirectory.resolve(IDENTITY_FILE);
         try {
             if (!Files.exists(file)) {

@@ -3,9 +3,6 @@ package io.lockstep.node.config;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Map;
-import java.util.TreeMap;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -20,47 +17,33 @@ final class EtcdData {
      *
      * @throws ConfigException if it is etcd's data directory, or the subdirectory "member" of one
      */
-    static void refuse(Path directory, String name, Map<String, HostPort> members) {
+    static void refuse(Path directory) {
         for (Path member : new Path[] {directory.resolve("member"), directory}) {
             boolean hasLog = !member.equals(directory) && Files.exists(member.resolve("wal"));
             if (hasLog || Files.exists(member.resolve("snap").resolve("db"))) {
                 throw ConfigException.of(
                         Settings.DATA_DIR.name(),
                         directory,
-                        "holds data of etcd, in etcd's own format, and stays as it is: "
-                                + advice(directory, member, options(name, members)));
+                        "holds data of etcd, in etcd's own format, and stays as it is: " + advice(directory, member));
             }
         }
     }
 
     /**
-     * Advises a restore into a subdirectory of etcd's directory, which is on the right volume and has the right owner.
+     * Advises {@code kv recover}, which reads etcd's own member list. The node's settings won't do: etcd ignores
+     * {@code --initial-cluster} after its first start, so that may name only this member.
      */
-    private static String advice(Path directory, Path member, String options) {
+    private static String advice(Path directory, Path member) {
         Path own = directory.resolve("lockstep");
         File restored = own.resolve("RESTORED").toFile();
-        String restore = "run \"kv snapshot restore " + directory + " --data-dir " + own + options + "\""
-                + (options.isEmpty() ? "" : " (all members need a copy of the same directory)")
-                + ", and start with that --data-dir";
-        if (!restored.exists()) {
-            return "stop etcd, " + restore
-                    + ". Or have a new cluster follow the running etcd with \"kv site follow\" (docs/operate/from-etcd.md)";
+        if (restored.exists() && lastWrite(member.resolve("wal")) <= restored.lastModified()) {
+            return "it is restored in " + own + ", so make that the --data-dir";
         }
-        return lastWrite(member.resolve("wal")) > restored.lastModified()
-                ? "etcd has run since it was restored in " + own
-                        + ", which may lack its newest writes: move that away, " + restore
-                : "it is restored in " + own + ", so make that the --data-dir";
-    }
-
-    /** Returns the flags that a restore needs so that the members form one cluster, and not one cluster each. */
-    private static String options(String name, Map<String, HostPort> members) {
-        return members.size() <= 1
-                ? ""
-                : new TreeMap<>(members)
-                        .entrySet().stream()
-                                .map(member -> member.getKey() + "="
-                                        + member.getValue().url())
-                                .collect(Collectors.joining(",", " --name " + name + " --initial-cluster ", ""));
+        Path whole = member.toAbsolutePath().resolveSibling("");
+        return (restored.exists() ? "etcd has run since it was restored in " + own + "; " : "")
+                + "stop all members of etcd, convert the data with \"kv recover --data-dir " + ShellWord.of(whole)
+                + "\", and start with that --data-dir. Or have a new cluster follow the running etcd with \"kv site"
+                + " follow\" (docs/operate/from-etcd.md)";
     }
 
     private static long lastWrite(Path log) {

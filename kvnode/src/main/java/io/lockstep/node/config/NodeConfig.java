@@ -55,7 +55,7 @@ public record NodeConfig(
         if (name.isBlank()) {
             throw ConfigException.of("name", name, "must not be empty");
         }
-        EtcdData.refuse(dataDirectory, name, initialCluster);
+        EtcdData.refuse(dataDirectory);
         // Check the bootstrap settings only for an empty directory, since a node with data takes its identity from that
         // data. If the stored state turns out to be empty, the node checks these settings later.
         if (!Founding.isOver(dataDirectory)) {

@@ -28,19 +28,21 @@ import java.util.stream.Stream;
  */
 public final class DataDirectory implements AutoCloseable {
     /** The directory that a new ext4 file system contains. */
-    static final String LOST_AND_FOUND = "lost+found";
+    public static final String LOST_AND_FOUND = "lost+found";
 
     /** The directory of the replicated state. */
     public static final String STATE = "state";
     /** Exists while a state that {@code identity.ClusterOfOne} has built is replacing the old one. */
     public static final String NEXT = "NEXT";
+    /** Exists while {@code kv recover} is replacing the directory's content. */
+    public static final String RECOVERING = "RECOVERING";
 
     /**
      * The names of the files and folders that a node creates. This class changes a directory's permissions only if the
      * directory contains nothing else.
      */
     private static final Pattern OWN_NAME = Pattern.compile(
-            "(LOCK|FORMAT|JOIN|RESTORED|RESTORING|FORCED|NEXT|EMBEDDED|raft|state|backup|answers|native|fixtures|lost\\+found)(\\.tmp)?");
+            "(LOCK|FORMAT|BOOTSTRAPPED|JOIN|RESTORED|RESTORING|RECOVERED|RECOVERING|FORCED|NEXT|EMBEDDED|raft|state|backup|answers|native|fixtures|lost\\+found)(\\.tmp)?");
 
     private static final int STICKY = 01000;
     private static final int SET_GROUP = 02000;
@@ -106,13 +108,17 @@ public final class DataDirectory implements AutoCloseable {
     private static boolean closeToOthers(Path path, int mode) throws IOException {
         try (Stream<Path> entries = Files.list(path)) {
             if ((mode & STICKY) != 0
-                    || !entries.allMatch(entry ->
-                            OWN_NAME.matcher(entry.getFileName().toString()).matches())) {
+                    || !entries.allMatch(entry -> isOwn(entry.getFileName().toString()))) {
                 return false;
             }
         }
         // Kubernetes gives a pod access to its volume through the group permissions.
         return removePermissions(path, (mode & SET_GROUP) == 0 ? OF_GROUP | OF_OTHERS : OF_OTHERS);
+    }
+
+    /** Whether a node, a restore or a recovery creates an entry of this name in a data directory. */
+    public static boolean isOwn(String name) {
+        return OWN_NAME.matcher(name).matches();
     }
 
     private static int modeOf(Path path) throws IOException {

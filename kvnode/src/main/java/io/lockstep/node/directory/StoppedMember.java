@@ -9,6 +9,7 @@ import io.lockstep.node.apply.StateOpenException;
 import io.lockstep.node.apply.StoredState;
 import io.lockstep.node.backup.CheckpointBackup;
 import io.lockstep.node.backup.EtcdStore;
+import io.lockstep.node.config.ShellWord;
 import io.lockstep.node.mvcc.ReadView;
 import io.lockstep.node.raft.DurableFiles;
 import io.lockstep.node.raft.Identity;
@@ -18,6 +19,7 @@ import io.lockstep.node.storage.StorageException;
 import io.lockstep.proto.backup.BackupManifest;
 import io.lockstep.proto.failure.Reason;
 import io.lockstep.proto.log.MemberRecord;
+import io.lockstep.proto.site.SiteRecord;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -37,6 +39,7 @@ public final class StoppedMember implements AutoCloseable {
     private final long memberId;
     private final ReplicatedState state;
     private boolean hasLog;
+    private StoppedLog.End logEnd = new StoppedLog.End(0, 0);
 
     private StoppedMember(Path scratch, long clusterId, long memberId) {
         this.scratch = scratch;
@@ -55,8 +58,8 @@ public final class StoppedMember implements AutoCloseable {
      */
     public static StoppedMember read(Path directory, Path parent) throws IOException {
         if (Files.isDirectory(directory) && EtcdStore.isAt(directory)) {
-            throw new IOException(directory + " holds data of etcd, which \"kv snapshot restore " + directory
-                    + "\" takes as it is (docs/operate/backups.md)");
+            throw new IOException(directory + " holds data of etcd, which \"kv snapshot restore "
+                    + ShellWord.of(directory) + "\" takes as it is (docs/operate/backups.md)");
         }
         Closeable lock = DataDirectory.lockToRead(directory);
         try (lock) {
@@ -93,6 +96,22 @@ public final class StoppedMember implements AutoCloseable {
     }
 
     /**
+     * Opens the unpacked files of a backup, as a member without a log. {@link #close} deletes {@code scratch}.
+     *
+     * @throws IOException with a one-line message for a person
+     */
+    public static StoppedMember ofBackup(Path files, long clusterId, Path scratch) throws IOException {
+        StoppedMember member = new StoppedMember(scratch, clusterId, 0);
+        try {
+            member.state.install(files);
+            return member;
+        } catch (ApplyException e) {
+            member.close();
+            throw new IOException(Reason.of(e), e);
+        }
+    }
+
+    /**
      * Returns the member id. Returns 0 instead of failing if the id's file is lost or damaged, because the data is
      * still worth saving.
      */
@@ -111,6 +130,7 @@ public final class StoppedMember implements AutoCloseable {
         if (log.exists()) {
             log.replay(covered, state.appliedTerm(), scratch);
         }
+        logEnd = log.end();
         return log.exists() || (covered == 0 && !log.wasWritten());
     }
 
@@ -126,6 +146,22 @@ public final class StoppedMember implements AutoCloseable {
     /** The index of the last entry of the log. It also counts changes of leases and users, which have no revision. */
     public long lastIndex() {
         return state.appliedIndex();
+    }
+
+    /** The last entry that this member has, of any kind. */
+    public StoppedLog.End end() {
+        return logEnd.index() >= state.appliedIndex() && logEnd.term() >= state.appliedTerm()
+                ? logEnd
+                : new StoppedLog.End(state.appliedTerm(), state.appliedIndex());
+    }
+
+    public SiteRecord site() {
+        return state.site();
+    }
+
+    /** See {@link RestoreWarnings}. */
+    public List<String> warnings(long quotaBytes) {
+        return RestoreWarnings.of(state, quotaBytes);
     }
 
     public long clusterId() {
@@ -151,12 +187,20 @@ public final class StoppedMember implements AutoCloseable {
 
     /** Writes a complete backup. Called once. */
     public void writeTo(OutputStream out) throws IOException {
+        writeTo(out, BackupManifest.getDefaultInstance());
+    }
+
+    /** Like {@link #writeTo(OutputStream)}, and adds these fields to the manifest. */
+    public void writeTo(OutputStream out, BackupManifest more) throws IOException {
         Path checkpoint = scratch.resolve("backup");
         try {
             BackupManifest.Builder manifest = CheckpointBackup.manifest(state.freeze(checkpoint), checkpoint);
             CheckpointBackup.write(
                     checkpoint,
-                    manifest.setClusterId(clusterId).setMemberId(memberId).build(),
+                    manifest.setClusterId(clusterId)
+                            .setMemberId(memberId)
+                            .mergeFrom(more)
+                            .build(),
                     out);
         } catch (StorageException e) {
             throw new IOException(Reason.of(e), e);

@@ -48,6 +48,10 @@ public final class UnfinishedRestore implements Closeable {
 
     /** @throws ConfigException if a restore into the directory has begun and not ended */
     public static void refuse(Path directory) {
+        if (Files.exists(directory.resolve(DataDirectory.RECOVERING))) {
+            throw new ConfigException("--data-dir: the recovery of \"" + directory
+                    + "\" was interrupted or still runs: wait for it, or run the same \"kv recover\" again");
+        }
         if (Files.exists(directory.resolve(MARK))) {
             throw new ConfigException("--data-dir: the restore into \"" + directory
                     + "\" was interrupted or still runs: wait for it, or run the same \"kv snapshot restore\" again");

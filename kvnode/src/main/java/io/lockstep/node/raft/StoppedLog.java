@@ -3,6 +3,8 @@ package io.lockstep.node.raft;
 import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
 import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.option.RaftOptions;
+import com.alipay.sofa.jraft.storage.snapshot.Snapshot;
+import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotMetaTable;
 import io.lockstep.node.raft.log.GuardedLogStorage;
 import io.lockstep.node.raft.log.StartChecks;
 import io.lockstep.node.raft.snapshot.SnapshotFiles;
@@ -20,8 +22,12 @@ import java.util.stream.Stream;
  * answer, or was told that the outcome is unknown.
  */
 public final class StoppedLog {
+    /** The last entry of a log. Raft compares two logs by its term first, and only then by its index. */
+    public record End(long term, long index) {}
+
     private final Path raft;
     private final StateMachine state;
+    private End end = new End(0, 0);
 
     /** @param directory the member's data directory, which is only read */
     public StoppedLog(Path directory, StateMachine state) {
@@ -43,11 +49,27 @@ public final class StoppedLog {
     public long installSnapshot(long clusterId) throws IOException {
         Optional<Path> newest = SnapshotFiles.newestIn(raft.resolve("snapshot"));
         long index = newest.map(SnapshotFiles::indexOf).orElse(0L);
+        if (newest.isPresent()) {
+            end = new End(termOf(newest.get()), index);
+        }
         if (index > state.appliedIndex()) {
             new SnapshotFiles(clusterId, 0).verify(newest.orElseThrow());
             state.install(SnapshotFiles.checkpointIn(newest.orElseThrow()));
         }
         return Math.max(index, state.appliedIndex());
+    }
+
+    /** Returns 0 if the snapshot does not say, since the state may be sound without it. */
+    private static long termOf(Path snapshot) {
+        LocalSnapshotMetaTable table = new LocalSnapshotMetaTable(new RaftOptions());
+        Path file = snapshot.resolve(Snapshot.JRAFT_SNAPSHOT_META_FILE);
+        try {
+            return table.loadFromFile(file.toString()) && table.hasMeta()
+                    ? table.getMeta().getLastIncludedTerm()
+                    : 0;
+        } catch (IOException damaged) {
+            return 0;
+        }
     }
 
     /**
@@ -74,6 +96,14 @@ public final class StoppedLog {
         }
     }
 
+    /**
+     * Returns the end of the snapshot and the log that were read. The state does not know it, because a leader's first
+     * entry and changes of the configuration are not applied.
+     */
+    public End end() {
+        return end;
+    }
+
     /** Whether a snapshot came from a later leader, and the member stopped before it had dropped its own entries. */
     private boolean isSuperseded(GuardedLogStorage log, long appliedTerm) {
         LogEntry entry = state.appliedIndex() == 0 ? null : log.getEntry(state.appliedIndex());
@@ -82,6 +112,10 @@ public final class StoppedLog {
 
     private void apply(GuardedLogStorage log, long covered) throws IOException {
         long last = StartChecks.expectedEnd(log);
+        LogEntry newest = last < Math.max(covered, 1) ? null : log.getEntry(last);
+        if (newest != null) {
+            end = new End(newest.getId().getTerm(), last);
+        }
         for (long index = covered + 1; index <= last; index++) {
             LogEntry entry = log.getEntry(index);
             if (entry == null || entry.isCorrupted()) {

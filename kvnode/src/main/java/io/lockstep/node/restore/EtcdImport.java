@@ -16,9 +16,9 @@ import java.util.stream.Stream;
  *
  * @param digest a hash of the data, which is equal for all members of the etcd that hold the same data
  */
-record EtcdImport(Path files, BackupManifest manifest, byte[] digest) {
+public record EtcdImport(Path files, BackupManifest manifest, byte[] digest) {
     /** @param scratch an absent or empty directory with space for the data; the caller deletes it */
-    static EtcdImport of(EtcdStore store, Path scratch, ReadListener listener) throws IOException {
+    public static EtcdImport of(EtcdStore store, Path scratch, ReadListener listener) throws IOException {
         EtcdDatabase database = store.database();
         try (ImportedState state = new ImportedState(scratch, store.clusterId(), database.compactRevision())) {
             database.changes(state::change, listener);

@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -24,21 +23,18 @@ final class EtcdDataTest {
     void refuse_etcdHasRunSinceTheRestore_advisesAnotherOne() throws IOException {
         file("member/wal/0.wal", 1_000);
         file("lockstep/RESTORED", 2_000);
-        assertThatThrownBy(() -> EtcdData.refuse(directory, "a", Map.of()))
-                .hasMessageEndingWith("make that the --data-dir");
+        assertThatThrownBy(() -> EtcdData.refuse(directory)).hasMessageEndingWith("make that the --data-dir");
 
         file("member/wal/0.wal", 3_000);
 
-        assertThatThrownBy(() -> EtcdData.refuse(directory, "a", Map.of())).hasMessageContaining("etcd has run since");
+        assertThatThrownBy(() -> EtcdData.refuse(directory)).hasMessageContaining("etcd has run since");
     }
 
     @Test
-    void refuse_memberDirectoryOfOneOfSeveral_namesThemInTheCommand() throws IOException {
-        file("snap/db", 1_000);
-        Map<String, HostPort> members =
-                Map.of("a", new HostPort("h1", 2380, false), "b", new HostPort("h2", 2380, true));
+    void refuse_memberDirectoryWithASpaceInItsPath_advisesARecoveryOfTheWholeDirectory() throws IOException {
+        file("my etcd/member/snap/db", 1_000);
 
-        assertThatThrownBy(() -> EtcdData.refuse(directory, "b", members))
-                .hasMessageContaining("lockstep --name b --initial-cluster a=http://h1:2380,b=https://h2:2380\"");
+        assertThatThrownBy(() -> EtcdData.refuse(directory.resolve("my etcd/member")))
+                .hasMessageContaining("\"kv recover --data-dir '" + directory.resolve("my etcd") + "'\"");
     }
 }

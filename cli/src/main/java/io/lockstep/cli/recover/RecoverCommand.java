@@ -1,0 +1,164 @@
+package io.lockstep.cli.recover;
+
+import io.lockstep.cli.command.ClientCommand;
+import io.lockstep.cli.command.ClusterFile;
+import io.lockstep.cli.command.Console;
+import io.lockstep.cli.command.LocalSite;
+import io.lockstep.cli.command.OtherSite;
+import io.lockstep.cli.command.Question;
+import io.lockstep.cli.local.LocalCluster;
+import io.lockstep.cli.output.Text;
+import io.lockstep.cli.usage.Bytes;
+import io.lockstep.cli.usage.CommandFailed;
+import io.lockstep.client.KvClient;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "recover",
+        description = "Recovers a cluster that has lost its majority or all of its data, or a site that was replaced.",
+        footer = {
+            "",
+            "Without a directory, it examines the running cluster. With the directories and reports of the stopped"
+                    + " members, it chooses the best copy, and makes them the members of a new cluster. It asks before"
+                    + " anything is lost, deletes no old data, and can be repeated after an interruption.",
+            "",
+            "Examples:",
+            "  kv recover --endpoints 10.0.0.1:2379",
+            "  kv recover --config-file lockstep.yaml --report n2.report",
+            "  kv recover --config-file lockstep.yaml n2.report --lost n3,n4,n5",
+            "  kv recover backup.db                   restores the stopped cluster of \"kv up\""
+        })
+final class RecoverCommand extends ClientCommand {
+    @Parameters(
+            paramLabel = "FILE",
+            description = "Reports of other members, a backup, or the file that a recovery has written for this"
+                    + " machine. Also data directories on this machine, of Lockstep or etcd.")
+    List<String> sources = new ArrayList<>();
+
+    @Option(names = "--config-file", paramLabel = "FILE", description = "The settings file of this machine's member.")
+    @Nullable
+    String settingsFile;
+
+    @Option(names = "--data-dir", paramLabel = "DIR", description = "The data directory of this machine's member.")
+    @Nullable
+    String dataDirectory;
+
+    @Option(
+            names = "--initial-advertise-peer-urls",
+            paramLabel = "URL",
+            description = "That member's peer address, if it is new or the directory is empty.")
+    @Nullable
+    String peerUrl;
+
+    @Option(names = "--report", paramLabel = "FILE", description = "Only write a report of this machine's member.")
+    @Nullable
+    String report;
+
+    @Option(
+            names = "--lost",
+            paramLabel = "NAME",
+            split = ",",
+            description = "The members that are gone for good, or whose data must not be used.")
+    List<String> lost = new ArrayList<>();
+
+    @Option(
+            names = "--save",
+            paramLabel = "DIR",
+            description = "The folder for the files that the command writes. Default: the current folder.")
+    String save = "";
+
+    @Option(names = "--dry-run", description = "Only say what would happen.")
+    boolean dryRun;
+
+    @Option(names = "--yes", description = "Don't ask for confirmation. It is required without a terminal.")
+    boolean yes;
+
+    @Mixin
+    OtherSite other = new OtherSite();
+
+    RecoverCommand(Console console) {
+        super(console);
+    }
+
+    @Override
+    public Integer call() throws IOException {
+        if (!Files.isDirectory(folder())) {
+            throw CommandFailed.usage("--save needs a folder, and " + folder() + " is none");
+        }
+        boolean isOffline = !sources.isEmpty() || !settings().isEmpty() || report != null || !lost.isEmpty();
+        if (!isOffline && !isLocalAndDown()) {
+            return super.call();
+        }
+        new StoppedCluster(this).recover();
+        return CommandFailed.DONE;
+    }
+
+    @Override
+    public int run(KvClient client, Text out) {
+        return new RunningCluster(this, client).recover();
+    }
+
+    Path path(String argument) {
+        return console().resolve(Bytes.text(argument));
+    }
+
+    Path folder() {
+        return path(save);
+    }
+
+    /** The options that name this machine's member, as a node takes them. */
+    List<String> settings() {
+        List<String> words = new ArrayList<>();
+        if (settingsFile != null) {
+            words.addAll(List.of("--config-file", path(settingsFile).toString()));
+        }
+        if (dataDirectory != null) {
+            words.addAll(List.of("--data-dir", path(dataDirectory).toString()));
+        }
+        if (peerUrl != null) {
+            words.addAll(List.of("--initial-advertise-peer-urls", peerUrl));
+        }
+        return words;
+    }
+
+    /** The cluster of {@code kv up} that the command addresses, if any. */
+    Optional<LocalSite> localSite() {
+        return LocalSite.nameOf(List.copyOf(connection.endpoints(console()).values()), console())
+                .map(name -> LocalSite.named(console().resolve(ClusterFile.FOLDER), name));
+    }
+
+    private boolean isLocalAndDown() throws IOException {
+        Optional<LocalSite> site = localSite();
+        if (site.isEmpty()) {
+            return false;
+        }
+        try (LocalCluster cluster = LocalCluster.look(site.get(), console())) {
+            return cluster.nodes().stream().allMatch(node -> node.pid().isEmpty());
+        }
+    }
+
+    /** Returns false for a dry run. Unlike other commands, this one does not take a script's silence for a yes. */
+    boolean agrees(String question) {
+        if (dryRun) {
+            console().say("This was a dry run, so nothing was changed.");
+            return false;
+        }
+        if (!yes && !console().isTyped()) {
+            throw new CommandFailed("nothing was changed: there is no terminal to ask, so add --yes to go ahead");
+        }
+        if (!yes && !Question.isAgreed(question, console())) {
+            throw new CommandFailed("nothing was changed");
+        }
+        return true;
+    }
+}

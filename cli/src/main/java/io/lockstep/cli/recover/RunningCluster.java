@@ -1,0 +1,79 @@
+package io.lockstep.cli.recover;
+
+import io.grpc.Status;
+import io.lockstep.api.Member;
+import io.lockstep.cli.command.Console;
+import io.lockstep.cli.command.Explain;
+import io.lockstep.cli.command.Waiting;
+import io.lockstep.cli.output.Shown;
+import io.lockstep.cli.output.SiteView;
+import io.lockstep.cli.site.ReturnedSite;
+import io.lockstep.cli.site.SiteLook;
+import io.lockstep.cli.usage.CommandFailed;
+import io.lockstep.client.ClientException;
+import io.lockstep.client.Consistency;
+import io.lockstep.client.Endpoint;
+import io.lockstep.client.KvClient;
+import java.util.List;
+import java.util.Optional;
+
+/** Finds out from the members that answer whether a recovery is needed, and which one. */
+record RunningCluster(RecoverCommand command, KvClient client) {
+    int recover() {
+        List<Member> members;
+        try {
+            members = Waiting.on(client.cluster().members(Consistency.linearizable()))
+                    .getMembersList();
+        } catch (ClientException failed) {
+            if (Explain.isRefusedCaller(failed)) {
+                throw failed;
+            }
+            throw new CommandFailed("no majority of the members answers (" + failed.reason()
+                    + "). If you can start the missing ones with their data, do that: it loses nothing. Otherwise "
+                    + command.localSite()
+                            .map(site -> "run " + site.command("down") + ", and then " + site.command("recover"))
+                            .orElse("stop the others too, and run \"kv recover --config-file FILE\" or \"kv recover"
+                                    + " --data-dir DIR\" on one of their machines (docs/operate/recovery.md)"));
+        }
+        Console console = command.console();
+        if (hasSites()) {
+            SiteView site = new SiteLook(console).of(client);
+            ReturnedSite returned = new ReturnedSite(client, command.connection, command.other, console);
+            Optional<List<Endpoint>> successor = returned.successor(site.status());
+            if (successor.isPresent()) {
+                return returned.rejoin(successor.get(), command.folder(), command::agrees);
+            }
+            if (!site.problem().isEmpty()) {
+                throw new CommandFailed("this cluster has a majority, but: " + site.problem());
+            }
+        }
+        console.say("The cluster has a majority, so there is nothing to recover.");
+        members.stream()
+                .filter(member -> !answers(member))
+                .forEach(member -> console.say(Shown.line(member.getName() + " at " + member.getPeerURLs(0)
+                        + " does not answer: start it, or replace it if its disk is lost (docs/operate/recovery.md)")));
+        return CommandFailed.DONE;
+    }
+
+    private boolean hasSites() {
+        try {
+            Waiting.on(client.sites().status());
+            return true;
+        } catch (ClientException failed) {
+            if (failed.code() != Status.Code.UNIMPLEMENTED) {
+                throw failed;
+            }
+            return false;
+        }
+    }
+
+    private boolean answers(Member member) {
+        try {
+            return member.getClientURLsCount() > 0
+                    && Waiting.on(client.maintenance().status(Endpoint.parse(member.getClientURLs(0))))
+                            .hasHeader();
+        } catch (ClientException | IllegalArgumentException silent) {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,8 @@
+/**
+ * {@code kv recover}: finds out which recovery is needed, and asks before it. It runs on the command's thread, and is
+ * created from the table in {@code Commands}.
+ */
+@NullMarked
+package io.lockstep.cli.recover;
+
+import org.jspecify.annotations.NullMarked;

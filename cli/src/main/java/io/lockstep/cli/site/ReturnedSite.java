@@ -1,0 +1,131 @@
+package io.lockstep.cli.site;
+
+import io.lockstep.cli.command.Connection;
+import io.lockstep.cli.command.Console;
+import io.lockstep.cli.command.OtherSite;
+import io.lockstep.cli.command.Waiting;
+import io.lockstep.cli.input.Words;
+import io.lockstep.cli.output.Shown;
+import io.lockstep.cli.output.SitePrinter;
+import io.lockstep.cli.output.Text;
+import io.lockstep.cli.usage.CommandFailed;
+import io.lockstep.client.ClientException;
+import io.lockstep.client.Endpoint;
+import io.lockstep.client.KvClient;
+import io.lockstep.client.Site;
+import io.lockstep.client.SiteStatus;
+import io.lockstep.client.SiteStatus.Role;
+import io.lockstep.client.Sites.Comparison;
+import io.lockstep.client.Sites.FollowOption;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * Makes a site that was replaced a standby of the site that leads, for {@code kv recover}.
+ *
+ * <p>It saves the site's own changes, writes them to the leading site, and only then lets the site follow, which erases
+ * them. So a second run after an interruption finds the same changes again, and never needs an old file.
+ */
+public record ReturnedSite(KvClient client, Connection connection, OtherSite other, Console console) {
+    /**
+     * Returns the endpoints of the site that has taken over, if one has. This site may not know that yet, so its
+     * standbys are asked too.
+     */
+    public Optional<List<Endpoint>> successor(SiteStatus here) {
+        if (here.role() != Role.LEADS) {
+            return here.source()
+                    .filter(source -> here.role() == Role.SUPERSEDED)
+                    .map(Site::endpoints);
+        }
+        Stream<String> known = other.endpoints == null
+                ? here.standbys().stream().map(OtherSite::endpoints)
+                : Stream.of(other.endpoints);
+        for (String endpoints : known.toList()) {
+            try (KvClient there = other.open(endpoints, connection, console)) {
+                boolean hasTakenOver = Waiting.on(SiteLook.ask(there, there.endpoints()))
+                        .filter(site -> site.role() == Role.LEADS && site.epoch() > here.epoch())
+                        .isPresent();
+                if (hasTakenOver) {
+                    return Optional.of(there.endpoints());
+                }
+            } catch (ClientException silent) {
+                console.note("the site at " + endpoints + " can't be asked: " + silent.reason());
+            }
+        }
+        return Optional.empty();
+    }
+
+    /**
+     * @param folder where the list of changes is saved
+     * @param agrees asks the operator a question
+     * @return the exit code
+     */
+    public int rejoin(List<Endpoint> successor, Path folder, Predicate<String> agrees) {
+        String where = other.endpoints == null ? SiteCommand.urls(successor) : other.endpoints;
+        try (KvClient leads = other.open(where, connection, console)) {
+            Comparison before = compare(leads);
+            say(name(leads) + " has taken over from " + name(client) + ", and has "
+                    + (before.kind() == Comparison.Kind.BEHIND
+                            ? "all of its changes."
+                            : "its changes up to revision " + SitePrinter.number(before.sharedRevision())
+                                    + ". The later ones will be saved in a file, and written to " + name(leads)
+                                    + " unless their keys have changed there."));
+            if (!agrees.test("Make " + name(client) + " a standby of " + name(leads) + "?")) {
+                return CommandFailed.DONE;
+            }
+            // Stops this site's writes, if it still accepts any, and checks that it can follow.
+            Waiting.on(client.sites().follow(successor, Set.of(FollowOption.KEEP_CHANGES)));
+            Comparison last = compare(leads);
+            Path file = OwnChanges.newFileIn(folder);
+            boolean hasOwn = last.kind() != Comparison.Kind.BEHIND
+                    && OwnChanges.write(client, last, Optional.of(leads), file, console) > 0;
+            int exitCode = hasOwn ? replay(file, leads) : CommandFailed.DONE;
+            Waiting.on(client.sites().follow(successor, Set.of(FollowOption.FORCE)));
+            say(name(client) + " follows " + name(leads) + " from now on. To make it lead again, run "
+                    + SiteCommand.advice(client, "switch"));
+            return exitCode;
+        }
+    }
+
+    private String name(KvClient site) {
+        return new SiteLook(console).name(site.endpoints());
+    }
+
+    private Comparison compare(KvClient leads) {
+        if (new SiteLook(console).of(leads).status().role() != Role.LEADS) {
+            throw new CommandFailed("nothing was deleted: " + name(leads) + " does not lead now; see "
+                    + SiteCommand.advice(leads, "status"));
+        }
+        Comparison comparison = Waiting.on(client.sites().compare(leads));
+        if (!comparison.proven() || comparison.sharedRevision() == 0) {
+            throw new CommandFailed("nothing was deleted: the sites can't prove which changes they share. "
+                    + SiteCommand.advice(
+                            client, "follow " + Words.escape(SiteCommand.urls(leads.endpoints())) + " --force")
+                    + " saves all changes of " + name(client) + " in a file, and makes it a standby");
+        }
+        return comparison;
+    }
+
+    private int replay(Path file, KvClient leads) {
+        say("The changes are saved in " + file);
+        SiteReplayCommand replay = new SiteReplayCommand(console);
+        replay.connection = other.connection(SiteCommand.urls(leads.endpoints()), connection);
+        // The site has kept these changes until now, so they are not those of a loss that is over.
+        replay.force = true;
+        replay.load(file.toString());
+        Text out = console.text();
+        try {
+            return replay.run(leads, out);
+        } finally {
+            replay.print(out);
+        }
+    }
+
+    private void say(String line) {
+        console.say(Shown.line(line));
+    }
+}

@@ -1,0 +1,294 @@
+package io.lockstep.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import com.google.protobuf.ByteString;
+import io.lockstep.api.KVGrpc;
+import io.lockstep.api.PutRequest;
+import io.lockstep.cli.Machines.Machine;
+import io.lockstep.node.config.HostPort;
+import io.lockstep.node.directory.RestoreWarnings;
+import io.lockstep.node.restore.Restoration;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code kv recover} on the data of real members. {@code ChoiceTest} has its rules, and the page's test its steps. */
+@Tag("cluster")
+@Timeout(600)
+final class RecoverTest {
+    @TempDir
+    Path temp;
+
+    private Machines machines;
+
+    @BeforeEach
+    void open() {
+        machines = new Machines(temp);
+    }
+
+    @AfterEach
+    void close() {
+        machines.close();
+    }
+
+    private static Path data(Machine machine) {
+        return machine.file("/var/lib/lockstep");
+    }
+
+    private static String name(Machine machine) {
+        return "n" + machine.file("/").toString().replaceAll(".*\\.", "");
+    }
+
+    private static KvRun.Result recover(Machine on, String... more) {
+        Stream<String> first = Stream.of(
+                "recover",
+                "--config-file",
+                on.file("/etc/lockstep/lockstep.yaml").toString());
+        return on.kv(Stream.concat(first, Stream.of(more)).toArray(String[]::new));
+    }
+
+    private static String done(KvRun.Result result) {
+        assertThat(result.exitCode()).as("%s%s", result.out(), result.err()).isZero();
+        return result.out();
+    }
+
+    private static String header(Machine machine, String field) {
+        return machine.done("get", "any", "-w", "json").replaceAll("(?s).*?\"" + field + "\":(\\d+).*", "$1");
+    }
+
+    private static String recoveryFile(String printed) {
+        return Pattern.compile("Copy (\\S+)")
+                .matcher(printed)
+                .results()
+                .findAny()
+                .orElseThrow()
+                .group(1);
+    }
+
+    @Test
+    void fiveMembers_formerLeaderHasTheLongestLogAndThreeDisksAreLost_keepsEveryAcknowledgedWrite() throws Exception {
+        List<Machine> rest = new ArrayList<>(machines.cluster("10.0.0", 5, "election-timeout: 3000"));
+        rest.get(0).done("put", "before", "v");
+        String oldId = header(rest.get(0), "cluster_id");
+        Machine former = rest.stream()
+                .filter(machine -> machine.node().leaderId() == machine.node().memberId())
+                .findAny()
+                .orElseThrow();
+        rest.remove(former);
+        var writes = KVGrpc.newFutureStub(former.node().channel());
+        ByteString key = ByteString.copyFromUtf8("unanswered");
+        rest.parallelStream().forEach(Machine::powerOff);
+        // Its log gets these writes, and nobody acknowledges them.
+        IntStream.range(0, 12)
+                .mapToObj(i -> writes.withDeadlineAfter(3, TimeUnit.SECONDS)
+                        .put(PutRequest.newBuilder().setKey(key).build()))
+                .toList()
+                .forEach(put -> assertThat(put)
+                        .failsWithin(Machines.PATIENCE)
+                        .withThrowableThat()
+                        .withMessageContaining("timed out"));
+        former.powerOff();
+        for (Machine machine : rest) {
+            machine.start();
+        }
+        Machine survivor = rest.remove(0);
+        IntStream.rangeClosed(1, 3).forEach(i -> survivor.done("put", "paid/" + i, "yes"));
+        long seen = Long.parseLong(header(survivor, "revision"));
+        assertThat(survivor.kv("recover", data(former).toString(), "--yes").err())
+                .contains("is running at");
+        machines.close();
+        String lost = rest.stream().map(RecoverTest::name).collect(Collectors.joining(","));
+
+        assertThat(recover(former, "--yes").err()).contains("nothing is known about", name(survivor));
+        assertThat(recover(former, data(survivor).toString(), "--lost", lost).err())
+                .contains("add --yes");
+        assertThat(done(recover(former, data(survivor).toString(), "--lost", lost, "--yes")))
+                .contains(
+                        "The best copy is " + name(survivor), name(former) + " has more entries, but of an older term");
+
+        former.start();
+        survivor.start();
+        assertThat(former.done("get", "", "--prefix", "--keys-only").lines().filter(line -> !line.isEmpty()))
+                .containsExactly("before", "paid/1", "paid/2", "paid/3");
+        assertThat(header(former, "cluster_id")).isNotEqualTo(oldId);
+        assertThat(Long.parseLong(header(former, "revision"))).isGreaterThan(seen + 1_000_000_000);
+        assertThat(done(former.kv("recover"))).contains("nothing to recover");
+    }
+
+    @Test
+    void backup_recoveredTwiceAndRestartedAtOnce_givesTwoClustersThatShareNoRevision() throws Exception {
+        Machine n1 = machines.cluster("10.0.0", 1).get(0);
+        n1.done("put", "k", "saved");
+        n1.done("snapshot", "save", "backup.db");
+        n1.done("put", "k", "later");
+        n1.stop();
+        assertThat(recover(n1, "backup.db", "--yes").err()).contains("start them");
+        assertThat(done(recover(n1, "backup.db", "--lost", "n1", "--dry-run"))).contains("nothing was changed");
+
+        done(recover(n1, "backup.db", "--lost", "n1", "--yes"));
+        n1.start();
+        n1.powerOff();
+        n1.start();
+        assertThat(n1.done("get", "k")).isEqualTo("k\nsaved\n");
+        n1.done("put", "k", "first");
+        String firstId = header(n1, "cluster_id");
+        long firstRevision = Long.parseLong(header(n1, "revision"));
+        n1.stop();
+        assertThat(recover(n1, "backup.db", "--yes").err()).contains("different clusters");
+        done(recover(n1, "backup.db", "--lost", "n1", "--yes"));
+        n1.start();
+
+        assertThat(header(n1, "cluster_id")).isNotEqualTo(firstId);
+        assertThat(Long.parseLong(header(n1, "revision"))).isGreaterThan(firstRevision);
+        n1.stop();
+        try (Stream<Path> entries = Files.list(data(n1))) {
+            List<Path> old = entries.filter(entry -> entry.toString().contains("before-recovery-"))
+                    .toList();
+            assertThat(old)
+                    .hasSize(2)
+                    .allSatisfy(folder -> done(n1.kv("snapshot", "save", "old.db", "--data-dir", folder.toString())));
+        }
+    }
+
+    @Test
+    void report_memberHasRunSince_isRefusedAndTheRecoveryStartsOver() throws Exception {
+        List<Machine> cluster = machines.cluster("10.0.0", 4);
+        Machine n1 = cluster.get(0);
+        Machine n2 = cluster.get(1);
+        String report = temp.resolve("n2.report").toString();
+        assertThat(recover(n2, "--report", report).err()).contains("is running at");
+        n2.stop();
+        done(recover(n2, "--report", report));
+        n1.done("put", "k", "old");
+        n2.start();
+        n2.awaitMembers(4);
+        n1.stop();
+        n2.done("put", "k", "new");
+        machines.close();
+        String file = recoveryFile(done(recover(n1, report, "--lost", "n3,n4", "--yes")));
+
+        assertThat(recover(n2, file).err()).contains("has run since");
+
+        done(recover(n1, "--report", report));
+        file = recoveryFile(done(recover(n2, report, "--lost", "n3,n4", "--yes")));
+        done(recover(n1, file));
+        assertThat(done(recover(n1, file))).contains("already recovered");
+        assertThat(done(recover(n2, file))).contains("already recovered");
+        n1.start();
+        n2.start();
+        assertThat(n1.done("get", "k")).isEqualTo("k\nnew\n");
+        Files.writeString(Path.of(report), Files.readString(Path.of(report)).replace("complete: true", ""));
+        assertThat(recover(cluster.get(2), report).err()).contains("cut off or damaged");
+    }
+
+    @Test
+    void directories_allAddressesChangedAndOneIsDamagedAndOneInterrupted_areRecovered() throws Exception {
+        List<Machine> cluster = machines.cluster("10.0.0", 2);
+        Machine n1 = cluster.get(0);
+        Machine n2 = cluster.get(1);
+        n1.done("put", "k", "v");
+        machines.close();
+        for (Machine machine : cluster) {
+            Path settings = machine.file("/etc/lockstep/lockstep.yaml");
+            Files.writeString(
+                    settings, Files.readString(settings).replaceAll("10\\.0\\.0\\.(\\d):2380", "10.0.9.$1:2380"));
+        }
+        Files.writeString(data(n2).resolve("state/CURRENT"), "gone");
+        String report = temp.resolve("n2.report").toString();
+        done(recover(n2, "--report", report));
+        // The log of n1 is on a disk of its own, and a recovery was interrupted while it moved the old data.
+        Files.createSymbolicLink(data(n1).resolve("raft"), Files.move(data(n1).resolve("raft"), n1.file("/log-disk")));
+        Path part = Files.createDirectory(data(n1).resolve("before-recovery-x.part"));
+        Files.writeString(data(n1).resolve("RECOVERING"), "before-recovery-x");
+        Files.move(data(n1).resolve("FORMAT"), part.resolve("FORMAT"));
+        assertThatThrownBy(n1::start).hasMessageContaining("run the same \"kv recover\" again");
+
+        assertThat(recover(n1, report, "--yes").err()).contains("n2 can't be read", "--lost n2");
+        String printed = done(recover(n1, report, "--lost", "n2", "--yes"));
+        done(recover(n2, recoveryFile(printed)));
+
+        assertThat(printed).contains("No acknowledged write is lost");
+        n1.start();
+        n2.start();
+        assertThat(n2.done("get", "k")).isEqualTo("k\nv\n");
+        assertThat(n1.done("member", "list")).contains(n1.reachable("10.0.9.2:2380"));
+        assertThat(n1.file("/log-disk/log")).isDirectory();
+    }
+
+    @Test
+    void backup_largerThanTheQuota_warnsAndServesReads() throws Exception {
+        Machine n1 = machines.cluster("10.0.0", 1).get(0);
+        byte[] noise = new byte[300_000];
+        new Random(1).nextBytes(noise);
+        n1.done("put", "large", HexFormat.of().formatHex(noise));
+        n1.done("snapshot", "save", "backup.db");
+        n1.stop();
+        Path settings = n1.file("/etc/lockstep/lockstep.yaml");
+        Files.writeString(settings, "quota-backend-bytes: 100000\n", StandardOpenOption.APPEND);
+        List<String> warnings = new ArrayList<>();
+
+        new Restoration(
+                        "n",
+                        temp.resolve("spare"),
+                        Map.of("n", HostPort.parse("", n1.reachable("http://10.0.0.1:2380"))),
+                        "t",
+                        0,
+                        false,
+                        false)
+                .from(n1.file("/backup.db"));
+        warnings.addAll(RestoreWarnings.of(temp.resolve("spare"), 100_000));
+        warnings.add(done(recover(n1, "backup.db", "--lost", "n1", "--yes")));
+
+        assertThat(warnings).hasSize(2).allMatch(text -> text.contains("--quota-backend-bytes is 100000"));
+        n1.start();
+        assertThat(n1.done("get", "large", "--print-value-only")).hasSize(600_001);
+        await().atMost(Machines.PATIENCE)
+                .until(() -> n1.kv("put", "k", "v").err().contains("space exceeded"));
+    }
+
+    @Test
+    @Tag("full")
+    void sites_standbyAndThenItsSourceAreRecovered_keepTheirRoles() throws Exception {
+        Machine a = machines.cluster("10.0.0", 1).get(0);
+        Machine b = machines.cluster("10.1.0", 1).get(0);
+        a.done("put", "k", "v");
+        b.done("site", "follow", "10.0.0.1:2379");
+        b.done("get", "k");
+        b.done("snapshot", "save", "backup.db");
+        b.stop();
+
+        assertThat(done(recover(b, "backup.db", "--lost", "n1", "--yes"))).contains("stays a standby");
+        b.start();
+        a.done("put", "k", "w");
+        assertThat(b.done("get", "k")).isEqualTo("k\nw\n");
+        assertThat(b.kv("put", "k", "x").err()).contains("follows another one");
+
+        a.done("snapshot", "save", "backup.db");
+        a.stop();
+        assertThat(done(recover(a, "backup.db", "--lost", "n1", "--yes")))
+                .contains("Its standby may have newer writes");
+        a.start();
+        a.done("put", "k", "x");
+        b.done("site", "follow", "10.0.0.1:2379");
+        await().atMost(Machines.PATIENCE).until(() -> b.kv("get", "k").out().equals("k\nx\n"));
+    }
+}

@@ -1,0 +1,214 @@
+package io.lockstep.node.recover;
+
+import com.google.common.hash.Hasher;
+import com.google.common.hash.Hashing;
+import io.lockstep.node.apply.RestoredState;
+import io.lockstep.node.directory.DataDirectory;
+import io.lockstep.node.identity.RestoreMark;
+import io.lockstep.node.raft.DurableFiles;
+import io.lockstep.node.raft.Identity;
+import io.lockstep.node.raft.RaftStartException;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFileAttributes;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Replaces the content of a data directory by a recovered state. The old content moves into a subfolder, so the
+ * directory may be a mount point, and keeps its owner.
+ *
+ * <p><b>Crash safety.</b> The file {@code RECOVERING} names that subfolder, and keeps nodes out. It is written before
+ * anything moves, and renamed to {@code RECOVERED} at the end. The subfolder gets its name only when it is complete.
+ * Until the recovered member has taken part in its cluster, the subfolder still counts as the member's data. So a
+ * recovery can be repeated from the start, wherever it was interrupted and on whichever machines it had finished.
+ */
+record DirectorySwap(Path directory) {
+    private static final String RECOVERED = "RECOVERED";
+    private static final String ETCD = "member";
+    private static final String RAFT = "raft";
+    private static final Set<String> STAYS =
+            Set.of("LOCK", DataDirectory.RECOVERING, DataDirectory.LOST_AND_FOUND, "fixtures", "native", "EMBEDDED");
+
+    /** Returns the folder with the member's data. It first completes a move that was interrupted. */
+    Path data() throws IOException {
+        if (Files.exists(unfinished())) {
+            try (DataDirectory unused = DataDirectory.open(directory)) {
+                return setAside(folderIn(unfinished()));
+            }
+        }
+        return isUnused() ? folderIn(directory.resolve(RECOVERED)) : directory;
+    }
+
+    /** Whether the directory holds a recovered state with which no member has voted yet. */
+    private boolean isUnused() throws IOException {
+        Path mark = directory.resolve(RECOVERED);
+        try {
+            return Files.exists(mark) && !Identity.hasTakenPart(directory) && Files.exists(folderIn(mark));
+        } catch (RaftStartException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+
+    boolean isRecoveredBy(String token) throws IOException {
+        Path origin = directory.resolve("RESTORED");
+        return !Files.exists(unfinished())
+                && Files.exists(origin)
+                && Files.readString(origin).strip().equals(token);
+    }
+
+    /** Returns a number that changes whenever a member runs on this data; 0 if there is no log. */
+    static long fingerprint(Path data) throws IOException {
+        List<Path> files = entries(data.resolve(Files.exists(data.resolve(ETCD)) ? "member/wal" : "raft/log"));
+        Hasher hash = Hashing.sha256().newHasher();
+        for (Path file : files) {
+            hash.putUnencodedChars(file.getFileName().toString())
+                    .putLong(Files.size(file))
+                    .putLong(Files.getLastModifiedTime(file).toMillis());
+        }
+        return files.isEmpty() ? 0 : hash.hash().asLong();
+    }
+
+    static boolean isEmpty(Path data) throws IOException {
+        if (Files.exists(data.resolve("snap"))) {
+            throw new IOException(data + " is a part of etcd's data directory: name the directory that contains it");
+        }
+        for (String part : List.of("state/CURRENT", "raft/log", "raft/snapshot", DataDirectory.NEXT, ETCD)) {
+            if (Files.exists(data.resolve(part))) {
+                return false;
+            }
+        }
+        // Files.exists is also false in a directory that this user may not read; the listing then fails.
+        entries(data);
+        return true;
+    }
+
+    /**
+     * Installs the state, and returns the folder with the old data.
+     *
+     * @param fingerprint that of the data on which the decision was based
+     */
+    Path replace(long fingerprint, String token, RestoredState.Unpacking state, RestoredState.Changes changes)
+            throws IOException {
+        Path data = data();
+        try (DataDirectory unused = DataDirectory.open(directory)) {
+            try {
+                if (fingerprint(data) != fingerprint || (!data.equals(directory) && !isPending())) {
+                    throw new IOException("the member in " + directory + " has run since it was examined, and may have"
+                            + " newer writes: stop all members, and begin again with new reports");
+                }
+                return swap(data, token, state, changes);
+            } finally {
+                keepOwner();
+            }
+        }
+    }
+
+    private boolean isPending() throws IOException {
+        return Files.exists(unfinished()) || isUnused();
+    }
+
+    private Path swap(Path data, String token, RestoredState.Unpacking state, RestoredState.Changes changes)
+            throws IOException {
+        boolean isRepeated = !data.equals(directory);
+        Path old = isRepeated ? data : directory.resolve("before-recovery-" + token);
+        DurableFiles.write(unfinished(), old.getFileName().toString().getBytes(StandardCharsets.UTF_8));
+        setAside(isRepeated ? old.resolve("attempt-" + Long.toHexString(DurableFiles.newNonce())) : old);
+        RestoredState.make(directory.resolve(DataDirectory.STATE), state, changes);
+        RestoreMark.write(directory, token);
+        keepOwner();
+        rename(unfinished(), directory.resolve(RECOVERED));
+        return old;
+    }
+
+    private Path setAside(Path folder) throws IOException {
+        if (Files.exists(folder)) {
+            return folder;
+        }
+        Path part = folder.resolveSibling(folder.getFileName() + ".part");
+        DataDirectory.create(part);
+        for (Path entry : entries(directory)) {
+            String name = entry.getFileName().toString();
+            if (name.equals(RAFT) && isOnOwnDisk(entry)) {
+                setAsideWithin(entry, part);
+            } else if (name.equals(ETCD) || (DataDirectory.isOwn(name) && !STAYS.contains(name))) {
+                rename(entry, part.resolve(name));
+            }
+        }
+        rename(part, folder);
+        return folder;
+    }
+
+    private boolean isOnOwnDisk(Path entry) throws IOException {
+        return Files.isDirectory(entry)
+                && (Files.isSymbolicLink(entry) || !Files.getFileStore(entry).equals(Files.getFileStore(directory)));
+    }
+
+    /** The log stays on its own disk, in the only folder that a node ignores there. A link leads to it. */
+    private static void setAsideWithin(Path raft, Path part) throws IOException {
+        Path kept = raft.toRealPath().resolve(DataDirectory.LOST_AND_FOUND).resolve(part.getFileName());
+        Files.createDirectories(kept);
+        for (Path entry : entries(raft)) {
+            if (!entry.endsWith(DataDirectory.LOST_AND_FOUND)) {
+                rename(entry, kept.resolve(entry.getFileName()));
+            }
+        }
+        if (!Files.isSymbolicLink(part.resolve(RAFT))) {
+            Files.createSymbolicLink(part.resolve(RAFT), kept);
+        }
+    }
+
+    /** Gives the new files to the directory's owner, since root often recovers for the node's user. */
+    private void keepOwner() throws IOException {
+        PosixFileAttributes wanted = Files.readAttributes(directory, PosixFileAttributes.class);
+        if (!System.getProperty("user.name").equals("root")) {
+            return;
+        }
+        for (Path entry : entries(directory)) {
+            String name = entry.getFileName().toString();
+            if (DataDirectory.isOwn(name) && !name.equals(DataDirectory.LOST_AND_FOUND) && !name.equals(RAFT)) {
+                try (Stream<Path> tree = Files.walk(entry)) {
+                    for (Path file : tree.toList()) {
+                        var view = Files.getFileAttributeView(
+                                file, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);
+                        view.setOwner(wanted.owner());
+                        view.setGroup(wanted.group());
+                    }
+                }
+            }
+        }
+    }
+
+    private Path unfinished() {
+        return directory.resolve(DataDirectory.RECOVERING);
+    }
+
+    private Path folderIn(Path mark) throws IOException {
+        String name = Files.readString(mark);
+        if (!name.matches("before-recovery-[\\w-]+")) {
+            throw new IOException(mark + " is damaged: it must name the folder before-recovery-... with the old data");
+        }
+        return directory.resolve(name);
+    }
+
+    private static List<Path> entries(Path folder) throws IOException {
+        if (Files.notExists(folder)) {
+            return List.of();
+        }
+        try (Stream<Path> all = Files.list(folder)) {
+            return all.sorted().toList();
+        }
+    }
+
+    private static void rename(Path from, Path to) throws IOException {
+        Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
+        DurableFiles.sync(to.resolveSibling("."));
+        DurableFiles.sync(from.resolveSibling("."));
+    }
+}

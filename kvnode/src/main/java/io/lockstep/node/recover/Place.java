@@ -1,0 +1,56 @@
+package io.lockstep.node.recover;
+
+import io.lockstep.node.config.HostPort;
+import io.lockstep.node.config.SettingFlags;
+import io.lockstep.node.config.SettingSources;
+import io.lockstep.node.config.Settings;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import picocli.CommandLine;
+
+/**
+ * A data directory on this machine, whose member will be part of the recovered cluster.
+ *
+ * @param name the member's name, or empty for the one that is stored in the directory
+ * @param peerUrl its peer URL, or empty for the stored one
+ * @param arguments the arguments of {@code kv recover} that name this place
+ * @param quotaBytes the member's quota; 0 if it has none, or it is unknown
+ */
+public record Place(Path directory, String name, String peerUrl, List<String> arguments, long quotaBytes) {
+    public Place {
+        arguments = List.copyOf(arguments);
+    }
+
+    public static Place of(Path directory) {
+        return new Place(directory, "", "", List.of(directory.toString()), 0);
+    }
+
+    /** Finds the place as a node does, from flags, variables and the settings file. */
+    public static Place ofSettings(List<String> arguments, Map<String, String> environment, Path folder) {
+        SettingFlags flags = new SettingFlags(List.of(
+                Settings.NAME,
+                Settings.DATA_DIR,
+                Settings.INITIAL_ADVERTISE_PEER_URLS,
+                Settings.LISTEN_PEER_URLS,
+                Settings.QUOTA_BACKEND_BYTES,
+                Settings.CONFIG_FILE));
+        new CommandLine(flags)
+                .setExpandAtFiles(false)
+                .setDefaultValueProvider(SettingSources.of(arguments, environment, Settings.names()))
+                .parseArgs(arguments.toArray(String[]::new));
+        Path directory = flags.given(Settings.DATA_DIR)
+                .orElseGet(() -> Settings.standardDataDirectory(flags.value(Settings.NAME)));
+        String peerUrl = flags.given(Settings.INITIAL_ADVERTISE_PEER_URLS)
+                .or(() -> flags.given(Settings.LISTEN_PEER_URLS))
+                .filter(url -> !url.isAnyAddress())
+                .map(HostPort::url)
+                .orElse("");
+        return new Place(
+                folder.resolve(directory),
+                flags.given(Settings.NAME).orElse(""),
+                peerUrl,
+                arguments,
+                flags.value(Settings.QUOTA_BACKEND_BYTES));
+    }
+}
