@@ -1,5 +1,6 @@
 package io.lockstep.cli.snapshot;
 
+import io.grpc.StatusRuntimeException;
 import io.lockstep.api.StatusResponse;
 import io.lockstep.cli.command.ClientCommand;
 import io.lockstep.cli.command.Console;
@@ -57,6 +58,12 @@ final class SnapshotSaveCommand extends ClientCommand {
         super(console);
     }
 
+    /** A backup has no deadline, so only keep-alives notice a member whose machine has died. */
+    @Override
+    public boolean lasts() {
+        return true;
+    }
+
     @Override
     public Integer call() throws IOException {
         if (dataDirectory == null) {
@@ -91,7 +98,8 @@ final class SnapshotSaveCommand extends ClientCommand {
             });
         } catch (IOException failed) {
             String why = String.valueOf(failed.getMessage());
-            if (!WITHOUT_MAJORITY.matcher(why).find()) {
+            boolean isLoggedIn = failed.getCause() instanceof StatusRuntimeException;
+            if (isLoggedIn || !WITHOUT_MAJORITY.matcher(why).find()) {
                 throw notSaved(failed);
             }
             throw new CommandFailed("no backup was saved: " + why
