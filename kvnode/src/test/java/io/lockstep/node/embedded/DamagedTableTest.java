@@ -10,12 +10,14 @@ import io.lockstep.api.AlarmMember;
 import io.lockstep.api.AlarmRequest;
 import io.lockstep.api.AlarmType;
 import io.lockstep.api.DefragmentRequest;
+import io.lockstep.api.DeleteRangeRequest;
 import io.lockstep.api.KVGrpc;
 import io.lockstep.api.MaintenanceGrpc;
 import io.lockstep.api.PutRequest;
 import io.lockstep.api.RangeRequest;
 import io.lockstep.node.KvNode;
 import io.lockstep.node.directory.StoppedMember;
+import io.lockstep.node.raft.snapshot.SnapshotFiles;
 import io.lockstep.node.restore.RestorationTest;
 import io.lockstep.node.storage.Tables;
 import java.io.IOException;
@@ -167,6 +169,32 @@ public class DamagedTableTest {
             flipIn(database.resolve(
                     Files.readString(database.resolve("CURRENT")).strip()));
             assertThatThrownBy(() -> Tables.verify(database)).isInstanceOf(Tables.Damaged.class);
+        }
+    }
+
+    @Test
+    void newMember_ofALeaderWithADamagedTable_refusesItsSnapshot_andTheLeaderFindsOut() throws IOException {
+        try (EmbeddedCluster cluster = EmbeddedCluster.start(1);
+                Newcomers newcomers = new Newcomers(cluster)) {
+            // The damage is in history, which nothing else reads.
+            fill(cluster.channel(0));
+            kv(cluster.channel(0))
+                    .deleteRange(DeleteRangeRequest.newBuilder()
+                            .setKey(ByteString.copyFromUtf8("k"))
+                            .setRangeEnd(ByteString.copyFromUtf8("l"))
+                            .build());
+            maintenance(cluster.channel(0)).defragment(DefragmentRequest.getDefaultInstance());
+            flip(directory(cluster, 0).resolve("state"));
+
+            Newcomers.add(cluster.channel(0), newcomers.newPeerUrl("n2"), true);
+            newcomers.start("n2");
+
+            awaitCorrupt(cluster.node(0));
+            Path snapshots = newcomers.directory("n2").resolve("raft/snapshot");
+            await().during(Duration.ofSeconds(2))
+                    .atMost(PATIENCE)
+                    .until(() -> SnapshotFiles.newestIn(snapshots).isEmpty());
+            assertThat(newcomers.fatals).isEmpty();
         }
     }
 }

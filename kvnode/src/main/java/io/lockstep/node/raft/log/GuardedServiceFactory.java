@@ -33,17 +33,6 @@ public final class GuardedServiceFactory extends DefaultJRaftServiceFactory {
         this.onBroken = onBroken;
     }
 
-    /** Checks only that snapshots arrive as they were sent. */
-    public GuardedServiceFactory(GuardedLogStorage log, long stateAppliedIndex, Consumer<String> onBroken) {
-        this(log, stateAppliedIndex, onBroken, new VerifyingSnapshotStorage.Contents() {
-            @Override
-            public void verifyReceived(Path checkpoint) {}
-
-            @Override
-            public void onOpened(Path snapshot) {}
-        });
-    }
-
     /** The current term, as last made durable. */
     public long term() {
         GuardedVoteStorage current = votes;
