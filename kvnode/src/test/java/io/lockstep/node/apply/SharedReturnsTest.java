@@ -61,6 +61,15 @@ class SharedReturnsTest extends SharingSites {
     }
 
     @Test
+    void restore_untilTheLinksAreHealed_exchangesNothing() throws IOException {
+        connect(a, b);
+        b.restoreAsSpare(b.backup());
+
+        assertThat(b.peer(a).getCut()).isTrue();
+        assertThatThrownBy(() -> a.fetch(b)).hasMessageContainingAll("site b was restored", "run kv site heal a");
+    }
+
+    @Test
     void restore_beforeAForgottenDeletion_isRefusedUntilItCopies() throws IOException {
         b.restore(backupWithForgottenKey(a, b));
         assertRefusedBothWays();

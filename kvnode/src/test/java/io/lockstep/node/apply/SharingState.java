@@ -19,6 +19,7 @@ import io.lockstep.proto.share.Join;
 import io.lockstep.proto.share.Page;
 import io.lockstep.proto.share.Peer;
 import io.lockstep.proto.share.PullRequest;
+import io.lockstep.proto.share.SetLinks;
 import io.lockstep.proto.share.Share;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -38,6 +39,7 @@ final class SharingState implements AutoCloseable {
     final String name;
     long nowMillis = 1_000_000_000;
     ConflictRule rule = ConflictRule.KEEP;
+    int level = 3;
 
     private final Path home;
     private StateHarness harness;
@@ -51,7 +53,7 @@ final class SharingState implements AutoCloseable {
 
     /** Runs one command, a millisecond after the one before. */
     CommandResult run(Command.Builder command) {
-        return harness.run(3, command.setProposerWallMillis(++nowMillis));
+        return harness.run(level, command.setProposerWallMillis(++nowMillis));
     }
 
     /** Runs the commands in one batch, and returns their rejections. */
@@ -262,8 +264,15 @@ final class SharingState implements AutoCloseable {
         return backup;
     }
 
-    /** Replaces the state with a backup. With a source, the new cluster is a standby. */
+    /** Replaces the state with a backup, and turns its links on. With a source, the new cluster is a standby. */
     void restore(Path backup, String... source) throws IOException {
+        restoreAsSpare(backup, source);
+        if (!shares().isEmpty()) {
+            accept(change(ChangeShareRequest.newBuilder().setLinks(SetLinks.getDefaultInstance())));
+        }
+    }
+
+    void restoreAsSpare(Path backup, String... source) throws IOException {
         restore(
                 backup,
                 new RestoredState.Changes(StateHarness.CLUSTER, StateHarness.founders(), 0, false, List.of(source)));

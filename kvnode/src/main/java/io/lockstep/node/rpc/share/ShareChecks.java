@@ -32,6 +32,9 @@ final class ShareChecks {
         require(
                 request.getChangeCase() != ChangeShareRequest.ChangeCase.CHANGE_NOT_SET,
                 "the request has no change: set join, leave, expel, links, accept_clock or terms");
+        if (request.hasTerms()) {
+            JoinRules.requireValid(request.getTerms());
+        }
         if (request.hasJoin()) {
             JoinRules.requireValid(request.getJoin());
             request.getJoin().getPeersList().forEach(ShareChecks::endpoints);

@@ -48,6 +48,9 @@ final class History implements AutoCloseable {
         }
         heal();
         requireAllOldThingsGo();
+        if (world.level >= 4) {
+            new SetBack(world).run();
+        }
     }
 
     private void join(Site site, List<Site> peers) {
@@ -158,6 +161,7 @@ final class History implements AutoCloseable {
             int backup = world.random.nextInt(site.backups.size());
             world.tell(site, "restore", backup);
             site.restore(site.backups.get(backup));
+            operator.setLinks(site, world.oneIn(8));
             oracle.check(site, false);
         }
     }
@@ -225,9 +229,10 @@ final class History implements AutoCloseable {
                     .as("deletions that %s never forgets", site)
                     .isZero();
             if (world.rule == ConflictRule.NEWEST) {
-                assertThat(site.share().getConflicts())
-                        .as("conflicts that %s never drops", site)
-                        .isZero();
+                assertThat(site.conflicts())
+                        .as("conflicts without an adopted key that %s never drops", site)
+                        .allMatch(conflict ->
+                                conflict.getVersionsList().stream().anyMatch(version -> version.getClockMicros() <= 2));
             }
         }
     }

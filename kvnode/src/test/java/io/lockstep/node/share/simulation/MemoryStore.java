@@ -5,6 +5,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Parser;
 import io.lockstep.api.mvcc.KeyValue;
 import io.lockstep.node.error.KvException;
+import io.lockstep.node.share.RestoredLinks;
 import io.lockstep.node.share.ShareReader;
 import io.lockstep.node.share.ShareTable;
 import io.lockstep.node.share.VisibleKeys;
@@ -35,14 +36,17 @@ final class MemoryStore implements VisibleKeys {
     private static final String ROWS = ROWS_AND_INDEXES + "\0r";
 
     private final Database empty;
+    private final int level;
     private ApplyBatch batch;
     private ShareTable table;
     private long keyChanges;
 
-    MemoryStore(Database empty) {
+    MemoryStore(Database empty, int level) {
+        this.level = level;
         this.empty = empty;
         this.batch = new ApplyBatch(empty);
         this.table = new ShareTable(batch, this);
+        table.useLevel(level);
     }
 
     /** Returns why the command was rejected, if it was. */
@@ -107,10 +111,20 @@ final class MemoryStore implements VisibleKeys {
     /** Forgets all that is not stored. */
     void restart() {
         table = new ShareTable(batch, this);
+        table.useLevel(level);
+    }
+
+    void beginTerm(long mark) {
+        if (level >= 4) {
+            table.beginTerm(mark);
+            table.keepCommand();
+            table.endBatch();
+            batch.keepCommand();
+        }
     }
 
     MemoryStore backup() {
-        MemoryStore backup = new MemoryStore(empty);
+        MemoryStore backup = new MemoryStore(empty, level);
         backup.batch = copyOfBatch(key -> true);
         return backup;
     }
@@ -119,6 +133,7 @@ final class MemoryStore implements VisibleKeys {
     MemoryStore restored() {
         MemoryStore restored = backup();
         ShareTable.restore(restored.batch, false);
+        RestoredLinks.cut(restored.batch);
         restored.batch.keepCommand();
         restored.restart();
         return restored;

@@ -33,7 +33,8 @@ class SharingSimulationTest {
     void sites_underRandomWritesAndFaults_keepTheirInvariants() {
         assertThat(simulate(SEEDS, false))
                 .containsKeys("resolve", "refused as late", "rejoin COPY", "rejoin MERGE", "expel", "accept clock")
-                .containsKeys("many own keys", "forgotten deletions", "dropped by newest", "dropped old deletions");
+                .containsKeys("many own keys", "forgotten deletions", "dropped by newest", "dropped old deletions")
+                .containsKeys("noticed set-backs", "harmless set-backs");
     }
 
     @Test
@@ -64,6 +65,7 @@ class SharingSimulationTest {
             world.sites.forEach(links::tend);
 
             a.restore(a.backups.get(0));
+            operator.setLinks(a, false);
             operator.connect(a);
 
             assertThatThrownBy(() -> links.pull(c, a, true))

@@ -47,7 +47,7 @@ final class Site implements AutoCloseable {
     Site(String name, World world) {
         this.name = name;
         this.world = world;
-        this.store = new MemoryStore(world.empty);
+        this.store = new MemoryStore(world.empty, world.level);
         this.twin = world.disk == null ? null : new DiskTwin(world.disk.resolve(name), name.hashCode());
     }
 
@@ -119,6 +119,7 @@ final class Site implements AutoCloseable {
 
     void restart() {
         store.restart();
+        store.beginTerm(world.nextNumber());
         if (twin != null) {
             twin.crash();
             compareWithTwin();
@@ -131,6 +132,7 @@ final class Site implements AutoCloseable {
 
     void restore(Backup backup) {
         store = backup.store().restored();
+        store.beginTerm(world.nextNumber());
         knowledge.clear();
         knowledge.putAll(backup.knowledge());
         if (twin != null) {

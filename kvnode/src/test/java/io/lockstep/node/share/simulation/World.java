@@ -22,6 +22,9 @@ final class World {
     /** Where the twins of the sites are kept, or null if they have none. */
     final Path disk;
 
+    /** The feature level. A twin on disk would draw other marks, so its runs have level 3. */
+    final int level;
+
     final ConflictRule rule;
     final List<String> keys;
     final List<Site> sites = new ArrayList<>();
@@ -36,6 +39,7 @@ final class World {
         this.empty = empty;
         this.disk = disk;
         this.done = done;
+        this.level = disk != null || seed % 4 == 0 ? 3 : 4;
         this.rule = oneIn(2) ? ConflictRule.KEEP : ConflictRule.NEWEST;
         this.keys = IntStream.range(0, any(List.of(1, 2, 2, 4, 4, 8, 24)))
                 .mapToObj(key -> "k/" + (char) ('a' + key))

@@ -94,6 +94,23 @@ class LinkCoreTest {
     }
 
     @Test
+    void peer_thatAnswersButMergesNothing_isAProblem_untilItAdvances() {
+        share.setSequence(3);
+        publish();
+        for (int second = 0; second <= 5; second++) {
+            assertThat(link().getProblem()).isEmpty();
+            rest();
+        }
+        assertThat(link().getProblem()).startsWith("site b does not merge the changes of this site");
+
+        assertThat(pull()).isPresent();
+        Page.Builder advanced = page(10, 10, true);
+        advanced.getReceiverBuilder().setPosition(1);
+        assertThat(answer(advanced)).isEmpty();
+        assertThat(link().getProblem()).isEmpty();
+    }
+
+    @Test
     void bound_ofACompletePage_isProvenOnlyOnceMerged_andCountsFromTheRequest() {
         assertThat(pulledPosition()).isEqualTo(10);
         millis = 300;

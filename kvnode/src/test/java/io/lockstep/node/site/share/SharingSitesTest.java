@@ -227,6 +227,7 @@ class SharingSitesTest {
             b.put("k", "1");
 
             assertThat(a.awaitLink(PeerLink::getStopped).getProblem()).contains("NOSPACE", "kv alarm disarm");
+            b.awaitLink(link -> link.getProblem().startsWith("site a has the alarm NOSPACE"));
             List<Long> before = a.progress();
             long bytes = a.link().getReceivedBytes();
             long bytesOfNextAttempt =
@@ -241,8 +242,10 @@ class SharingSitesTest {
     }
 
     @Test
-    void restoredSite_atOtherEndpoints_getsItsLaterWritesBack(@TempDir Path directory) throws IOException {
+    void restoredSite_atOtherEndpoints_isFollowedOnceHealed_andGetsItsLaterWritesBack(@TempDir Path directory)
+            throws IOException {
         connect(a, b);
+        a.awaitCaughtUp();
         b.put("early", "1");
         b.put("deleted", "1");
         Path backup = RestorationTest.save(b.channel(), directory.resolve("backup"));
@@ -253,7 +256,13 @@ class SharingSitesTest {
 
         try (KvNode node = restore(backup, directory.resolve("data"))) {
             TestSite restored = inPlaceOfB(node);
-            a.join(ConflictRule.KEEP, Join.Keys.OWN, restored);
+            assertThat(restored.awaitLink(PeerLink::getStopped).getProblem())
+                    .contains("was restored", "kv site heal a");
+            assertThat(restored.keys()).isEqualTo(Map.of("early", "1", "deleted", "1"));
+            assertThat(restored.share().getSecret().isEmpty())
+                    .as("the status hides the secret")
+                    .isTrue();
+            restored.setCut(false);
             restored.put("new", "3");
 
             Map<String, String> all = Map.of("early", "1", "late", "2", "new", "3");
@@ -279,6 +288,7 @@ class SharingSitesTest {
 
         try (KvNode node = restore(backup, directory.resolve("data"))) {
             TestSite restored = inPlaceOfB(node);
+            restored.setCut(false);
             a.join(terms, restored);
             for (TestSite site : List.of(restored, a)) {
                 site.awaitLink(link -> link.getStopped() && link.getProblem().contains("has missed deletions"));
@@ -305,9 +315,13 @@ class SharingSitesTest {
             peer = new HostPort("127.0.0.1", socket.getLocalPort(), false);
         }
         var unused = new Restoration("r", data, Map.of("r", peer), "restored", 0, false, false).from(backup);
+        int clientPort;
+        try (ServerSocket socket = new ServerSocket(0)) {
+            clientPort = socket.getLocalPort();
+        }
         return KvNode.start(NodeConfig.embedded(data)
                 .memberOf("r", Map.of("r", peer.url()), "restored")
-                .clientUrls("http://127.0.0.1:0")
+                .clientUrls("http://127.0.0.1:" + clientPort)
                 .build());
     }
 
