@@ -416,6 +416,21 @@ public final class AsyncKeyspace {
         return delivery.of(conflictCalls().resolve(conflict, null), done -> done);
     }
 
+    /** See {@link Keyspace#resolveAll(String)}. */
+    public CompletableFuture<Long> resolveAll(String prefix) {
+        return delivery.of(conflictCalls().resolveAll(KeyRange.prefix(prefix), version -> true), count -> count);
+    }
+
+    /** See {@link Keyspace#resolveAll(String, String)}. */
+    public CompletableFuture<Long> resolveAll(String prefix, String site) {
+        return delivery.of(
+                conflictCalls()
+                        .resolveAll(
+                                KeyRange.prefix(prefix),
+                                version -> version.site().equals(site)),
+                count -> count);
+    }
+
     /** See {@link Keyspace#mergeConflicts(String, Function)}. */
     public Registration mergeConflicts(String prefix, Function<Conflict, Optional<String>> merge) {
         return mergeConflicts(prefix, TEXT, merge);

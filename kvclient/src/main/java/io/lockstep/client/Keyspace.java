@@ -437,6 +437,21 @@ public final class Keyspace {
     }
 
     /**
+     * Resolves the open conflicts with this prefix by keeping their visible versions. A key that changes meanwhile keeps
+     * its conflict. After any failure, some may be resolved, and it is safe to repeat the call.
+     *
+     * @return the number of conflicts that were resolved
+     */
+    public long resolveAll(String prefix) {
+        return await(keys -> keys.resolveAll(prefix));
+    }
+
+    /** Like {@link #resolveAll(String)}, but keeps this site's newest version. Conflicts without one stay open. */
+    public long resolveAll(String prefix, String site) {
+        return await(keys -> keys.resolveAll(prefix, site));
+    }
+
+    /**
      * Resolves each conflict with this prefix, open or future, with the result of the function. An empty result deletes
      * the key. The function runs on one thread that it may block. It may run several times for a conflict, and may get
      * its own earlier result as a version.

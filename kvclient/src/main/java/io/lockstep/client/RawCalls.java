@@ -10,6 +10,7 @@ import io.lockstep.api.TxnRequest;
 import io.lockstep.api.TxnResponse;
 import io.lockstep.api.WatchCreateRequest;
 import io.lockstep.client.internal.call.Caller;
+import io.lockstep.client.internal.conflict.Resolutions;
 import io.lockstep.client.internal.keys.RangeScan;
 import io.lockstep.client.internal.once.TtlPut;
 import io.lockstep.client.internal.stream.WatchStream;
@@ -73,7 +74,7 @@ public final class RawCalls {
 
     /** Replaces all versions of a shared key with one new version. */
     public CompletableFuture<ResolveResponse> resolve(ResolveRequest request) {
-        return caller.outer(caller.write(SharesGrpc.getResolveMethod(), request));
+        return caller.outer(Resolutions.send(caller, request));
     }
 
     /**

@@ -6,6 +6,7 @@ import io.lockstep.client.internal.share.Wish;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +39,7 @@ public final class ShareOptions {
     private List<Endpoint> theirEndpoints = List.of();
     private ExistingKeys existingKeys = ExistingKeys.REFUSE;
     private Duration timeout = Duration.ofMinutes(1);
+    private LongConsumer saver = revision -> {};
 
     private ShareOptions() {}
 
@@ -84,6 +86,19 @@ public final class ShareOptions {
         return changed(copy -> copy.timeout = KvClientBuilder.checkTimeout(timeout));
     }
 
+    /**
+     * Sets who saves this site's keys before {@link ExistingKeys#COPY} replaces them. The saver gets the revision at which
+     * to read them, and may block. It runs before anything changes, and can prevent the copy by throwing. If the site was
+     * written to meanwhile, it runs once more. Without a saver, only the history has the old keys, until a compaction.
+     */
+    public ShareOptions withSaver(LongConsumer saver) {
+        return changed(copy -> copy.saver = saver);
+    }
+
+    LongConsumer saver() {
+        return saver;
+    }
+
     Wish wish(ByteString prefix) {
         return new Wish(
                 prefix,
@@ -114,6 +129,7 @@ public final class ShareOptions {
         copy.theirEndpoints = theirEndpoints;
         copy.existingKeys = existingKeys;
         copy.timeout = timeout;
+        copy.saver = saver;
         change.accept(copy);
         return copy;
     }

@@ -15,7 +15,7 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Manages shared prefixes, whose keys several sites write at the same time. "This site" is the cluster that the
- * client's endpoints belong to. Changes need the role root if auth is on. Except for {@link #share}, they affect only
+ * client's endpoints belong to. Changes need the role root if auth is on. Except for {@link #share} and {@link #change}, they affect only
  * this site, and return all of its shared prefixes. Thread safe; nothing blocks.
  */
 public final class Shares {
@@ -57,11 +57,18 @@ public final class Shares {
      *     otherwise with an {@link UnknownOutcome}, which names the problem of a link that does not work
      */
     public CompletableFuture<SharedPrefix> share(String prefix, KvClient other, ShareOptions options) {
-        ShareSetup setup = new ShareSetup(
-                options.wish(ByteString.copyFromUtf8(prefix)),
-                entry(),
-                other.shares().entry());
-        return caller.outer(Futures.map(setup.start(), SharedPrefix::of));
+        ShareSetup setup = new ShareSetup(options.wish(ByteString.copyFromUtf8(prefix)), entry());
+        return caller.outer(Futures.map(setup.connect(other.shares().entry(), options.saver()), SharedPrefix::of));
+    }
+
+    /**
+     * Gives all sites of a shared prefix the rule and the retention of the options. What the options leave open stays as
+     * it is at this site. All sites must be reachable, and need release 0.4.0. The call fails like {@link #share}, and
+     * can be repeated; the links stop while the sites disagree. For open conflicts, the retention counts anew.
+     */
+    public CompletableFuture<SharedPrefix> change(String prefix, ShareOptions options) {
+        ShareSetup setup = new ShareSetup(options.wish(ByteString.copyFromUtf8(prefix)), entry());
+        return caller.outer(Futures.map(setup.changeTerms(), SharedPrefix::of));
     }
 
     private ShareSetup.Entry entry() {
@@ -91,7 +98,7 @@ public final class Shares {
         return setLinks(prefix, List.of(peers), true);
     }
 
-    /** Restores the links that {@link #cut} has cut at this site: to these peers, or to all if none is named. */
+    /** Restores the links that {@link #cut} or a restore has cut at this site: to these peers, or to all if none is named. */
     public CompletableFuture<List<SharedPrefix>> heal(String prefix, String... peers) {
         return setLinks(prefix, List.of(peers), false);
     }

@@ -92,6 +92,26 @@ final class ConflictsTest {
     }
 
     @Test
+    void resolveAll_ofSeveralPages_keepsTheVersionsOfOneSite_orTheVisibleOnes() {
+        whileCut(() -> {
+            for (int key = 0; key < 70; key++) {
+                a.put("k" + key, "a");
+                b.put("k" + key, "b");
+            }
+            b.put("other", "b");
+            c.put("other", "c");
+        });
+        await().until(() -> a.conflicts("").size() == 71);
+        String visible = a.get("other").orElseThrow();
+
+        assertThat(a.resolveAll("", "a")).isEqualTo(70);
+        assertThat(a.resolveAll("")).isOne();
+
+        awaitEverywhere("k69", "a");
+        awaitEverywhere("other", visible);
+    }
+
+    @Test
     void conflict_ofAPutAndADeletion_isTheSameAtEachSite() {
         a.put("ada", "milk");
         awaitEverywhere("ada", "milk");

@@ -19,6 +19,9 @@ import java.util.stream.Collectors;
 public record ConflictPrinter(Format format, boolean hex, boolean full) {
     private static final int LONGEST_VALUE = 200;
 
+    /** A key from before the sharing has no time of its own, and gets a clock below this one. */
+    private static final long UNDATED_MICROS = 1_000;
+
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSSX", Locale.ROOT)
             .withZone(ZoneOffset.UTC);
 
@@ -78,7 +81,8 @@ public record ConflictPrinter(Format format, boolean hex, boolean full) {
                 .mapToInt(each -> each.getSite().length())
                 .max()
                 .orElse(0);
-        return version.getSite() + " ".repeat(width - version.getSite().length() + 2) + time(version) + "  "
+        return version.getSite() + " ".repeat(width - version.getSite().length() + 2)
+                + (version.getClockMicros() < UNDATED_MICROS ? "from before the sharing " : time(version)) + "  "
                 + value(version);
     }
 

@@ -66,12 +66,8 @@ public final class SharePrinter {
 
     /** Returns why the link to this peer does not work. */
     public static String problem(Peer peer) {
-        return peer.cut()
-                        && peer.problem()
-                                .filter(text -> text.contains("restored"))
-                                .isEmpty()
-                ? "the link to " + peer.name() + " is cut; \"kv site heal " + peer.name() + "\" at this site heals it"
-                : peer.problem().orElse(peer.name() + " does not answer");
+        String cut = "the link to " + peer.name() + " is cut: run kv site heal " + peer.name();
+        return peer.problem().orElse(peer.cut() ? cut : peer.name() + " does not answer");
     }
 
     /** Returns a text such as "1 key" or "1,200 keys". */

@@ -4,16 +4,22 @@ import io.lockstep.cli.command.Console;
 import io.lockstep.cli.command.Waiting;
 import io.lockstep.cli.input.Words;
 import io.lockstep.cli.output.ConflictPrinter;
+import io.lockstep.cli.output.SharePrinter;
 import io.lockstep.cli.output.Text;
 import io.lockstep.cli.usage.Bytes;
 import io.lockstep.cli.usage.CommandFailed;
+import io.lockstep.client.KeyRange;
 import io.lockstep.client.KvClient;
 import io.lockstep.proto.share.Conflict;
 import io.lockstep.proto.share.ResolveRequest;
+import io.lockstep.proto.share.ResolveResponse;
 import io.lockstep.proto.share.Version;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -30,10 +36,14 @@ import picocli.CommandLine.Parameters;
             "Examples:",
             "  kv conflicts resolve carts/ada --take a",
             "  kv conflicts resolve carts/ada --value milk,tea",
-            "  kv conflicts resolve carts/ada --delete"
+            "  kv conflicts resolve carts/ada --delete",
+            "  kv conflicts resolve carts/ --prefix --take a      all that have a version of a",
+            "  kv conflicts resolve carts/ --prefix --visible"
         })
 final class ConflictsResolveCommand extends ChangeCommand {
-    @Parameters(index = "0", paramLabel = "KEY", description = "The key.")
+    private static final int AT_ONCE = 64;
+
+    @Parameters(index = "0", paramLabel = "KEY", description = "The key, or with --prefix the prefix.")
     String key = "";
 
     @Option(
@@ -50,26 +60,84 @@ final class ConflictsResolveCommand extends ChangeCommand {
     @Option(names = "--delete", description = "Delete the key.")
     boolean delete;
 
+    @Option(names = "--visible", description = "Keep the visible version.")
+    boolean visible;
+
+    @Option(
+            names = "--prefix",
+            description = "Resolve all open conflicts with this prefix. The exit code is 1 if some stay open.")
+    boolean isPrefix;
+
     ConflictsResolveCommand(Console console) {
         super(console);
     }
 
     @Override
     public void check() {
-        if ((take == null ? 0 : 1) + (value == null ? 0 : 1) + (delete ? 1 : 0) != 1) {
-            throw CommandFailed.usage("give exactly one of --take SITE, --value TEXT and --delete");
+        if ((take == null ? 0 : 1) + (value == null ? 0 : 1) + (delete ? 1 : 0) + (visible ? 1 : 0) != 1) {
+            throw CommandFailed.usage("give exactly one of --take SITE, --visible, --value TEXT and --delete");
         }
     }
 
     @Override
     void change(KvClient client, Text out) {
+        if (isPrefix) {
+            resolveAll(client);
+            return;
+        }
         Conflict conflict = ConflictPages.require(client, Bytes.of(key));
-        Version result = take != null
-                ? versionOf(conflict, take)
-                : Version.newBuilder()
-                        .setDeleted(delete)
-                        .setValue(Bytes.of(value == null ? "" : value))
-                        .build();
+        Version result = resultOf(conflict);
+        if (result == null) {
+            throw new CommandFailed(Bytes.quoted(key) + " has no version from " + Bytes.quoted(String.valueOf(take))
+                    + "; take one of: " + String.join(", ", byName(conflict).keySet()));
+        }
+        if (!Waiting.on(resolve(client, conflict, result))) {
+            throw new CommandFailed(
+                    Bytes.quoted(key) + " has changed meanwhile, so nothing was written: look at it again with"
+                            + " \"kv conflicts show " + Words.escape(Bytes.text(key)) + '"');
+        }
+        new ConflictPrinter(output.format, output.hex, false).resolved(out, conflict, result);
+    }
+
+    private void resolveAll(KvClient client) {
+        ConflictPages pages = new ConflictPages(client, KeyRange.prefix(Bytes.of(key)), true);
+        long found = 0;
+        long resolved = 0;
+        for (List<Conflict> page = pages.next(); !page.isEmpty(); page = pages.next()) {
+            found += page.size();
+            for (int from = 0; from < page.size(); from += AT_ONCE) {
+                resolved += resolveSome(client, page.subList(from, Math.min(page.size(), from + AT_ONCE)));
+            }
+        }
+        String summary = SharePrinter.count(resolved, "conflict") + " resolved";
+        if (resolved < found) {
+            throw new CommandFailed(summary + "; " + (found - resolved) + " had no such version or changed meanwhile:"
+                    + " see \"kv conflicts list " + Words.escape(Bytes.text(key)) + connection.typed() + '"');
+        }
+        console().note(summary);
+    }
+
+    /** Prints what each resolution has dropped, even if another one fails. */
+    private long resolveSome(KvClient client, List<Conflict> conflicts) {
+        Text out = console().text();
+        Map<Conflict, CompletableFuture<Boolean>> calls = new LinkedHashMap<>();
+        for (Conflict conflict : conflicts) {
+            Version result = resultOf(conflict);
+            if (result != null) {
+                calls.put(conflict, resolve(client, conflict, result));
+            }
+        }
+        ConflictPrinter printer = new ConflictPrinter(output.format, output.hex, false);
+        calls.forEach((conflict, call) -> {
+            if (Waiting.on(call.exceptionally(failure -> false))) {
+                printer.resolved(out, conflict, Objects.requireNonNull(resultOf(conflict)));
+            }
+        });
+        print(out);
+        return calls.values().stream().filter(call -> Waiting.on(call)).count();
+    }
+
+    private static CompletableFuture<Boolean> resolve(KvClient client, Conflict conflict, Version result) {
         ResolveRequest.Builder request = ResolveRequest.newBuilder()
                 .setKey(conflict.getKey())
                 .setDelete(result.getDeleted())
@@ -78,26 +146,29 @@ final class ConflictsResolveCommand extends ChangeCommand {
                 .forEach(version -> request.addReplacesBuilder()
                         .setOrigin(version.getOrigin())
                         .setNumber(version.getNumber()));
-        if (!Waiting.on(client.raw().resolve(request.build())).getSucceeded()) {
-            throw new CommandFailed(
-                    Bytes.quoted(key) + " has changed meanwhile, so nothing was written: look at it again with"
-                            + " \"kv conflicts show " + Words.escape(Bytes.text(key)) + '"');
-        }
-        new ConflictPrinter(output.format, output.hex, false).resolved(out, conflict, result);
+        return client.raw().resolve(request.build()).thenApply(ResolveResponse::getSucceeded);
     }
 
-    private Version versionOf(Conflict conflict, String name) {
+    /** Returns null if the conflict lacks the version to take. */
+    private @Nullable Version resultOf(Conflict conflict) {
+        if (take != null) {
+            return byName(conflict).get(take);
+        }
+        return visible
+                ? conflict.getVersions(0)
+                : Version.newBuilder()
+                        .setDeleted(delete)
+                        .setValue(Bytes.of(value == null ? "" : value))
+                        .build();
+    }
+
+    private static Map<String, Version> byName(Conflict conflict) {
         Map<String, Integer> counts = new HashMap<>();
         Map<String, Version> byName = new LinkedHashMap<>();
         for (Version version : conflict.getVersionsList()) {
             int number = counts.merge(version.getSite(), 1, Integer::sum);
             byName.put(version.getSite() + (number == 1 ? "" : ":" + number), version);
         }
-        Version taken = byName.get(name);
-        if (taken == null) {
-            throw new CommandFailed(Bytes.quoted(key) + " has no version from " + Bytes.quoted(name) + "; take one of: "
-                    + String.join(", ", byName.keySet()));
-        }
-        return taken;
+        return byName;
     }
 }

@@ -103,7 +103,8 @@ abstract class LinkCommand extends ChangeCommand {
 
     @Command(
             name = "heal",
-            description = "Restores the links that \"kv site cut\" has cut at this site.",
+            description =
+                    "Restores the links that \"kv site cut\" has cut at this site, or turns them on after a restore.",
             footer = {
                 "",
                 "The command returns when the sites have exchanged the writes that they made meanwhile. The exit code is 1 if"

@@ -1,6 +1,5 @@
 package io.lockstep.cli.share;
 
-import io.lockstep.api.RangeRequest;
 import io.lockstep.cli.command.Console;
 import io.lockstep.cli.command.LocalSite;
 import io.lockstep.cli.command.OtherLogIn;
@@ -20,9 +19,12 @@ import io.lockstep.client.ShareOptions.ExistingKeys;
 import io.lockstep.client.SharedPrefix;
 import io.lockstep.client.SharedPrefix.Rule;
 import io.lockstep.client.SharedPrefix.Stage;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -39,11 +41,14 @@ import picocli.CommandLine.Parameters;
             "The command sets up both sites. If either has peers already, it connects all of them with each other. It"
                     + " changes nothing if it must refuse, and returns when all links work. If it is interrupted, repeat it.",
             "",
+            "Without --with, the command changes the rule or the retention of a shared prefix, at all of its sites.",
+            "",
             "A site that its peers refuse, because it was expelled or restored from an old backup, returns with --copy or --merge.",
             "",
             "Examples:",
             "  kv site share carts/ --with b --conflicts keep",
             "  kv site share carts/ --with 10.1.0.1:2379 --name paris --their-name tokyo",
+            "  kv site share carts/ --retention 720h",
             "  kv site share carts/ --with a --copy --site b      b gets the keys of a"
         })
 final class ShareCommand extends ChangeCommand {
@@ -52,7 +57,6 @@ final class ShareCommand extends ChangeCommand {
 
     @Option(
             names = "--with",
-            required = true,
             paramLabel = "HOST:PORT[,...]",
             description = "The client addresses of the other site, or the name of a local site.")
     String with = "";
@@ -82,8 +86,17 @@ final class ShareCommand extends ChangeCommand {
                     "Merge the keys of both sites. Every difference becomes a conflict, and deleted keys may come back.")
     boolean merge;
 
-    @Option(names = "--copy", description = "Replace this site's keys below the prefix with those of the other site.")
+    @Option(
+            names = "--copy",
+            description =
+                    "Replace this site's keys below the prefix with those of the other site. They are saved to a file first.")
     boolean copy;
+
+    @Option(
+            names = "--save-in",
+            paramLabel = "FOLDER",
+            description = "Where --copy saves the keys. Default: the current folder.")
+    String saveIn = "";
 
     @Option(names = "--yes", description = "Don't ask for confirmation before --copy replaces keys.")
     boolean yes;
@@ -131,6 +144,13 @@ final class ShareCommand extends ChangeCommand {
         if (merge && copy) {
             throw CommandFailed.usage("--merge and --copy contradict each other: give one of them");
         }
+        boolean connects = merge
+                || copy
+                || Stream.of(name, theirName, advertise, theirAdvertise).anyMatch(Objects::nonNull);
+        if (with.isEmpty() && (connects || (rule == null && retention == null))) {
+            throw CommandFailed.usage("--with is missing: name the other site; or give only --conflicts or --retention,"
+                    + " to change them for a prefix that is shared already");
+        }
         var unusedPrefix = Sharing.prefix(prefix);
         var unused = options();
     }
@@ -159,6 +179,13 @@ final class ShareCommand extends ChangeCommand {
 
     @Override
     void change(KvClient client, Text out) {
+        if (with.isEmpty()) {
+            SharedPrefix share = Sharing.await(client.shares().change(Sharing.prefix(prefix), options()));
+            String retained = "; the retention is "
+                    + share.retention().toString().substring(2).toLowerCase(Locale.ROOT);
+            SharePrinter.changed(out, output.format, List.of(share), List.of(Sharing.line(share) + retained));
+            return;
+        }
         String question = "Replace this site's keys below " + Bytes.quoted(prefix) + " with those of the other site?";
         if (copy && !yes && !Question.isAgreed(question, console())) {
             throw new CommandFailed("nothing was changed");
@@ -166,14 +193,19 @@ final class ShareCommand extends ChangeCommand {
         String where = String.join(",", LocalSite.endpointsOf(Bytes.text(with), console()));
         try (KvClient there = other.open(where, connection, console());
                 Progress unused = Progress.of(console(), "connecting the sites")) {
-            ShareOptions options = options();
+            ReplacedKeys replaced = new ReplacedKeys(client, Bytes.of(prefix), Path.of(Bytes.text(saveIn)), console());
+            ShareOptions options = options().withSaver(replaced);
             options = name == null ? localName(client).map(options::withName).orElse(options) : options;
             options = theirName == null
                     ? localName(there).map(options::withTheirName).orElse(options)
                     : options;
             List<Long> originsBefore = merge || copy ? origins(client, there) : List.of();
-            long revisionBefore = copy ? revision(client) : 0;
-            SharedPrefix share = Sharing.share(Sharing.prefix(prefix), client, there, options);
+            SharedPrefix share;
+            try {
+                share = Sharing.share(Sharing.prefix(prefix), client, there, options);
+            } finally {
+                replaced.files().forEach(file -> console().note("saved what the copy replaces in " + file));
+            }
             List<String> messages = new ArrayList<>(List.of(Sharing.line(share)));
             if ((merge || copy) && originsBefore.equals(origins(client, there))) {
                 messages.add("The sites had joined already, so " + (copy ? "--copy" : "--merge")
@@ -181,11 +213,15 @@ final class ShareCommand extends ChangeCommand {
                         + Words.escape(Bytes.text(prefix))
                         + " --force" + connection.typed() + "\".");
             } else if (copy) {
-                messages.add("The keys of " + share.site() + " are replaced. Until a compaction, \"kv get "
-                        + Words.escape(Bytes.text(prefix)) + " --prefix --rev " + revisionBefore + connection.typed()
-                        + "\" shows the old ones.");
+                messages.add("The keys of " + share.site() + " are replaced."
+                        + replaced.keysFile()
+                                .map(file -> " The old ones are saved: \"kv import " + Words.escape(file)
+                                        + connection.typed() + "\" writes them again, at all sites.")
+                                .orElse(""));
             } else if (merge) {
-                messages.add("Keys that only one site had deleted come back. Keys that differ become conflicts.");
+                messages.add(
+                        "Keys that only one site had deleted may come back. Keys that differ become conflicts: see \"kv conflicts list"
+                                + connection.typed() + "\".");
             }
             if (share.stage() != Stage.READY
                     || share.peers().stream().anyMatch(peer -> peer.behind().isEmpty())) {
@@ -203,11 +239,6 @@ final class ShareCommand extends ChangeCommand {
                 .filter(share -> share.prefix().equals(Bytes.of(prefix)))
                 .map(share -> share.progress().origin())
                 .toList();
-    }
-
-    private long revision(KvClient site) {
-        RangeRequest any = RangeRequest.newBuilder().setKey(Bytes.of(prefix)).build();
-        return Waiting.on(site.raw().range(any)).getHeader().getRevision();
     }
 
     private Optional<String> localName(KvClient site) {

@@ -10,6 +10,7 @@ import io.lockstep.client.SharedPrefix;
 import io.lockstep.client.SharedPrefix.Peer;
 import io.lockstep.client.UnknownOutcome;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
 /** What {@code kv site share} and {@code kv up --share} have in common. */
@@ -32,8 +33,12 @@ public final class Sharing {
 
     /** Shares the prefix, and returns it as this site knows it. */
     public static SharedPrefix share(String prefix, KvClient here, KvClient there, ShareOptions options) {
+        return await(here.shares().share(prefix, there, options));
+    }
+
+    static SharedPrefix await(CompletableFuture<SharedPrefix> setup) {
         try {
-            return Waiting.on(here.shares().share(prefix, there, options));
+            return Waiting.on(setup);
         } catch (UnknownOutcome incomplete) {
             throw new CommandFailed(incomplete.reason());
         }

@@ -1,10 +1,13 @@
 package io.lockstep.cli.share;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.InstanceOfAssertFactories.PATH;
 import static org.awaitility.Awaitility.await;
 
 import io.lockstep.cli.KvRun;
 import io.lockstep.node.embedded.EmbeddedCluster;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -144,21 +147,68 @@ final class ShareCommandsTest {
     }
 
     @Test
-    void share_withMergeOrCopy_keepsOrReplacesThisSitesKeys() {
+    void share_withMergeOrCopy_keepsOrReplacesThisSitesKeys() throws IOException {
         for (String prefix : List.of("merge/", "copy/")) {
             done("a", "put " + prefix + "k 1");
             done("b", "put " + prefix + "k 2");
             done("b", "put " + prefix + "own 2");
         }
 
+        assertThat(failed("b", share("copy/", "b", "a") + " --copy --save-in missing"))
+                .contains("nothing was changed");
+        assertThat(kv("a", "site status").out()).doesNotContain("copy/");
         assertThat(done("b", share("merge/", "b", "a") + " --merge")).contains("become conflicts");
-        assertThat(done("b", share("copy/", "b", "a") + " --copy")).contains("The keys of b are replaced", "--rev");
+        assertThat(done("b", share("copy/", "b", "a") + " --copy"))
+                .contains("The keys of b are replaced", "kv import replaced-");
+        try (Stream<Path> files = Files.list(folder)) {
+            assertThat(files.toList()).singleElement(PATH).content().contains("copy/k", "copy/own");
+        }
         assertThat(done("b", share("copy/", "b", "a") + " --copy")).contains("--copy has changed nothing");
 
         awaitOutput("a", "get merge/own --print-value-only", "2\n");
         await().atMost(Duration.ofMinutes(2))
                 .until(() -> done("a", "conflicts list merge/").startsWith("merge/k: put at"));
         awaitOutput("b", "get copy/ --prefix", "copy/k\n1\n");
+    }
+
+    @Test
+    void share_withoutAnotherSite_changesTheTermsAtAllSites() {
+        assertThat(failed("a", "site share terms/ --conflicts keep")).contains("does not share terms/");
+        done("a", share("terms/", "a", "b") + " --retention 2h");
+
+        for (int time = 0; time < 2; time++) {
+            assertThat(done("b", "site share terms/ --conflicts keep")).contains("are kept", "the retention is 2h");
+        }
+
+        assertThat(kv("a", "site status").out()).contains("a shares terms/ (keep)");
+        done("a", "put terms/k 1 --ack sites");
+        assertThat(kv("a", "site share terms/ --copy").err()).contains("--with is missing");
+    }
+
+    @Test
+    void resolve_ofAPrefix_resolvesAllThatHaveTheVersion() {
+        for (String key : List.of("many/1", "many/2")) {
+            done("a", "put " + key + " a");
+            done("b", "put " + key + " b");
+        }
+        done("b", share("many/", "b", "a") + " --merge");
+        awaitOutput("a", "conflicts list many/", "many/1: put at b, put at a\nmany/2: put at b, put at a\n");
+
+        assertThat(failed("a", "conflicts resolve many/ --prefix --take c")).contains("0 conflicts resolved; 2 had no");
+        assertThat(done("a", "conflicts resolve many/ --prefix --take a"))
+                .contains("many/1 is resolved", "many/2 is resolved", "dropped  b  from before the sharing");
+        awaitOutput("b", "get many/ --prefix --print-value-only", "a\na\n");
+    }
+
+    @Test
+    void share_ofAnExpelledSiteThatMerges_mayRenameIt() {
+        done("a", share("name/", "a", "b"));
+        String renamed = "site share name/ --merge --name z --with " + endpoint("b");
+        assertThat(failed("a", renamed)).contains("is named a");
+        done("b", "site unshare name/ --peer a");
+
+        assertThat(done("a", renamed)).startsWith("z shares name/ with b");
+        done("a", "site unshare name/ --force");
     }
 
     @Test

@@ -18,6 +18,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The calls for the conflicts of one keyspace. They add and remove its prefix, and complete on the event loop. */
@@ -25,33 +28,46 @@ public record ConflictCalls(Caller caller, Port port) {
     /** Appended to a key, this gives the next possible key. */
     private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
 
+    private static final int RESOLVED_AT_ONCE = 64;
+
     /** The conflicts that have appeared or changed, and the cursor from which to continue. */
     record News(List<Conflict> conflicts, ByteString cursor) {}
 
     /** Reads all conflicts of the range, page by page. */
     public CompletableFuture<List<Conflict>> list(KeyRange range) {
+        List<Conflict> found = new ArrayList<>();
+        return Futures.map(
+                eachPage(range, 0, page -> CompletableFuture.completedFuture(found.addAll(page))),
+                end -> List.copyOf(found));
+    }
+
+    /** Handles one page before the next is read. */
+    private interface PageWork extends Function<List<Conflict>, CompletableFuture<?>> {}
+
+    private CompletableFuture<Boolean> eachPage(KeyRange range, int limit, PageWork work) {
         KeyRange stored = port.prefix().added(range);
-        CompletableFuture<List<Conflict>> all = new CompletableFuture<>();
+        CompletableFuture<Boolean> all = new CompletableFuture<>();
         ConflictsRequest first = ConflictsRequest.newBuilder()
                 .setKey(stored.key())
                 .setRangeEnd(stored.end())
+                .setLimit(limit)
                 .build();
-        readFrom(first, new ArrayList<>(), all);
+        readFrom(first, work, all);
         return all;
     }
 
-    private void readFrom(ConflictsRequest request, List<Conflict> found, CompletableFuture<List<Conflict>> all) {
+    private void readFrom(ConflictsRequest request, PageWork work, CompletableFuture<Boolean> all) {
         var call = caller.read(SharesGrpc.getConflictsMethod(), request);
         var unused = Futures.cancelling(call, all);
-        call.thenAccept(page -> {
+        call.thenCompose(page -> work.apply(shown(page.getConflictsList())).thenApply(done -> page))
+                .thenAccept(page -> {
                     port.saw(page.getHeader().getRevision());
-                    found.addAll(shown(page.getConflictsList()));
                     if (page.getMore()) {
                         ByteString last =
                                 page.getConflicts(page.getConflictsCount() - 1).getKey();
-                        readFrom(request.toBuilder().setKey(last.concat(ZERO)).build(), found, all);
+                        readFrom(request.toBuilder().setKey(last.concat(ZERO)).build(), work, all);
                     } else {
-                        all.complete(List.copyOf(found));
+                        all.complete(true);
                     }
                 })
                 .exceptionally(failure -> {
@@ -94,10 +110,27 @@ public record ConflictCalls(Caller caller, Port port) {
         for (Conflict.Version version : conflict.versions()) {
             request.addReplacesBuilder().setOrigin(version.origin()).setNumber(version.number());
         }
-        return Futures.map(caller.write(SharesGrpc.getResolveMethod(), request.build()), answer -> {
+        return Futures.map(Resolutions.send(caller, request.build()), answer -> {
             port.saw(answer.getHeader().getRevision());
             return answer.getSucceeded();
         });
+    }
+
+    /** Resolves each conflict of the range with its newest version that matches, and completes with their number. */
+    public CompletableFuture<Long> resolveAll(KeyRange range, Predicate<Conflict.Version> keeps) {
+        AtomicLong resolved = new AtomicLong();
+        Function<Conflict, CompletableFuture<?>> one = conflict -> conflict.versions().stream()
+                .filter(keeps)
+                .findFirst()
+                .map(kept -> resolve(conflict, kept.deleted() ? null : kept.valueBytes()))
+                .orElse(CompletableFuture.completedFuture(false))
+                .thenAccept(done -> resolved.addAndGet(done ? 1 : 0));
+        return Futures.map(
+                eachPage(
+                        range,
+                        RESOLVED_AT_ONCE,
+                        page -> CompletableFuture.allOf(page.stream().map(one).toArray(CompletableFuture<?>[]::new))),
+                end -> resolved.get());
     }
 
     private List<Conflict> shown(List<io.lockstep.proto.share.Conflict> stored) {

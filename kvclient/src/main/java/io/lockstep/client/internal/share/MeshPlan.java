@@ -67,10 +67,6 @@ final class MeshPlan {
         if (wish.prefix().isEmpty()) {
             throw new Refused("the prefix is empty: share a prefix such as carts/");
         }
-        if (here.clusterId() == there.clusterId()) {
-            throw new Refused("both sides are the same cluster, " + Long.toHexString(here.clusterId())
-                    + ": --endpoints or --site selects the site at which the command runs, and --with the other one");
-        }
         if (all.size() > MAX_SITES) {
             throw new Refused(all.size() + " sites would share " + prefix + ", but the limit is " + MAX_SITES);
         }
@@ -110,10 +106,13 @@ final class MeshPlan {
     }
 
     private static void checkNotCut(SiteFacts site) {
-        site.peers().stream().filter(Peer::getCut).findFirst().ifPresent(peer -> {
-            throw new Refused(
-                    site.label() + " has cut its link to " + peer.getSite() + ": run \"kv site heal\" there first");
-        });
+        site.peers().stream()
+                .filter(peer -> peer.getCut() && !peer.getRestored())
+                .findFirst()
+                .ifPresent(peer -> {
+                    throw new Refused(site.label() + " has cut its link to " + peer.getSite()
+                            + ": run \"kv site heal\" there first");
+                });
     }
 
     private static void checkNoLeases(SiteFacts site) {
@@ -141,7 +140,8 @@ final class MeshPlan {
             Optional<T> its = site.share().map(setting);
             if (its.isPresent() && agreed.isPresent() && !its.equals(agreed)) {
                 throw new Refused(site.label() + " shares " + prefix + " with " + text.apply(its.get()) + ", not with "
-                        + text.apply(agreed.get()) + ": all sites must agree, and only unsharing changes it");
+                        + text.apply(agreed.get())
+                        + ": all sites must agree, and \"kv site share\" without --with changes it");
             }
             agreed = its.isPresent() ? its : agreed;
         }
@@ -184,6 +184,9 @@ final class MeshPlan {
                         .map(Peer::getSite)
                         .findFirst());
         if (asked != null && known.isPresent() && !known.get().equals(asked)) {
+            if (site.equals(here) && mayRename(known.get())) {
+                return asked;
+            }
             throw new Refused(site.label() + " is named " + known.get() + " for " + prefix + ", not " + asked
                     + ": use that name, or give none");
         }
@@ -191,7 +194,21 @@ final class MeshPlan {
                 .or(() -> site.response().getSharesList().stream()
                         .map(status -> status.getShare().getSite())
                         .findFirst())
-                .orElse("site-" + String.format("%016x", site.clusterId()).substring(0, 6));
+                .orElseGet(() -> defaultName(site));
+    }
+
+    /** A site that joins anew may take another name, if no peer knows its old one any more. */
+    private boolean mayRename(String old) {
+        return wish.keys() != ExistingKeys.REFUSE
+                && here.hasMarks()
+                && there.share().isPresent()
+                && all.stream().allMatch(site -> site.peer(old).isEmpty());
+    }
+
+    private String defaultName(SiteFacts site) {
+        boolean isUnique = all.stream().allMatch(other -> other.equals(site) || other.clusterId() != site.clusterId());
+        return "site-" + String.format("%016x", site.clusterId()).substring(0, 6)
+                + (isUnique ? "" : "-" + (all.indexOf(site) + 1));
     }
 
     /**
@@ -217,11 +234,9 @@ final class MeshPlan {
                 }
                 yield Join.Keys.OWN;
             }
-            // A site that merges begins a new history, which only the newcomer or the refused site needs.
-            case MERGE ->
-                site.equals(there.share().isEmpty() && here.share().isPresent() ? there : here)
-                        ? Join.Keys.MERGE
-                        : Join.Keys.OWN;
+            // A site that merges begins a new history, which only the newcomer or the refused site needs. Its keys
+            // from before the sharing rank lowest.
+            case MERGE -> site.equals(there.share().isEmpty() ? there : here) ? Join.Keys.MERGE : Join.Keys.OWN;
             case COPY -> {
                 checkDirectionOfCopy();
                 yield site.equals(here) ? Join.Keys.COPY : Join.Keys.OWN;

@@ -2,6 +2,9 @@ package io.lockstep.client.internal.share;
 
 import io.grpc.Status;
 import io.lockstep.api.ClusterGrpc;
+import io.lockstep.api.LeaseGrantRequest;
+import io.lockstep.api.LeaseGrpc;
+import io.lockstep.api.LeaseTimeToLiveRequest;
 import io.lockstep.api.MaintenanceGrpc;
 import io.lockstep.api.MemberListRequest;
 import io.lockstep.api.StatusRequest;
@@ -15,10 +18,14 @@ import io.lockstep.client.internal.call.Failure;
 import io.lockstep.client.internal.share.MeshPlan.Refused;
 import io.lockstep.client.internal.share.MeshPlan.Step;
 import io.lockstep.proto.share.ChangeShareRequest;
+import io.lockstep.proto.share.Join;
 import io.lockstep.proto.share.Peer;
+import io.lockstep.proto.share.SetLinks;
+import io.lockstep.proto.share.Share;
 import io.lockstep.proto.share.ShareStatus;
 import io.lockstep.proto.share.ShareStatusRequest;
 import io.lockstep.proto.share.SharesGrpc;
+import io.lockstep.proto.share.Terms;
 import io.lockstep.proto.site.SiteRecord;
 import io.lockstep.proto.site.SiteStatusRequest;
 import io.lockstep.proto.site.SitesGrpc;
@@ -30,9 +37,12 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 
 /**
  * Asks all sites of a prefix for their state, sends them what {@link MeshPlan} has decided, and waits for the links.
@@ -40,6 +50,9 @@ import java.util.function.Function;
  */
 public final class ShareSetup {
     private static final int FEATURE_LEVEL = 3;
+
+    /** The TTL of an empty lease that tells two clusters apart. */
+    private static final long PROBE_SECONDS = 60;
 
     /**
      * How long a stopped link or a low feature level may be left over from an earlier moment. After that, the setup
@@ -55,23 +68,36 @@ public final class ShareSetup {
 
     private final Wish wish;
     private final Entry here;
-    private final Entry there;
     private final Map<String, Caller> callersByLabel = new HashMap<>();
     private final List<Visit> visits = new ArrayList<>();
     private final CompletableFuture<ShareStatus> done = new CompletableFuture<>();
     private boolean changed;
 
-    public ShareSetup(Wish wish, Entry here, Entry there) {
+    public ShareSetup(Wish wish, Entry here) {
         this.wish = wish;
         this.here = here;
-        this.there = there;
     }
 
-    /** Starts the setup. The result is the prefix at this site. */
-    public CompletableFuture<ShareStatus> start() {
+    /**
+     * Starts the setup. The result is the prefix at this site.
+     *
+     * @param saver gets the revision at which this site has the keys that a copy replaces
+     */
+    public CompletableFuture<ShareStatus> connect(Entry there, LongConsumer saver) {
+        return start(() -> run(there, saver));
+    }
+
+    /** Gives all sites of the prefix the wished rule and retention, and otherwise those of this site. */
+    public CompletableFuture<ShareStatus> changeTerms() {
+        return start(this::runChange);
+    }
+
+    private CompletableFuture<ShareStatus> start(Supplier<SiteFacts> work) {
         here.caller().listening().execute(() -> {
             try {
-                done.complete(run());
+                done.complete(again(work.get())
+                        .status()
+                        .orElseThrow(() -> new Refused("somebody has unshared the prefix at this site")));
             } catch (Refused refused) {
                 fail(here.caller().refusal(Status.Code.FAILED_PRECONDITION, String.valueOf(refused.getMessage())));
             } catch (ClientException failed) {
@@ -85,17 +111,62 @@ public final class ShareSetup {
         return done;
     }
 
-    private ShareStatus run() {
+    private SiteFacts run(Entry there, LongConsumer saver) {
         SiteFacts ours = inspect("this site", here.caller(), wish.here().urls());
         SiteFacts theirs =
                 inspect("the other site", there.caller(), wish.there().urls());
+        if (ours.clusterId() == theirs.clusterId() && isSameCluster(there.caller())) {
+            throw new Refused("both sides are the same cluster, " + Long.toHexString(ours.clusterId())
+                    + ": --endpoints or --site selects the site at which the command runs, and --with the other one");
+        }
         List<SiteFacts> sites = new ArrayList<>(List.of(ours, theirs));
         addPeers(sites, ours, here);
         addPeers(sites, theirs, there);
         List<Step> steps = new MeshPlan(wish, ours, theirs, sites.subList(2, sites.size())).steps();
-        steps.forEach(this::join);
-        awaitLinks(steps);
-        return again(ours).status().orElseThrow(() -> new Refused("somebody has unshared the prefix at this site"));
+        long savedRevision = ours.response().getHeader().getRevision();
+        if (steps.stream().anyMatch(step -> step.join().getKeys() == Join.Keys.COPY)) {
+            saver.accept(savedRevision);
+        }
+        for (Step step : steps) {
+            long revision = join(step);
+            if (step.join().getKeys() == Join.Keys.COPY && revision != savedRevision) {
+                saver.accept(revision);
+            }
+        }
+        awaitLinks(sites);
+        return ours;
+    }
+
+    /** Clusters that were bootstrapped with equal settings have equal ids, but don't see each other's leases. */
+    private boolean isSameCluster(Caller there) {
+        long id = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
+        LeaseGrantRequest grant =
+                LeaseGrantRequest.newBuilder().setID(id).setTTL(PROBE_SECONDS).build();
+        var unused = Blocking.await(() -> here.caller().write(LeaseGrpc.getLeaseGrantMethod(), grant));
+        LeaseTimeToLiveRequest look =
+                LeaseTimeToLiveRequest.newBuilder().setID(id).build();
+        return Blocking.await(() -> there.localRead(LeaseGrpc.getLeaseTimeToLiveMethod(), look))
+                        .getTTL()
+                >= 0;
+    }
+
+    private SiteFacts runChange() {
+        SiteFacts ours = inspect("this site", here.caller(), List.of());
+        Share share = ours.share()
+                .orElseThrow(() -> new Refused("this site does not share "
+                        + wish.prefix().toStringUtf8() + ": to start that, name the other site with --with"));
+        List<SiteFacts> sites = new ArrayList<>(List.of(ours));
+        addPeers(sites, ours, here);
+        sites.stream().filter(site -> !site.hasMarks()).findFirst().ifPresent(site -> {
+            throw new Refused(site.label() + " can't change the rule or the retention yet: upgrade it to 0.4.0, and"
+                    + " run \"kv upgrade finish\" there");
+        });
+        Terms.Builder terms = Terms.newBuilder()
+                .setRule(Objects.requireNonNullElse(wish.rule(), share.getRule()))
+                .setRetentionMillis(wish.retentionMillis() > 0 ? wish.retentionMillis() : share.getRetentionMillis());
+        sites.forEach(site -> change(site, ChangeShareRequest.newBuilder().setTerms(terms)));
+        awaitLinks(sites);
+        return ours;
     }
 
     private void addPeers(List<SiteFacts> sites, SiteFacts site, Entry entry) {
@@ -192,36 +263,47 @@ public final class ShareSetup {
         return Objects.requireNonNull(callersByLabel.get(label));
     }
 
-    private void join(Step step) {
-        checkNotCancelled();
-        ChangeShareRequest request = ChangeShareRequest.newBuilder()
-                .setPrefix(wish.prefix())
-                .setJoin(step.join())
-                .build();
-        var unused = Blocking.await(() -> callerOf(step.site().label()).write(SharesGrpc.getChangeMethod(), request));
-        changed = true;
+    /** Returns the site's revision at the join. To share a prefix with a restored site turns its links on. */
+    private long join(Step step) {
+        long revision = change(step.site(), ChangeShareRequest.newBuilder().setJoin(step.join()));
+        List<String> off = step.site().peersOff();
+        if (!off.isEmpty()) {
+            change(
+                    step.site(),
+                    ChangeShareRequest.newBuilder()
+                            .setLinks(SetLinks.newBuilder().addAllSites(off)));
+        }
+        return revision;
     }
 
-    private void awaitLinks(List<Step> steps) {
+    private long change(SiteFacts site, ChangeShareRequest.Builder change) {
+        checkNotCancelled();
+        ChangeShareRequest request = change.setPrefix(wish.prefix()).build();
+        var response = Blocking.await(() -> callerOf(site.label()).write(SharesGrpc.getChangeMethod(), request));
+        changed = true;
+        return response.getHeader().getRevision();
+    }
+
+    /** Waits for no link while one is cut, which only a change of the terms allows. */
+    private void awaitLinks(List<SiteFacts> sites) {
         long startNanos = System.nanoTime();
-        for (Step step : steps) {
-            for (Peer peer : step.join().getPeersList()) {
-                awaitLink(step, peer.getSite(), startNanos);
-            }
+        List<SiteFacts> joined = sites.stream().map(this::again).toList();
+        if (joined.stream().flatMap(site -> site.peers().stream()).noneMatch(Peer::getCut)) {
+            joined.forEach(site -> site.peers().forEach(peer -> awaitLink(site, peer.getSite(), startNanos)));
         }
     }
 
-    private void awaitLink(Step step, String peer, long startNanos) {
+    private void awaitLink(SiteFacts joined, String peer, long startNanos) {
         while (true) {
-            SiteFacts site = again(step.site());
+            SiteFacts site = again(joined);
             Optional<String> problem = site.problemWith(peer);
             if (problem.isEmpty()) {
                 return;
             }
             long waitedNanos = System.nanoTime() - startNanos;
             if (waitedNanos > wish.timeout().toNanos() || (site.isStopped(peer) && waitedNanos > SETTLE_NANOS)) {
-                throw new Refused("the link of site " + step.join().getSite() + " to " + peer + " does not work: "
-                        + problem.get());
+                throw new Refused("the link of site "
+                        + joined.share().orElseThrow().getSite() + " to " + peer + " does not work: " + problem.get());
             }
             pause();
         }

@@ -45,6 +45,19 @@ record SiteFacts(String label, ByteString prefix, List<String> urls, ShareStatus
                 .findFirst();
     }
 
+    /** Returns the peers whose links are off because this site was restored. */
+    List<String> peersOff() {
+        return peers().stream()
+                .filter(peer -> peer.getCut() && peer.getRestored())
+                .map(Peer::getSite)
+                .toList();
+    }
+
+    /** Returns whether the site shares the prefix at feature level 4. */
+    boolean hasMarks() {
+        return share().filter(share -> share.getMarksCount() > 0).isPresent();
+    }
+
     /** Returns whether the site has keys, or may have deleted keys that another site would bring back. */
     boolean hasData() {
         return response.getHasProbedKeys()
@@ -58,7 +71,11 @@ record SiteFacts(String label, ByteString prefix, List<String> urls, ShareStatus
     boolean is(Peer peer, SiteFacts knownBy) {
         boolean sameName =
                 share().filter(share -> share.getSite().equals(peer.getSite())).isPresent();
-        return peer.getClusterId() == clusterId()
+        // Clusters with equal settings have equal ids. But a site that does not share the prefix serves no link.
+        boolean mayHaveLeft = share().isEmpty()
+                && clusterId() != knownBy.clusterId()
+                && knownBy.link(peer.getSite()).filter(PeerLink::getConnected).isEmpty();
+        return (peer.getClusterId() == clusterId() && (sameName || mayHaveLeft))
                 || peer.getEndpointsList().stream().anyMatch(urls::contains)
                 || (sameName
                         && knownBy.share()
