@@ -3,7 +3,9 @@ package io.lockstep.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.lockstep.node.FatalHandler;
 import io.lockstep.node.KvNode;
+import io.lockstep.node.config.NodeConfig;
 import io.lockstep.node.config.NodeFlags;
 import io.lockstep.node.config.SettingSources;
 import io.lockstep.node.config.Settings;
@@ -22,6 +24,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
@@ -35,17 +39,20 @@ import picocli.CommandLine;
  * The machines of a page's examples, each with the Debian package. Their files are below a folder, their nodes run in
  * this JVM, and the page's addresses stand for free ports of 127.0.0.1.
  */
-final class Machines implements AutoCloseable {
-    static final Duration PATIENCE = Duration.ofSeconds(90);
+public final class Machines implements AutoCloseable {
+    public static final Duration PATIENCE = Duration.ofSeconds(90);
 
     private static final Pattern ADDRESS = Pattern.compile("(10\\.\\d+\\.\\d+\\.\\d+|127\\.0\\.0\\.1):(2379|2380)\\b");
     private static final Pattern VARIABLE = Pattern.compile("(?m)^(\\w+)=\"?(.*?)\"?$");
+
+    /** The ports of all instances. Tests on several threads use them, and a stopped node does not hold its ports. */
+    private static final Set<Integer> RESERVED = ConcurrentHashMap.newKeySet();
 
     private final Path folder;
     private final Map<String, Integer> ports = new HashMap<>();
     private final List<Machine> all = new ArrayList<>();
 
-    Machines(Path folder) {
+    public Machines(Path folder) {
         this.folder = folder;
     }
 
@@ -56,6 +63,16 @@ final class Machines implements AutoCloseable {
      * @param settings more lines for each member's settings file
      */
     List<Machine> cluster(String network, int size, String... settings) throws IOException {
+        List<Machine> cluster = installed(network, size, settings);
+        for (Machine machine : cluster) {
+            machine.start();
+        }
+        cluster.get(0).awaitMembers(size);
+        return cluster;
+    }
+
+    /** Like {@link #cluster}, but starts nothing. */
+    public List<Machine> installed(String network, int size, String... settings) throws IOException {
         String members = IntStream.rangeClosed(1, size)
                 .mapToObj(i -> "n" + i + "=http://" + network + "." + i + ":2380")
                 .collect(Collectors.joining(","));
@@ -65,9 +82,7 @@ final class Machines implements AutoCloseable {
             all.add(machine);
             cluster.add(machine);
             machine.install("n" + i, members, List.of(settings));
-            machine.start();
         }
-        cluster.get(0).awaitMembers(size);
         return cluster;
     }
 
@@ -76,7 +91,7 @@ final class Machines implements AutoCloseable {
         while (true) {
             int port = ThreadLocalRandom.current().nextInt(12_000, 20_000);
             try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-                if (!ports.containsValue(port)) {
+                if (RESERVED.add(port)) {
                     return socket.getLocalPort();
                 }
             } catch (IOException taken) {
@@ -88,10 +103,11 @@ final class Machines implements AutoCloseable {
     @Override
     public void close() {
         all.forEach(Machine::powerOff);
+        RESERVED.removeAll(ports.values());
     }
 
     /** One machine. The thread of the test uses it. */
-    final class Machine {
+    public final class Machine {
         private final String host;
         private final Path root;
         private @Nullable KvNode node;
@@ -119,7 +135,7 @@ final class Machines implements AutoCloseable {
             Files.createFile(file("/etc/default/lockstep"));
         }
 
-        Path file(String path) {
+        public Path file(String path) {
             return root.resolve(path.substring(1));
         }
 
@@ -129,7 +145,7 @@ final class Machines implements AutoCloseable {
         }
 
         /** Replaces the page's addresses by real ones. */
-        String reachable(String text) {
+        public String reachable(String text) {
             return ADDRESS.matcher(text).replaceAll(found -> {
                 String address = found.group().replace("127.0.0.1", host);
                 return "127.0.0.1:" + ports.computeIfAbsent(address, key -> freePort());
@@ -137,7 +153,7 @@ final class Machines implements AutoCloseable {
         }
 
         /** A copy of the settings file with real addresses. */
-        private String settingsFile() {
+        public String settingsFile() {
             try {
                 String text = reachable(Files.readString(file("/etc/lockstep/lockstep.yaml")));
                 return Files.writeString(root.resolve("reachable.yaml"), text).toString();
@@ -148,6 +164,15 @@ final class Machines implements AutoCloseable {
 
         /** Starts the node from the two files that the package's service reads. */
         void start() throws IOException {
+            node = KvNode.start(config());
+        }
+
+        /** Starts a node that stays open if it can't continue. The caller then powers the machine off. */
+        public void start(FatalHandler fatal) throws IOException {
+            node = KvNode.start(config(), fatal);
+        }
+
+        private NodeConfig config() throws IOException {
             Map<String, String> variables = new HashMap<>();
             VARIABLE.matcher(reachable(Files.readString(file("/etc/default/lockstep"))))
                     .results()
@@ -157,18 +182,18 @@ final class Machines implements AutoCloseable {
             new CommandLine(flags)
                     .setDefaultValueProvider(SettingSources.of(arguments, variables, Settings.names()))
                     .parseArgs(arguments.toArray(String[]::new));
-            node = KvNode.start(flags.toConfig());
+            return flags.toConfig();
         }
 
-        KvNode node() {
+        public KvNode node() {
             return Objects.requireNonNull(node, "the node is stopped");
         }
 
-        void stop() {
+        public void stop() {
             end(KvNode::close);
         }
 
-        void powerOff() {
+        public void powerOff() {
             end(running -> running.faults().crash());
         }
 
@@ -209,7 +234,7 @@ final class Machines implements AutoCloseable {
                     .out();
         }
 
-        String get(String url) throws IOException {
+        public String get(String url) throws IOException {
             try (InputStream page = URI.create(reachable(url)).toURL().openStream()) {
                 return new String(page.readAllBytes(), StandardCharsets.UTF_8);
             }

@@ -1,0 +1,196 @@
+package io.lockstep.cli.walk;
+
+import static io.lockstep.cli.walk.Action.Outcome.CHANGED;
+import static io.lockstep.cli.walk.Action.Outcome.SKIPPED;
+import static io.lockstep.cli.walk.Action.Outcome.UNCHANGED;
+
+import io.lockstep.cli.walk.Action.Outcome;
+import io.lockstep.cli.walk.Operator.Said;
+import io.lockstep.client.SharedPrefix;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** What an operator does to sites: to their roles, and to the prefix that they share. */
+record SiteActions(World world, Operator operator, Oracles oracles) {
+    /**
+     * A command that says this was not refused, but has stopped half-way. sites.md: "If the command fails half-way, run
+     * it again". kv.md, on share: "If it is interrupted, repeat it"; on unshare: "If one of them can't be notified, the
+     * exit code is 1"; on heal: "The exit code is 1 if that has not happened in time".
+     */
+    private static final Pattern HALF_WAY =
+            Pattern.compile("(?i)repeat (the|this|it)|still waits for|not exchanged all writes");
+
+    Outcome cutNetwork() {
+        if (world.isCut()) {
+            return SKIPPED;
+        }
+        world.cutNetwork();
+        return CHANGED;
+    }
+
+    /** Runs a command. O5: if it is refused, the site stays as it was. */
+    Outcome change(Place at, String command) {
+        List<String> before = roles();
+        String standing = at.live().orElseThrow().standing();
+        Said said = operator.kv(at, command);
+        oracles.settle();
+        String now = at.live().map(Look::standing).orElse("stopped");
+        if (!said.ok() && !HALF_WAY.matcher(said.text()).find() && !now.equals(standing)) {
+            throw new Violation("O5 a refused command has changed a site", "before: " + standing + "; after: " + now);
+        }
+        Optional<String> replay = said.advice().stream()
+                .filter(advice -> said.ok() && advice.startsWith("site replay"))
+                .findFirst();
+        replay.ifPresent(advice -> operator.kv(at, advice));
+        return replay.isEmpty() && roles().equals(before) && now.equals(standing) ? UNCHANGED : CHANGED;
+    }
+
+    /** Describes who follows whom and who shares with whom, to see whether a command had an effect. */
+    private List<String> roles() {
+        return world.places.stream()
+                .flatMap(place -> place.live().stream())
+                .map(look -> List.of(
+                                look.status().role(),
+                                look.status().source(),
+                                look.status().standbys(),
+                                look.status().others(),
+                                look.status().timeline(),
+                                look.isCaughtUp(),
+                                look.shares().stream()
+                                        .map(share -> share.progress().origin())
+                                        .toList(),
+                                look.peers().stream()
+                                        .map(peer -> peer.name() + peer.works())
+                                        .toList())
+                        .toString())
+                .toList();
+    }
+
+    Outcome obey(Place at) {
+        Look look = at.live().orElseThrow();
+        boolean isWell = look.status().problem().isEmpty()
+                && (look.leads() || look.isCaughtUp())
+                && look.peers().stream().allMatch(SharedPrefix.Peer::works);
+        if (isWell || world.isCut()) {
+            return SKIPPED;
+        }
+        return operator.obey(at, 3).isEmpty() ? UNCHANGED : CHANGED;
+    }
+
+    Outcome follow(Place at) {
+        return change(at, followCommand(at));
+    }
+
+    String followCommand(Place at) {
+        return "site follow " + world.leadingSiteFor(at).address() + (world.setup.users() ? " --with-users" : "");
+    }
+
+    Outcome followByForce(Place at) {
+        return change(at, followCommand(at) + " --force --yes --save " + world.newFile("lost.jsonl"));
+    }
+
+    /** O2: after a switch, the new leading site has all keys of the old one. */
+    Outcome takeOver(Place at) {
+        Optional<Map<String, String>> owed = world.sourceOf(at)
+                .filter(source -> source.leads() && at.live().orElseThrow().follows())
+                .flatMap(Place::live)
+                .map(look -> look.values(key -> key.startsWith(Clients.OWN)));
+        Outcome outcome = change(at, "site switch --wait 5s");
+        if (at.leads() && owed.isPresent()) {
+            Map<String, String> now = at.live().orElseThrow().values(key -> key.startsWith(Clients.OWN));
+            if (!now.equals(owed.get())) {
+                throw new Violation("O2 a switch has lost writes", Oracles.difference(owed.get(), now));
+            }
+        }
+        return outcome;
+    }
+
+    Outcome failOver(Place at) {
+        Optional<Place> source = world.sourceOf(at).filter(Place::leads);
+        if (source.isEmpty() || !at.live().orElseThrow().follows()) {
+            return SKIPPED;
+        }
+        world.crash(at);
+        world.clients.writeEverywhere();
+        oracles.settle();
+        world.crash(source.get());
+        world.start(at);
+        oracles.settle();
+        world.clients.writeEverywhere();
+        operator.kv(at, "site promote --yes");
+        return CHANGED;
+    }
+
+    Outcome rejoin(Place at) {
+        if (at.retriesForce) {
+            return SKIPPED;
+        }
+        boolean wasStopped = !at.runs();
+        if (wasStopped) {
+            world.start(at);
+            oracles.settle();
+        }
+        Said said = operator.kv(at, "recover --endpoints " + at.localAddress() + " --yes");
+        return wasStopped || said.text().contains("has taken over") ? CHANGED : UNCHANGED;
+    }
+
+    Outcome replay(Place at) {
+        Place leader = world.leadingSiteFor(at);
+        Said lost = operator.kv(at, "site lost");
+        String changes =
+                lost.text().lines().filter(line -> line.startsWith("{")).collect(Collectors.joining("\n"));
+        if (!lost.ok() || changes.isEmpty() || !leader.leads() || !world.replayed.add(changes)) {
+            return UNCHANGED; // sites.md: "You can rerun the command after an interruption, but not later"
+        }
+        try {
+            operator.kv(leader, "site replay " + Files.writeString(world.newFile("lost.jsonl"), changes + "\n"));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return CHANGED;
+    }
+
+    Outcome forget(Place at) {
+        Look look = at.live().orElseThrow();
+        return Stream.concat(look.status().standbys().stream(), look.status().others().stream())
+                .flatMap(site -> world.place(site).stream())
+                .min(Comparator.comparing(Place::runs))
+                .map(other -> change(at, "site forget " + other.address()))
+                .orElse(SKIPPED);
+    }
+
+    Outcome share(Place at, String options) {
+        Place other = world.peerFor(at);
+        return other.runs() ? change(at, shareCommand(at, other) + " --wait 5s" + options) : SKIPPED;
+    }
+
+    /** A site keeps the name that it has, which after a switch may be that of another machine. */
+    static String shareCommand(Place at, Place other) {
+        return "site share " + Clients.SHARED + " --with " + other.address() + " --conflicts keep"
+                + (hasName(at) ? "" : " --name " + at)
+                + (hasName(other) ? "" : " --their-name " + other);
+    }
+
+    private static boolean hasName(Place place) {
+        return place.seen().filter(look -> !look.shares().isEmpty()).isPresent();
+    }
+
+    Outcome unshare(Place at, String options) {
+        return change(at, "site unshare " + Clients.SHARED + options);
+    }
+
+    Outcome expel(Place at) {
+        return at.live().orElseThrow().peers().stream()
+                .min(Comparator.comparing(SharedPrefix.Peer::works))
+                .map(peer -> unshare(at, " --peer " + peer.name()))
+                .orElse(SKIPPED);
+    }
+}
