@@ -145,7 +145,6 @@ public enum FaultKind {
     SITE_UNREACHABLE(Group.PROMOTION, Aim.OPEN, false, LostSite::unreachable),
 
     CLUSTER_RESTORED(Group.OPERATOR, Aim.ALL, false, OperatorFaults::restored),
-    CLUSTER_FORCED(Group.OPERATOR, Aim.ALL, false, OperatorFaults::forced),
     LEADER_WIPED(Group.OPERATOR, Aim.LEADER, true, OperatorFaults::wiped),
     MINORITY_WIPED(Group.OPERATOR, Aim.MINORITY, true, OperatorFaults::wiped),
     SETTINGS_OF_ONE(Group.OPERATOR, Aim.LEADER_OR_ONE, true, OperatorFaults::changedSettings),
@@ -153,7 +152,7 @@ public enum FaultKind {
 
     STANDBY_RESTORED(Group.OPERATOR_SITES, Aim.OPEN, true, SiteRepairs::standbyRestored),
     STANDBY_SEEDED(Group.OPERATOR_SITES, Aim.ONE, true, SiteRepairs::standbySeeded),
-    STANDBY_FORCED(Group.OPERATOR_SITES, Aim.OPEN, true, SiteFaults.atStandby(CLUSTER_FORCED)),
+    STANDBY_FORCED(Group.OPERATOR_SITES, Aim.OPEN, true, OperatorFaults::standbyForced),
     STANDBY_WIPED(Group.OPERATOR_SITES, Aim.OPEN, true, SiteRepairs::standbyWiped),
     SOURCE_WIPED(Group.OPERATOR_SITES, Aim.ALL, false, WipedSource::new),
     SWITCH_ABORTED(Group.OPERATOR_SITES, Aim.OPEN, false, SiteRepairs::switchAborted),

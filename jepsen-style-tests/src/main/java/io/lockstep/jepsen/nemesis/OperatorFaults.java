@@ -32,9 +32,12 @@ final class OperatorFaults {
     }
 
     /**
-     * All members die. The one with the highest revision continues alone, and the others join it without their data.
+     * All members of the standby die. The one with the highest revision continues alone, and the others join it without
+     * their data. A leading site would skip revisions and compact its history, which the checkers could not follow.
      */
-    static Fault forced(Cluster cluster, List<Integer> nodes) {
+    static Fault standbyForced(Cluster sites, List<Integer> unused) {
+        Cluster cluster = sites.standby().cluster();
+        List<Integer> nodes = cluster.nodes();
         return Fault.of(() -> cluster.kill(nodes), () -> {
             int survivor = Backup.newestOfStopped(cluster).node();
             List<Integer> alone = List.of(survivor);
