@@ -11,6 +11,7 @@ import io.lockstep.api.AlarmType;
 import io.lockstep.api.AuthGrpc;
 import io.lockstep.api.AuthUserAddRequest;
 import io.lockstep.api.AuthUserListRequest;
+import io.lockstep.api.KVGrpc;
 import io.lockstep.api.MaintenanceGrpc;
 import io.lockstep.api.Member;
 import io.lockstep.api.MemberRemoveRequest;
@@ -22,6 +23,8 @@ import io.lockstep.node.config.EmbeddedConfig;
 import io.lockstep.node.config.HostPort;
 import io.lockstep.node.config.Recovery;
 import io.lockstep.node.directory.StoppedMember;
+import io.lockstep.node.embedded.EmbeddedCluster;
+import io.lockstep.node.embedded.SiteCalls;
 import io.lockstep.node.raft.DurableFiles;
 import io.lockstep.node.raft.RaftStartException;
 import io.lockstep.node.restore.Restoration;
@@ -261,6 +264,30 @@ class LostMajorityTest {
 
         nodes.awaitMembers("a", "a");
         assertThatThrownBy(() -> nodes.kv("a").put(NamedNodes.put("k"))).hasMessageContaining("follows another one");
+    }
+
+    @Test
+    @Tag("full")
+    void forcedSource_isStillFollowedByItsStandby() {
+        EmbeddedConfig source = nodes.settings("a", "a").clientUrls(nodes.url("clients"));
+        nodes.start(source);
+        nodes.put("a", "before");
+        try (EmbeddedCluster standby = EmbeddedCluster.start(1)) {
+            SiteCalls.follow(standby, List.of(nodes.url("clients")), false);
+            KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(standby.channel(0));
+            RangeRequest after = RangeRequest.newBuilder()
+                    .setKey(ByteString.copyFromUtf8("after"))
+                    .build();
+            NamedNodes.served(() -> kv.range(after));
+            nodes.crash("a");
+
+            nodes.start(source.recovery(FORCE));
+            long revision = nodes.put("a", "after").getRevision();
+
+            assertThat(revision).isGreaterThan(1_000_000_000);
+            assertThat(NamedNodes.served(() -> kv.range(after)).getKvs(0).getModRevision())
+                    .isEqualTo(revision);
+        }
     }
 
     /** As after a crash between receiving a snapshot and installing it. */

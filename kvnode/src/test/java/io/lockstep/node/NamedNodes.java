@@ -124,10 +124,10 @@ public final class NamedNodes implements AutoCloseable {
         DurableFiles.delete(directory(name));
     }
 
-    /** Copies a member's directory. A node that runs must be idle, as for a snapshot of its machine. */
+    /** Copies the directory of a member that is down. */
     void copy(String name, String copy) throws IOException {
         try (Stream<Path> tree = Files.walk(directory(name))) {
-            for (Path file : tree.filter(each -> !each.endsWith("LOCK")).toList()) {
+            for (Path file : tree.toList()) {
                 Files.copy(file, directory(copy).resolve(directory(name).relativize(file)));
             }
         }

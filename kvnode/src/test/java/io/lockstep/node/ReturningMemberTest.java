@@ -17,6 +17,7 @@ import io.lockstep.proto.peer.RunRecord;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -74,8 +75,14 @@ class ReturningMemberTest {
 
     @Test
     void member_setBackWithinOneRun_stopsAndDoesNotStartWhileItsWitnessIsAway() throws IOException {
+        nodes.crash("b", "c");
         nodes.copy("c", "copy");
-        nodes.crash("b");
+        start("c");
+        // The copy now looks like a snapshot of the machine, taken just after this start.
+        Files.copy(
+                nodes.directory("c").resolve("raft/runs"),
+                nodes.directory("copy").resolve("raft/runs"),
+                StandardCopyOption.REPLACE_EXISTING);
         putAndReport("new", "a", "c");
         nodes.crash("a");
         nodes.setBack("c", "copy");
