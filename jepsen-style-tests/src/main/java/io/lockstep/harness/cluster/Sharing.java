@@ -48,6 +48,14 @@ public record Sharing(SharingSite first, SharingSite second) {
         return missing.isEmpty() ? awaitService(timeout) : missing;
     }
 
+    /** Turns on the links of a site, which are off after a restore. Returns an empty string, or the problem. */
+    public static String heal(SharingSite site, Duration timeout) {
+        return await(timeout, () -> {
+            List.of(SharedPrefix.values()).forEach(site::heal);
+            return "";
+        });
+    }
+
     /** Waits until the second site accepts writes, and the sites have exchanged their changes without any help. */
     String awaitService(Duration timeout) {
         String missing = second.cluster().health().awaitWrites(timeout);

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.lockstep.proto.share.ChangeShareRequest;
 import io.lockstep.proto.share.Join;
 import io.lockstep.proto.share.Peer;
+import io.lockstep.proto.share.SetLinks;
 import io.lockstep.proto.share.ShareStatus;
 import io.lockstep.proto.share.ShareStatusRequest;
 import io.lockstep.proto.share.SharesGrpc;
@@ -36,6 +37,12 @@ public record SharingSite(String name, Cluster cluster) {
 
     public void acceptClock(SharedPrefix prefix, SharingSite peer) {
         change(prefix, ChangeShareRequest.newBuilder().setAcceptClock(peer.name));
+    }
+
+    void heal(SharedPrefix prefix) {
+        change(
+                prefix,
+                ChangeShareRequest.newBuilder().setLinks(SetLinks.newBuilder().setCut(false)));
     }
 
     private void change(SharedPrefix prefix, ChangeShareRequest.Builder change) {

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A site that shares prefixes is backed up, continues to work, loses its link and dies. It is then restored from the
- * backup, and must get back the later writes that had reached its peer. Where the peer refuses it, the operator makes
+ * backup, the operator turns its links on, and it must get back the later writes that had reached its peer. Where the peer refuses it, the operator makes
  * it join as a copy.
  */
 final class RestoredSite implements Fault {
@@ -55,6 +55,7 @@ final class RestoredSite implements Fault {
                 .mapToLong(status -> status.getShare().getDroppedVersions())
                 .sum();
         problems += cluster.kill(cluster.nodes()) + cable.mend() + OperatorFaults.restore(cluster, backup, List.of());
+        problems += Sharing.heal(site, Nemesis.RECOVERY);
         String behind = sharing.awaitExchange(Nemesis.RECOVERY, this::joinAsCopy);
         if (behind.isEmpty()) {
             toNanos = System.nanoTime();
