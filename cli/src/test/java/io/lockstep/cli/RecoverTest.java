@@ -278,6 +278,9 @@ final class RecoverTest {
         a.done("put", "k", "w");
         assertThat(b.done("get", "k")).isEqualTo("k\nw\n");
         assertThat(b.kv("put", "k", "x").err()).contains("follows another one");
+        // If the command can't ask the source, it does not claim that only the standby has the changes.
+        assertThat(b.done("site", "follow", "10.0.0.1:2379", "--force", "--other-endpoints", "10.0.0.9:2379"))
+                .contains("all 2 changes", "the other site may have them too");
 
         a.done("snapshot", "save", "backup.db");
         a.stop();

@@ -77,6 +77,7 @@ final class RecoveryPageTest {
                         .setMemberID(corrupt)
                         .build());
         assertThat(n1.kv("put", "k", "refused").err()).contains("corrupt cluster");
+        assertThat(n1.kv("recover").err()).contains("has a majority", "CORRUPT");
         assertThat(page.run("who is corrupt", n1)).contains(Long.toUnsignedString(corrupt));
         page.run("move the data away", n3);
         n1.done("get", "k");
@@ -253,7 +254,9 @@ final class RecoveryPageTest {
 
         a.done("put", "k", "again");
         assertThat(value(a, "unsent") + value(a, "new")).isEqualTo("w\nx\n");
-        assertThat(page.attempt("abort", a, "").out()).contains("no switch is under way");
+        assertThat(page.attempt("abort", a, "").out())
+                .contains("no switch is under way")
+                .doesNotContain("no site follows");
 
         // After a second loss, neither the page nor a replay of the first list brings back a deleted key.
         a.done("del", "unsent");

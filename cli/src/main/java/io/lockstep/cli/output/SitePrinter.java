@@ -40,7 +40,11 @@ public record SitePrinter(Format format) {
                 site.name()
                         + (status.detached() ? " is detached, and leads: " : " leads: ")
                         + revision
-                        + (site.hasStandbys() || !site.shares().isEmpty() ? "" : "; no site follows it");
+                        + (status.standbys().isEmpty()
+                                        && !site.hasStandbys()
+                                        && site.shares().isEmpty()
+                                ? "; no site follows it"
+                                : "");
             case FOLLOWS -> site.name() + " follows " + site.other() + ": " + revision + distance(site);
             case SUPERSEDED -> site.name() + " takes no writes, since " + site.other() + " has taken over: " + revision;
         };

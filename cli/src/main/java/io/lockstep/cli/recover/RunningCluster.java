@@ -47,6 +47,12 @@ record RunningCluster(RecoverCommand command, KvClient client) {
                 throw new CommandFailed("this cluster has a majority, but: " + site.problem());
             }
         }
+        Waiting.on(client.maintenance().alarms()).getAlarmsList().stream()
+                .findAny()
+                .ifPresent(alarm -> {
+                    throw new CommandFailed("this cluster has a majority, but the alarm " + alarm.getAlarm()
+                            + " blocks writes: see \"kv alarm list\", and docs/operate/recovery.md");
+                });
         console.say("The cluster has a majority, so there is nothing to recover.");
         members.stream()
                 .filter(member -> !answers(member))

@@ -10,6 +10,7 @@ import io.lockstep.cli.output.SitePrinter;
 import io.lockstep.cli.output.Text;
 import io.lockstep.cli.usage.CommandFailed;
 import io.lockstep.client.ClientException;
+import io.lockstep.client.DefiniteFailure;
 import io.lockstep.client.Endpoint;
 import io.lockstep.client.KvClient;
 import io.lockstep.client.Site;
@@ -78,16 +79,25 @@ public record ReturnedSite(KvClient client, Connection connection, OtherSite oth
                 return CommandFailed.DONE;
             }
             // Stops this site's writes, if it still accepts any, and checks that it can follow.
-            Waiting.on(client.sites().follow(successor, Set.of(FollowOption.KEEP_CHANGES)));
+            follow(successor, FollowOption.KEEP_CHANGES);
             Comparison last = compare(leads);
             Path file = OwnChanges.newFileIn(folder);
             boolean hasOwn = last.kind() != Comparison.Kind.BEHIND
                     && OwnChanges.write(client, last, Optional.of(leads), file, console) > 0;
             int exitCode = hasOwn ? replay(file, leads) : CommandFailed.DONE;
-            Waiting.on(client.sites().follow(successor, Set.of(FollowOption.FORCE)));
+            follow(successor, FollowOption.FORCE);
             say(name(client) + " follows " + name(leads) + " from now on. To make it lead again, run "
                     + SiteCommand.advice(client, "switch"));
             return exitCode;
+        }
+    }
+
+    /** A site that learns of its successor at the same moment refuses the request, so it is sent once more. */
+    private void follow(List<Endpoint> successor, FollowOption option) {
+        try {
+            Waiting.on(client.sites().follow(successor, Set.of(option)));
+        } catch (DefiniteFailure overtaken) {
+            Waiting.on(client.sites().follow(successor, Set.of(option)));
         }
     }
 
