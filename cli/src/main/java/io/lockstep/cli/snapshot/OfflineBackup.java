@@ -23,6 +23,8 @@ final class OfflineBackup {
                     + (member.hasLog()
                             ? ", and includes this member's whole log"
                             : "; this member has no log, so its newest writes may be missing"));
+            console.note("its last entry is of term " + member.end().term()
+                    + ". A higher revision does not make a better copy: \"kv recover\" chooses among members");
         }
     }
 }
