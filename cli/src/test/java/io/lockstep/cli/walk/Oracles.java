@@ -97,7 +97,11 @@ final class Oracles {
     }
 
     String unrest() {
-        return unrest + " " + found;
+        return unrest + " " + found + " "
+                + world.places.stream()
+                        .flatMap(place -> place.live().stream())
+                        .map(Look::status)
+                        .toList();
     }
 
     /** Looks at all machines, and returns whether the oracles are content. */

@@ -16,7 +16,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -58,6 +57,7 @@ final class Place implements AutoCloseable {
 
     private final boolean users;
     private final Cable cable;
+    private final String address;
     private @Nullable KvClient client;
     private @Nullable Look look;
     private CompletableFuture<String> fatal = new CompletableFuture<>();
@@ -67,10 +67,11 @@ final class Place implements AutoCloseable {
         this.machine = machine;
         this.users = users;
         this.cable = new Cable("http://" + localAddress());
-        Files.writeString(
-                machine.file("/etc/lockstep/lockstep.yaml"),
-                "advertise-client-urls: " + cable.url() + "\n",
-                StandardOpenOption.APPEND);
+        this.address = cable.url().substring("http://".length());
+        Path settings = machine.file("/etc/lockstep/lockstep.yaml");
+        // The default timeouts of Raft, since many nodes share the cores.
+        String rest = Files.readString(settings).replaceAll("(heartbeat-interval|election-timeout):.*\n", "");
+        Files.writeString(settings, rest + "advertise-client-urls: " + cable.url() + "\n");
     }
 
     /** Where the clients and the operator of this machine reach it, even while the network is cut. */
@@ -80,7 +81,7 @@ final class Place implements AutoCloseable {
 
     /** Where other sites reach this machine. */
     String address() {
-        return cable.url().substring("http://".length());
+        return address;
     }
 
     String peerUrl() {

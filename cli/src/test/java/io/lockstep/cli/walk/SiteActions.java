@@ -26,7 +26,7 @@ record SiteActions(World world, Operator operator, Oracles oracles) {
      * exit code is 1"; on heal: "The exit code is 1 if that has not happened in time".
      */
     private static final Pattern HALF_WAY =
-            Pattern.compile("(?i)repeat (the|this|it)|still waits for|not exchanged all writes");
+            Pattern.compile("(?i)repeat (the|this|it)|still waits for|is healed at this site, but");
 
     Outcome cutNetwork() {
         if (world.isCut()) {

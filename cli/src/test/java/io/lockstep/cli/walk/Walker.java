@@ -55,6 +55,15 @@ final class Walker implements AutoCloseable {
         return new SiteActions(world, operator, oracles);
     }
 
+    /** A walker whose set-up has failed is of no more use, which a violation would not say. */
+    private void buildOrBreak() throws IOException {
+        try {
+            build();
+        } catch (Violation early) {
+            throw new IllegalStateException("the set-up fails", early);
+        }
+    }
+
     private void build() throws IOException {
         Place a = world.place("a");
         world.places.forEach(world::start);
@@ -107,7 +116,7 @@ final class Walker implements AutoCloseable {
         stop();
         taken.clear();
         if (starts.isEmpty()) {
-            build();
+            buildOrBreak();
         }
         world.places.forEach(world::moveDataAway);
         world.reset(firstLedger.copy());

@@ -1,0 +1,37 @@
+package io.lockstep.cli.walk;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Walks that have found faults, and one seeded walk in most set-ups. */
+@Tag("cluster")
+@Tag("full")
+@Timeout(1200)
+final class WalkStoriesTest {
+    private static final String STORIES = """
+            standby: cut-network a, set-back a, mend-network a, obey b;
+            standby: wipe a, obey b;
+            shared: cut a, set-back b, heal a;
+            shared: restore a, heal a;
+            both: switch c, switch a, fail-over c, merge c;
+            both: switch c, copy c;
+            cluster: force b, crash a
+            """;
+
+    @TempDir
+    Path temp;
+
+    @Test
+    void walks_withFixedStepsAndSeeds_violateNoOracle() throws Exception {
+        Walks walks = new Walks(temp, new Report(temp.resolve("report")), Duration.ofHours(1));
+        walks.add(STORIES);
+
+        assertThat(walks.run(3)).isEmpty();
+    }
+}
