@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Walks that have found faults, and one seeded walk in most set-ups. */
+/** Short walks through the steps that have found faults. */
 @Tag("cluster")
 @Tag("full")
 @Timeout(1200)
@@ -28,7 +28,7 @@ final class WalkStoriesTest {
     Path temp;
 
     @Test
-    void walks_withFixedStepsAndSeeds_violateNoOracle() throws Exception {
+    void walks_withFixedSteps_violateNoOracle() throws Exception {
         Walks walks = new Walks(temp, new Report(temp.resolve("report")), Duration.ofHours(1));
         walks.add(STORIES);
 

@@ -88,11 +88,7 @@ final class Pages {
         if (!budget.take(row.getSerializedSize())) {
             return false;
         }
-        if (row.getSerializedSize() > ShareLimits.MAX_ROW_BYTES) {
-            throw Refusals.refused("the key " + Refusals.word(change.key()) + " is from before the sharing, and too"
-                    + " large for it: at site " + share.getSite() + ", delete it or put a smaller value");
-        }
-        page.addRows(row).addSequences(change.number());
+        page.addRows(ShareRows.sendable(row, share)).addSequences(change.number());
         return true;
     }
 

@@ -3,7 +3,6 @@ package io.lockstep.node.compat;
 import static io.lockstep.node.backup.EtcdLogWriter.message;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnknownFieldSet;
@@ -27,8 +26,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -124,18 +121,17 @@ class StoredByEtcdTest {
     }
 
     @Test
-    void node_startedOnEtcdsDirectory_advisesACommandThatWorks() throws IOException {
-        ConfigException refusal = catchThrowableOfType(
-                ConfigException.class, () -> NodeConfig.embedded(killed).build());
-        Matcher advice = Pattern.compile("\"kv snapshot (restore \\S+ --data-dir (\\S+))\"")
-                .matcher(refusal.getMessage());
-        assertThat(advice.find()).as(refusal.getMessage()).isTrue();
-
-        assertThat(kvSnapshot(advice.group(1).split(" "))).endsWith("exit 0");
-
+    void node_startedOnEtcdsDirectory_advisesARecoveryOrTheRestoredSubfolder() throws IOException {
+        Path own = killed.resolve("lockstep");
         assertThatThrownBy(() -> NodeConfig.embedded(killed).build())
-                .hasMessageContaining("is restored in " + advice.group(2));
-        try (KvNode node = RestoredMember.start(Path.of(advice.group(2)))) {
+                .isInstanceOf(ConfigException.class)
+                .hasMessageContaining("\"kv recover --data-dir " + killed + "\"");
+
+        assertThat(kvSnapshot("restore", killed.toString(), "--data-dir", own.toString()))
+                .endsWith("exit 0");
+
+        assertThatThrownBy(() -> NodeConfig.embedded(killed).build()).hasMessageContaining("is restored in " + own);
+        try (KvNode node = RestoredMember.start(own)) {
             assertThat(new EtcdSample(node.channel()).describe())
                     .isEqualTo(Files.readAllLines(sample.resolve("killed.txt")));
         }

@@ -230,7 +230,7 @@ final class History implements AutoCloseable {
                     .isZero();
             if (world.rule == ConflictRule.NEWEST) {
                 assertThat(site.conflicts())
-                        .as("conflicts without an adopted key that %s never drops", site)
+                        .as("conflicts that %s never drops, without an adopted key", site)
                         .allMatch(conflict ->
                                 conflict.getVersionsList().stream().anyMatch(version -> version.getClockMicros() <= 2));
             }
