@@ -67,6 +67,7 @@ public record Advice(SiteState here, SiteAnswer look, List<SiteAnswer> others, l
     public boolean refusesSource() {
         SiteState source = look.site();
         return source != null
+                && here.record().getRole() == Role.FOLLOWS
                 && source.leads()
                 && look.serves()
                 && SourceRules.check(here, source, true) instanceof Step.Refuse;

@@ -209,6 +209,9 @@ final class SimulatedMachines {
         Advice seen = advice(store);
         SiteState here = seen.here();
         SiteState source = seen.look().site();
+        assertThat(seen.refusesSource() && here.record().getRole() != Role.FOLLOWS)
+                .as("only a standby has a source to refuse")
+                .isFalse();
         if (here.record().getPromoting()) {
             finishPromotion(store, seen.look());
         } else if (seen.leader().isPresent()) {
