@@ -1,6 +1,7 @@
 package io.lockstep.cli.site;
 
 import com.google.protobuf.ByteString;
+import io.grpc.Status;
 import io.lockstep.api.Compare;
 import io.lockstep.api.DeleteRangeRequest;
 import io.lockstep.api.PutRequest;
@@ -10,12 +11,18 @@ import io.lockstep.api.TxnResponse;
 import io.lockstep.api.mvcc.KeyValue;
 import io.lockstep.cli.command.Waiting;
 import io.lockstep.cli.output.LostChange;
+import io.lockstep.client.ClientException;
 import io.lockstep.client.GetOptions;
 import io.lockstep.client.KvClient;
+import io.lockstep.proto.share.ConflictsRequest;
+import io.lockstep.proto.share.ConflictsResponse;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Reads the current values of the lost changes' keys at the leading site. It then writes the changes only if no client
@@ -26,6 +33,8 @@ final class Replay {
 
     private final KvClient site;
     private final Map<ByteString, KeyValue> found = new HashMap<>();
+    private final Set<ByteString> deleted = new HashSet<>();
+
     /** The modRevision that each key must have. It is 0, or missing, for a key that must not exist. */
     private final Map<ByteString, Long> expected = new HashMap<>();
 
@@ -39,6 +48,43 @@ final class Replay {
                     .forEach(answer -> Waiting.on(answer).getKvsList().forEach(key -> found.put(key.getKey(), key)));
         }
         found.forEach((key, value) -> expected.put(key, value.getModRevision()));
+        if (sharesAnything()) {
+            List<ByteString> absent =
+                    keys.stream().filter(key -> !found.containsKey(key)).toList();
+            for (int from = 0; from < absent.size(); from += READS_AT_ONCE) {
+                findDeleted(absent.subList(from, Math.min(absent.size(), from + READS_AT_ONCE)));
+            }
+        }
+    }
+
+    private boolean sharesAnything() {
+        try {
+            return !Waiting.on(site.shares().status()).isEmpty();
+        } catch (ClientException failed) {
+            if (failed.code() != Status.Code.UNIMPLEMENTED) {
+                throw failed;
+            }
+            return false;
+        }
+    }
+
+    private void findDeleted(List<ByteString> absent) {
+        Map<ByteString, CompletableFuture<ConflictsResponse>> answers = new HashMap<>();
+        for (ByteString key : absent) {
+            answers.put(
+                    key,
+                    site.raw()
+                            .conflicts(ConflictsRequest.newBuilder()
+                                    .setKey(key)
+                                    .setOnlyDeletion(true)
+                                    .build()));
+        }
+        absent.stream().filter(key -> Waiting.on(answers.get(key)).getDeleted()).forEach(deleted::add);
+    }
+
+    /** The shared keys that are absent because a site has deleted them. */
+    Set<ByteString> deleted() {
+        return deleted;
     }
 
     /** The keys that existed before anything was written. */

@@ -44,12 +44,17 @@ final class ReplayPlan {
 
     private final Map<LostChange, Verdict> verdicts = new HashMap<>();
     private final Map<ByteString, KeyValue> current;
+    private final Set<ByteString> deleted;
     private final List<List<LostChange>> revisions = new ArrayList<>();
     private final List<List<List<LostChange>>> groups = new ArrayList<>();
 
-    /** @param current the list's keys that exist at the leading site, with their current values */
-    ReplayPlan(List<LostChange> list, Map<ByteString, KeyValue> current) {
+    /**
+     * @param current the list's keys that exist at the leading site, with their current values
+     * @param deleted the list's shared keys that a site has deleted. A peer may have seen a lost put, and deleted its key
+     */
+    ReplayPlan(List<LostChange> list, Map<ByteString, KeyValue> current, Set<ByteString> deleted) {
         this.current = current;
+        this.deleted = deleted;
         List<LostChange> changes = list.stream()
                 .sorted(Comparator.comparingLong(change -> change.revision().number()))
                 .toList();
@@ -90,6 +95,7 @@ final class ReplayPlan {
         long revision =
                 first.revision().number() == 0 ? newest : first.revision().number();
         boolean unchanged = !first.previousUnknown()
+                && !deleted.contains(first.key())
                 && has(now, first.previous())
                 && (now == null || now.getModRevision() < revision);
         // A list from release 0.2.0 does not record leases. So if the key has a lease at the leading site, its listed

@@ -116,7 +116,7 @@ final class SiteReplayCommand extends ClientCommand {
             requireNewestLoss(client);
         }
         Replay replay = new Replay(client, changes);
-        ReplayPlan plan = new ReplayPlan(changes, replay.found());
+        ReplayPlan plan = new ReplayPlan(changes, replay.found(), replay.deleted());
         if (!dryRun) {
             try (Progress progress = Progress.of(console(), "writing")) {
                 write(replay, plan, progress);

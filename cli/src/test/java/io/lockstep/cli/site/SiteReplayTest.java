@@ -15,6 +15,10 @@ import io.lockstep.cli.scan.KeyPages;
 import io.lockstep.client.KeyRange;
 import io.lockstep.client.KvClient;
 import io.lockstep.node.embedded.EmbeddedCluster;
+import io.lockstep.proto.share.ChangeShareRequest;
+import io.lockstep.proto.share.Join;
+import io.lockstep.proto.share.Peer;
+import io.lockstep.proto.share.SharesGrpc;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -84,6 +88,33 @@ final class SiteReplayTest {
     }
 
     @Test
+    void replay_sharedKeyThatASiteHasDeleted_doesNotBringItBack() throws IOException {
+        Join.Builder join = Join.newBuilder()
+                .setSite("a")
+                .addPeers(Peer.newBuilder().setSite("b").addEndpoints(cluster.endpoint(0)));
+        var unused = SharesGrpc.newBlockingStub(cluster.channel(0))
+                .change(ChangeShareRequest.newBuilder()
+                        .setPrefix(ByteString.copyFromUtf8("carts/"))
+                        .setJoin(join)
+                        .build());
+        try {
+            long shared = revision();
+            put("carts/deleted", "1");
+            Files.writeString(
+                    directory.resolve("lost"),
+                    kv().run("site", "lost", "--since", "" + shared).out(),
+                    ISO_8859_1);
+            site.sync().delete("carts/deleted");
+
+            assertThat(kv().run("site", "replay", "lost").out())
+                    .endsWith("1 changes: 0 written, 0 already there, 0 skipped, 1 in conflict\n");
+            assertThat(get("carts/deleted")).isEmpty();
+        } finally {
+            site.shares().unshare("carts/", true).join();
+        }
+    }
+
+    @Test
     void replay_keysThatChangedSince_areConflictsWithTheirTransactions() {
         put("from", "100");
         put("to", "100");
@@ -147,7 +178,8 @@ final class SiteReplayTest {
         }
         List<LostChange> changes = LostList.read(list.toString().getBytes(UTF_8));
         Replay first = new Replay(site, changes);
-        List<List<LostChange>> batches = ReplayBatches.of(new ReplayPlan(changes, first.found()).groups());
+        List<List<LostChange>> batches =
+                ReplayBatches.of(new ReplayPlan(changes, first.found(), first.deleted()).groups());
         assertThat(first.write(batches.get(0))).isTrue();
 
         assertThat(replay(list.toString()))

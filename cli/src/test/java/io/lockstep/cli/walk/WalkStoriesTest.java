@@ -20,6 +20,7 @@ final class WalkStoriesTest {
             shared: cut a, set-back b, heal a;
             shared: restore a, heal a;
             both: switch c, switch a, fail-over c, merge c;
+            both: switch c, switch a, fail-over c, rejoin a;
             both: switch c, copy c;
             cluster: force b, crash a
             """;

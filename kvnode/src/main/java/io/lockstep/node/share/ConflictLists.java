@@ -19,6 +19,15 @@ record ConflictLists(Reader reader, List<Share> shares) {
     /** A cursor has a slot, an origin and a sequence number for each prefix. */
     private static final int CURSOR_BYTES = 1 + 2 * Long.BYTES;
 
+    /** A peer's deletion of a key that this site never had takes no revision, so only its row shows it. */
+    ConflictsResponse deletion(ByteString key) {
+        Share share = Prefixes.covering(shares, key);
+        KeyRow row = share == null ? null : new ShareRows(reader, share.getSlot()).row(key, null);
+        boolean isDeleted =
+                row != null && row.exists() && row.row().getVersions(0).getDeleted();
+        return ConflictsResponse.newBuilder().setDeleted(isDeleted).build();
+    }
+
     ConflictsResponse byKey(ConflictsRequest request) {
         long limit = request.getLimit() <= 0 ? ShareLimits.PAGE_ROWS : request.getLimit();
         PageBudget budget = new PageBudget((int) Math.min(limit, ShareLimits.PAGE_ROWS));

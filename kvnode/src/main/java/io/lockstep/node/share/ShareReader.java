@@ -64,7 +64,8 @@ public final class ShareReader {
     }
 
     public ConflictsResponse conflicts(ConflictsRequest request) {
-        return new ConflictLists(reader, shares).byKey(request);
+        ConflictLists lists = new ConflictLists(reader, shares);
+        return request.getOnlyDeletion() ? lists.deletion(request.getKey()) : lists.byKey(request);
     }
 
     public NextConflictsResponse nextConflicts(NextConflictsRequest request) {
