@@ -37,6 +37,7 @@ final class PlanTest {
     @Test
     void faults_byGroupAndName_areParsed() {
         assertThat(FaultKind.parse("none")).isEmpty();
+        assertThat(FaultKind.parse("cluster-forced")).containsExactly(FaultKind.CLUSTER_RESTORED);
         assertThat(FaultKind.parse("power, kill-leader,power-one"))
                 .containsExactly(
                         FaultKind.POWER_ONE, FaultKind.POWER_MINORITY, FaultKind.POWER_ALL, FaultKind.KILL_LEADER);
