@@ -103,6 +103,19 @@ class InheritanceSimulationTest {
         }
     }
 
+    @Test
+    void inheritedPages_forACallerWhoMayOnlyRead_lackTheSecret() throws IOException {
+        try (Sites sites = new Sites(temp, 0)) {
+            assertThat(sites.a.share().getSecret()).isNotEmpty();
+            assertThat(sites.a
+                            .read(reader -> reader.inheritedPages(List.of(), false))
+                            .getPages(0)
+                            .getShare()
+                            .getSecret())
+                    .isEmpty();
+        }
+    }
+
     /** A put, or a deletion without a value, and the value that its writer could read. */
     private record Write(String value, String replaced) {}
 
