@@ -79,7 +79,9 @@ final class Replay {
                                     .setOnlyDeletion(true)
                                     .build()));
         }
-        absent.stream().filter(key -> Waiting.on(answers.get(key)).getDeleted()).forEach(deleted::add);
+        answers.entrySet().stream()
+                .filter(answer -> Waiting.on(answer.getValue()).getDeleted())
+                .forEach(answer -> deleted.add(answer.getKey()));
     }
 
     /** The shared keys that are absent because a site has deleted them. */
