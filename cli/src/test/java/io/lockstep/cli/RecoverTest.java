@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import com.google.protobuf.ByteString;
 import io.lockstep.api.KVGrpc;
 import io.lockstep.api.PutRequest;
+import io.lockstep.api.TxnRequest;
 import io.lockstep.cli.Machines.Machine;
 import io.lockstep.node.config.HostPort;
 import io.lockstep.node.directory.RestoreWarnings;
@@ -97,7 +98,7 @@ final class RecoverTest {
         var writes = KVGrpc.newFutureStub(former.node().channel());
         ByteString key = ByteString.copyFromUtf8("unanswered");
         rest.parallelStream().forEach(Machine::powerOff);
-        // Its log gets these writes, and nobody acknowledges them.
+        // Its log gets at least two of these writes, and nobody acknowledges them.
         IntStream.range(0, 12)
                 .mapToObj(i -> writes.withDeadlineAfter(3, TimeUnit.SECONDS)
                         .put(PutRequest.newBuilder().setKey(key).build()))
@@ -108,7 +109,14 @@ final class RecoverTest {
             machine.start();
         }
         Machine survivor = rest.remove(0);
-        IntStream.rangeClosed(1, 3).forEach(i -> survivor.done("put", "paid/" + i, "yes"));
+        survivor.done("get", "before");
+        // These take one revision, so the former leader has the higher one.
+        TxnRequest.Builder paid = TxnRequest.newBuilder();
+        IntStream.rangeClosed(1, 3)
+                .forEach(i ->
+                        paid.addSuccessBuilder().getRequestPutBuilder().setKey(ByteString.copyFromUtf8("paid/" + i)));
+        assertThat(KVGrpc.newFutureStub(survivor.node().channel()).txn(paid.build()))
+                .succeedsWithin(Machines.PATIENCE);
         long seen = Long.parseLong(header(survivor, "revision"));
         assertThat(survivor.kv("recover", data(former).toString(), "--yes").err())
                 .contains("is running at");

@@ -173,7 +173,7 @@ final class SitesBadDayTest {
         Stream.of("new1", "new2").forEach(key -> put(a, key));
         b.start();
 
-        awaitText(b, "has lost changes that this site has", "site", "status");
+        awaitText(b, "the source lacks this site's changes after revision", "site", "status");
         a.done("compact", Long.toString(put(a, "new3")));
         b.stop();
         b.start();
