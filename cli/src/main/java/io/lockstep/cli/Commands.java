@@ -22,7 +22,7 @@ import picocli.CommandLine.Model.OptionSpec;
 
 /**
  * The table of all commands, in the order of the help. To add a command, write its class and add a row here. The help,
- * completion, the manual pages and docs/use/kv.md are generated from this table.
+ * completion and the manual pages are generated from this table.
  *
  * <p>A row names its class as a string, because references to sixty constructors would have to be linked at every
  * start.
