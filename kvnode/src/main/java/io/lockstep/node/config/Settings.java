@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The table of all settings of {@code kv node}. Flags, variables, the settings file, range checks, {@code --help} and
- * the table in docs/operate/settings.md are derived from it, and {@link NodeFlags} builds the node's configuration from
+ * the sample file are derived from it, and {@link NodeFlags} builds the node's configuration from
  * the values. A setting has etcd's name if it has the same meaning.
  *
  * <p>Don't use this class in new programs. It is public only for compatibility.

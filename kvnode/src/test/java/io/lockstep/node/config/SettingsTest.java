@@ -8,7 +8,7 @@ import java.lang.reflect.Field;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Collectors;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -16,31 +16,19 @@ import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 class SettingsTest {
-    private static final String TABLE_HEAD = "| setting | default | what |\n|---|---|---|\n";
+    private static final String TABLE_HEAD = "| topic | settings |\n";
 
+    /** {@link SampleFileTest} checks the defaults and descriptions, in the file to which the page refers. */
     @Test
     void docs_haveTheTableOfSettings() throws IOException {
         String page = Files.readString(Path.of("../docs/operate/settings.md"));
         int start = page.indexOf(TABLE_HEAD);
         assertThat(start).as("a table that begins with " + TABLE_HEAD).isNotNegative();
-        String table = page.substring(start, page.indexOf("\n\n", start) + 1);
-        String right = Settings.all().stream().map(SettingsTest::row).collect(Collectors.joining("", TABLE_HEAD, ""));
-        Files.writeString(Path.of("target/settings.md"), right);
-        assertThat(table)
-                .as("the table in docs/operate/settings.md; the right one is now in kvnode/target/settings.md")
-                .isEqualTo(right);
-    }
-
-    private static String row(Setting<?> setting) {
-        String standard = setting.standardWords() != null
-                ? code(setting.standardWords())
-                : setting.standardText() == null ? "–" : "`" + setting.standardText() + "`";
-        return "| `--" + setting.name() + "` | " + standard + " | " + code(setting.description()) + " |\n";
-    }
-
-    /** Names of flags stand out. */
-    private static String code(String text) {
-        return text.replaceAll("--[a-z][a-z-]+", "`$0`").replace("|", "\\|");
+        String table = page.substring(start, page.indexOf("\n\n", start));
+        assertThat(Pattern.compile("`--([^`]+)`").matcher(table).results().map(flag -> flag.group(1)))
+                .as("the table in docs/operate/settings.md")
+                .containsExactlyInAnyOrderElementsOf(
+                        Settings.all().stream().map(Setting::name).toList());
     }
 
     @Test
