@@ -97,7 +97,7 @@ public final class ManagedLease {
         }
         if (before != null) {
             before.lose(); // first, so that a late renewal can't revive it
-            // A new leader extends all leases, so the old lease's keys could block others for another TTL.
+            // The cluster may still have the old lease, even with a full TTL after a restart. Its keys block others.
             var unused = new LeaseCalls(caller).revoke(before.id());
         }
     }
