@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Checks leases: no lease ends early, all keys of a lease are deleted at one revision, an ended lease is never renewed,
- * and every lease ends eventually. 
+ * and every lease ends eventually.
  *
  * <p>A lease may end late by the time of the faults, by {@link #LATE_NANOS}, and by one more TTL. A change of leader
  * alone does not restart a TTL, but a member that restarts or installs a snapshot does, and may lead next. A renewal
