@@ -1,4 +1,4 @@
-# Alerts for Prometheus: "rule_files: [alert-rules.yaml]" in its settings. docs/operate/monitoring.md explains the thresholds.
+# Alerts for Prometheus: "rule_files: [alert-rules.yaml]" in its settings. The comments explain the thresholds.
 #
 # severity critical: somebody must look now, at night too. warning: the cluster serves, and can wait for the morning.
 # The members are scraped as the job "lockstep"; read replicas and other clusters as jobs named "lockstep-...". Every rule names
@@ -6,6 +6,7 @@
 groups:
   - name: lockstep-critical
     rules:
+      # An election takes a second or two.
       - alert: LockstepNoLeader
         expr: max by (job) (etcd_server_has_leader{job=~"lockstep(-.+)?"}) == 0
         for: 1m
@@ -32,6 +33,7 @@ groups:
         annotations:
           summary: "{{ $labels.job }}: another site accepts writes too, so their data drifts apart"
           description: "Send all clients to one site. \"kv site status\" names the other one."
+      # Writes are refused at the quota, and below --min-free-bytes.
       - alert: LockstepNearlyFull
         expr: >-
           etcd_mvcc_db_total_size_in_bytes{job=~"lockstep(-.+)?"} > 0.95 * (etcd_server_quota_backend_bytes{job=~"lockstep(-.+)?"} > 0)
@@ -41,6 +43,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }}: writes will soon be refused, as the quota or the disk is nearly full"
           description: "Compact (\"kv compact REVISION --physical\") and \"kv defrag --cluster\", delete keys, or give the member more space."
+      # 1 s is the default election timeout; change the rule if you change that.
       - alert: LockstepDiskStalls
         expr: histogram_quantile(0.99, rate(etcd_disk_wal_fsync_duration_seconds_bucket{job=~"lockstep(-.+)?"}[5m])) > 1
         for: 5m
@@ -57,6 +60,7 @@ groups:
 
   - name: lockstep-warning
     rules:
+      # A restart takes seconds.
       - alert: LockstepMemberDown
         expr: up{job="lockstep"} == 0
         for: 5m
@@ -71,6 +75,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} knows no leader"
           description: "If others know one, the network to the peer port of this member is cut, or its certificate is refused."
+      # The others serve, and a short stall ends by itself.
       - alert: LockstepMemberStalled
         expr: max_over_time(lockstep_member_stalled{job=~"lockstep(-.+)?"}[2m]) > 0
         for: 3m
@@ -78,12 +83,14 @@ groups:
         annotations:
           summary: "{{ $labels.instance }}: its disk or its apply thread is stuck"
           description: "Its log and /livez say which. Check the disk (dmesg, iostat -x 1); if that is sound, restart the node."
+      # Each change stops writes for a second or two.
       - alert: LockstepLeaderChanges
         expr: max by (job) (increase(etcd_server_leader_changes_seen_total{job=~"lockstep(-.+)?"}[1h])) > 5
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.job }}: the leader changed {{ $value | humanize }} times within an hour"
           description: "Look for slow disks, pauses of the machines and lost packets. Members far apart need a longer --election-timeout."
+      # A compaction needs time. A defragmentation, or a member that gets a snapshot, needs the size of the state once more.
       - alert: LockstepFillsUp
         expr: >-
           etcd_mvcc_db_total_size_in_bytes{job=~"lockstep(-.+)?"} > 0.8 * (etcd_server_quota_backend_bytes{job=~"lockstep(-.+)?"} > 0)
@@ -93,6 +100,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }}: the quota or the disk fills up"
           description: "Compact and defragment, set --auto-compaction-retention, or plan for more space."
+      # 0.1 s is the default heartbeat interval; change the rule if you change that.
       - alert: LockstepSlowDisk
         expr: histogram_quantile(0.99, rate(etcd_disk_wal_fsync_duration_seconds_bucket{job=~"lockstep(-.+)?"}[5m])) > 0.1
         for: 15m
@@ -100,6 +108,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }}: one write in a hundred to the Raft log takes longer than {{ $value | humanizeDuration }}"
           description: "Give the data directory a faster disk, or one that nothing else writes to. \"kv check perf\" measures it."
+      # A restart or a busy moment takes less.
       - alert: LockstepMemberLags
         expr: lockstep_member_lag_seconds{job=~"lockstep(-.+)?"} > 10
         for: 5m
@@ -121,6 +130,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} does not reach the site that it follows"
           description: "Stale reads still work there. Check the network and the --site settings; if the other site is lost, \"kv site promote\"."
+      # The link needs an operator, and the sites drift apart meanwhile.
       - alert: LockstepShareStopped
         expr: max by (job, prefix, peer) (lockstep_share_stopped{job=~"lockstep(-.+)?"}) > 0
         for: 5m
@@ -128,6 +138,7 @@ groups:
         annotations:
           summary: "{{ $labels.job }}: the link to site {{ $labels.peer }} for the shared prefix {{ $labels.prefix }} has stopped"
           description: "\"kv site status\" says why, and what to do. Both sites still accept writes, which may conflict later."
+      # A restart of the peer takes less; a large first connection may take more.
       - alert: LockstepShareLags
         expr: >-
           max by (job, prefix, peer) (lockstep_share_lag_seconds{job=~"lockstep(-.+)?"}) > 60
@@ -137,6 +148,7 @@ groups:
         annotations:
           summary: "{{ $labels.job }}: the shared prefix {{ $labels.prefix }} may lack more than a minute of the writes of site {{ $labels.peer }}"
           description: "That site is down, out of reach, or writes faster than this one merges. \"kv site status\" shows the link."
+      # A program that resolves conflicts takes seconds. Under the rule newest, they end by themselves.
       - alert: LockstepOpenConflicts
         expr: max by (job, prefix) (lockstep_share_conflicts{job=~"lockstep(-.+)?",rule="keep"}) > 0
         for: 15m
@@ -144,6 +156,7 @@ groups:
         annotations:
           summary: "{{ $labels.job }}: the shared prefix {{ $labels.prefix }} has open conflicts: {{ $value }}"
           description: "\"kv conflicts list\" names their keys. Look at each with \"kv conflicts show\", and end it with \"kv conflicts resolve\"."
+      # Short peaks are refused by design.
       - alert: LockstepOverloaded
         expr: rate(lockstep_proposals_refused_total{job=~"lockstep(-.+)?"}[5m]) > 1
         for: 10m
@@ -151,6 +164,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} refuses {{ $value | humanize }} writes a second as too many"
           description: "Clients offer more than the cluster can serve. The dashboard shows which calls; see also the disk's latency."
+      # With the usual limit of 1,024 files, connections are refused from 75 % on.
       - alert: LockstepManyOpenFiles
         expr: process_open_fds{job=~"lockstep(-.+)?"} > 0.7 * process_max_fds{job=~"lockstep(-.+)?"}
         for: 5m
@@ -158,6 +172,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has {{ $value | humanize }} files and connections open, and will refuse connections"
           description: "Raise the limit (ulimit -n; LimitNOFILE= of systemd), or look for clients that open connections and leave them."
+      # Collections become frequent here, and at 100 % the node ends.
       - alert: LockstepHeapFillsUp
         expr: >-
           jvm_memory_pool_collection_used_bytes{job=~"lockstep(-.+)?", pool=~".*(Old|Tenured) Gen"}
@@ -167,6 +182,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }}: {{ $value | humanize1024 }}B of the heap are in use even after a collection"
           description: "Give the node a larger heap (LOCKSTEP_JVM_OPTIONS=-Xmx1g), or look for clients with very large requests or answers."
+      # This is the planned maximum of docs/operate/sizing.md; raise it with the heap.
       - alert: LockstepMuchMemory
         expr: process_resident_memory_bytes{job=~"lockstep(-.+)?"} > 1.5 * 1024 ^ 3
         for: 15m
