@@ -1,6 +1,7 @@
 package io.lockstep.node.site.follow;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import io.lockstep.api.KVGrpc;
@@ -10,6 +11,7 @@ import io.lockstep.node.embedded.EmbeddedCluster;
 import io.lockstep.node.loops.EventLoops;
 import io.lockstep.node.site.source.SourceClient;
 import io.lockstep.proto.site.SiteRecord;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -17,6 +19,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -28,6 +31,14 @@ class FollowingTest {
     private final EmbeddedCluster source = EmbeddedCluster.start(1);
     private final EventLoops loops = new EventLoops(1, "following-test");
     private final SourceClient client = new SourceClient(source.endpoints(), SiteAccess.NONE, loops, new LongAdder());
+
+    /** A new cluster begins its first timeline a moment after it serves, and a new timeline ends an attempt. */
+    @BeforeEach
+    void awaitTimeline() {
+        await().atMost(Duration.ofMinutes(1))
+                .ignoreExceptions()
+                .until(() -> client.newest(SourceClient.ANSWER_TIMEOUT).get().timeline() != 0);
+    }
 
     @AfterEach
     void close() {
