@@ -196,7 +196,10 @@ public final class JoinRules {
                 .clearPeers()
                 .clearExpelled();
         for (Peer peer : share.getPeersList()) {
-            next.addPeers(joining(peer).addAllEndpoints(peer.getEndpointsList()).setCut(peer.getCut()));
+            Proof.remember(next, peer)
+                    .addPeers(joining(peer)
+                            .addAllEndpoints(peer.getEndpointsList())
+                            .setCut(peer.getCut()));
         }
         for (Peer expelled : share.getExpelledList()) {
             if (join.getPeersList().stream().noneMatch(peer -> peer.getSite().equals(expelled.getSite()))) {
@@ -224,7 +227,6 @@ public final class JoinRules {
         for (Peer.Builder peer : next.getPeersBuilderList()) {
             peer.setFloor(Math.max(peer.getFloor(), peer.getPosition()))
                     .clearPosition()
-                    .clearHead()
                     .clearCaughtUp()
                     .clearConfirmed()
                     .clearSettled()

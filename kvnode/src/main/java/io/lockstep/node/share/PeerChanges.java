@@ -22,7 +22,7 @@ final class PeerChanges {
                     Peer.newBuilder().setSite(site).setOrigin(peer.getOrigin()).build();
             next.clearExpelled().addAllExpelled(Peers.appended(share.getExpelledList(), expelled));
         }
-        return next.build();
+        return Proof.remember(next, peer).build();
     }
 
     static Share setLinks(Share share, SetLinks links) {

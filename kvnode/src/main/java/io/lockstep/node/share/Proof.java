@@ -2,6 +2,7 @@ package io.lockstep.node.share;
 
 import io.lockstep.proto.mark.Mark;
 import io.lockstep.proto.share.Head;
+import io.lockstep.proto.share.Join;
 import io.lockstep.proto.share.Peer;
 import io.lockstep.proto.share.Share;
 import io.lockstep.proto.share.ShareOrBuilder;
@@ -55,5 +56,24 @@ final class Proof {
         return known.getOrigin() == share.getOrigin()
                 && (Math.max(known.getPosition(), head.getSequence()) > share.getSequence()
                         || (mark != 0 && mark != head.getMark()));
+    }
+
+    /** Keeps the head of a peer whose record is about to be dropped or reset, in case that history joins again. */
+    static Share.Builder remember(Share.Builder share, Peer peer) {
+        if (!peer.hasHead()) {
+            return share;
+        }
+        Peer past = Peer.newBuilder()
+                .setOrigin(peer.getOrigin())
+                .setHead(peer.getHead())
+                .build();
+        List<Peer> all = Peers.appended(share.getPastPeersList(), past);
+        return share.clearPastPeers().addAllPastPeers(all);
+    }
+
+    /** Notes a set-back that no link has revealed, because the site was expelled, or its peers have joined anew. */
+    static Share checked(Share share, Join join) {
+        boolean isSetBack = isKept(share) && join.getKnownList().stream().anyMatch(known -> showsLoss(known, share));
+        return isSetBack ? share.toBuilder().setSetBack(true).build() : share;
     }
 }

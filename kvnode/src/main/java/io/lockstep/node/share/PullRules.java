@@ -117,6 +117,9 @@ public final class PullRules {
             peer.setFloor(page.getForgotten());
         }
         Share.Builder next = share.toBuilder();
+        if (page.getOrigin() != before.getOrigin()) {
+            Proof.remember(next, before);
+        }
         if (before.getJoining() && (page.getForgotten() > 0 || page.getLacksDeletions())) {
             next.setLacksDeletions(true);
         }

@@ -200,7 +200,7 @@ public final class ShareTable {
     private Share join(ByteString prefix, Join join, Command command) {
         JoinRules.requireValid(join);
         Optional<Share> known = Prefixes.find(shares, prefix);
-        Share before = known.orElseGet(() -> JoinRules.first(shares, prefix, join));
+        Share before = Proof.checked(known.orElseGet(() -> JoinRules.first(shares, prefix, join)), join);
         Share.Builder joined = JoinRules.after(before, join).toBuilder();
         if (known.isEmpty()) {
             WriteRules.requireNoLeases(new LeaseReader(batch), prefix);
@@ -231,8 +231,13 @@ public final class ShareTable {
      * @throws KvException.Rejected SHARE_REFUSED if something would be lost
      */
     public void dropToFollow(boolean yields) {
-        shares.forEach(share -> new Departure(rowsOf(share), share).requireMayFollow(yields));
+        requireMayFollow(yields);
         shares.forEach(this::remove);
+    }
+
+    /** Makes the check of {@link #dropToFollow}, and changes nothing. */
+    public void requireMayFollow(boolean yields) {
+        shares.forEach(share -> new Departure(rowsOf(share), share).requireMayFollow(yields));
     }
 
     /** Drops all shared prefixes, which another site continues. The command needs its batch to itself. */

@@ -20,6 +20,7 @@ import io.lockstep.proto.share.Page;
 import io.lockstep.proto.share.PullRequest;
 import io.lockstep.proto.share.Terms;
 import java.io.IOException;
+import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -127,5 +128,37 @@ class SharedLevelFourTest extends SharingSites {
         assertThat(a.peer(b).getEndpointsList()).containsExactly("elsewhere:2379");
         assertThat(a.peer(b).getEarlierEndpointsList()).containsExactly("b:2379");
         assertThat(b.peer(a).getPassHash().isEmpty()).isFalse();
+    }
+
+    @Test
+    void setBackSite_mergesAfterItWasExpelled_keepsBothWritesOfAReusedNumber() throws IOException {
+        connect(a, b);
+        Path disk = b.copyOfDisk();
+        b.put("c/k", "before");
+        settle(a, b);
+        a.expel(b);
+        b.setBack(disk);
+        b.put("c/k", "after");
+
+        a.join(OWN, b);
+        b.join(MERGE, a);
+        settle(a, b);
+
+        assertThat(a.conflicts()).containsExactly("c/k: b=before b=after");
+    }
+
+    @Test
+    void setBackSite_peerJoinsAnewBeforeItNotices_isRefused() throws IOException {
+        connect(a, b);
+        Path disk = b.copyOfDisk();
+        b.put("c/k", "before");
+        settle(a, b);
+        b.setBack(disk);
+        b.put("c/k", "after");
+
+        a.join(MERGE, b);
+        b.join(OWN, a);
+
+        assertThatThrownBy(() -> a.fetch(b)).hasMessageContaining("as if its disks were set back");
     }
 }

@@ -97,6 +97,8 @@ final class SharingState implements AutoCloseable {
                 Join.newBuilder().setSite(name).setKeys(keys).setRule(rule).setRetentionMillis(RETENTION_MILLIS);
         for (SharingState peer : peers) {
             join.addPeers(Peer.newBuilder().setSite(peer.name).addEndpoints(peer.name + ":2379"));
+            peer.shares()
+                    .forEach(share -> join.addAllKnown(share.getPeersList()).addAllKnown(share.getPastPeersList()));
         }
         return change(ChangeShareRequest.newBuilder().setJoin(join));
     }
@@ -256,6 +258,7 @@ final class SharingState implements AutoCloseable {
     void setBack(Path disk) {
         harness.close();
         harness = new StateHarness(disk);
+        harness.term++; // A node that starts elects a leader.
     }
 
     Path backup() {

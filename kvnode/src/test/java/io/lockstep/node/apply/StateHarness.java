@@ -51,6 +51,7 @@ final class StateHarness implements AutoCloseable {
     long nanosALook;
 
     private long counter;
+    long term = TERM;
     private long index;
 
     StateHarness(Path directory) {
@@ -152,7 +153,7 @@ final class StateHarness implements AutoCloseable {
 
     void applyEntry(long atIndex, ByteBuffer entry) {
         index = Math.max(index, atIndex);
-        state.apply(atIndex, TERM, entry);
+        state.apply(atIndex, term, entry);
     }
 
     /** An entry of commands of this harness's own member and boot. */

@@ -75,6 +75,10 @@ final class MeshPlan {
         all.forEach(MeshPlan::checkNoLeases);
         Join settings = settings();
         List<Named> sites = names();
+        if (here.peer(nameOf(there)).isEmpty() && there.peer(nameOf(here)).isEmpty()) {
+            here.requireLinksOn();
+            there.requireLinksOn();
+        }
         boolean joined = areJoined(nameOf(here), nameOf(there));
         return sites.stream()
                 .sorted(Comparator.comparing(named -> named.site().share().isEmpty()))
@@ -86,8 +90,23 @@ final class MeshPlan {
                                         .filter(peer -> !peer.equals(named))
                                         .map(Named::asPeer)
                                         .toList())
+                                .addAllKnown(knownOf(named.site()))
                                 .setKeys(joined ? Join.Keys.OWN : keysOf(named.site()))
                                 .build()))
+                .toList();
+    }
+
+    /** Returns what the sites have read of this one's history, by which it can tell whether it was set back. */
+    private List<Peer> knownOf(SiteFacts site) {
+        long origin = site.share().map(Share::getOrigin).orElse(0L);
+        return all.stream()
+                .flatMap(other -> other.share().stream())
+                .flatMap(share -> Stream.concat(share.getPeersList().stream(), share.getPastPeersList().stream()))
+                .filter(peer -> peer.hasHead() && peer.getOrigin() == origin)
+                .map(peer -> Peer.newBuilder()
+                        .setOrigin(origin)
+                        .setHead(peer.getHead())
+                        .build())
                 .toList();
     }
 
@@ -136,14 +155,18 @@ final class MeshPlan {
     /** Returns the value of a setting on which the operator and all sites that share the prefix agree. */
     private <T> Optional<T> agreed(Optional<T> asked, Function<Share, T> setting, Function<T, String> text) {
         Optional<T> agreed = asked;
+        String whose = "";
         for (SiteFacts site : all) {
             Optional<T> its = site.share().map(setting);
             if (its.isPresent() && agreed.isPresent() && !its.equals(agreed)) {
                 throw new Refused(site.label() + " shares " + prefix + " with " + text.apply(its.get()) + ", not with "
-                        + text.apply(agreed.get())
+                        + text.apply(agreed.get()) + whose
                         + ": all sites must agree, and \"kv site share\" without --with changes it");
             }
-            agreed = its.isPresent() ? its : agreed;
+            if (agreed.isEmpty()) {
+                agreed = its;
+                whose = " like " + site.label();
+            }
         }
         return agreed;
     }

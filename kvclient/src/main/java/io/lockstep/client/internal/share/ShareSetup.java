@@ -155,8 +155,16 @@ public final class ShareSetup {
         Share share = ours.share()
                 .orElseThrow(() -> new Refused("this site does not share "
                         + wish.prefix().toStringUtf8() + ": to start that, name the other site with --with"));
+        ours.requireLinksOn();
         List<SiteFacts> sites = new ArrayList<>(List.of(ours));
         addPeers(sites, ours, here);
+        sites.stream()
+                .skip(1)
+                .filter(site -> site.peer(share.getSite()).isEmpty())
+                .findFirst()
+                .ifPresent(site -> {
+                    throw new Refused(site.label() + " has expelled this site: first share the prefix with it again");
+                });
         sites.stream().filter(site -> !site.hasMarks()).findFirst().ifPresent(site -> {
             throw new Refused(site.label() + " can't change the rule or the retention yet: upgrade it to 0.4.0, and"
                     + " run \"kv upgrade finish\" there");

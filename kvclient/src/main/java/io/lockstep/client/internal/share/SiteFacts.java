@@ -53,6 +53,19 @@ record SiteFacts(String label, ByteString prefix, List<String> urls, ShareStatus
                 .toList();
     }
 
+    /**
+     * Refuses a change of other sites from a restored one whose links are off, since that may be a spare copy.
+     *
+     * @throws MeshPlan.Refused if the site is such a one
+     */
+    void requireLinksOn() {
+        if (!peersOff().isEmpty()) {
+            throw new MeshPlan.Refused(label + " was restored and its links are off, so it must not change its peers:"
+                    + " if it replaces its original, first run \"kv site heal\" there; if it is a spare copy, first run"
+                    + " \"kv site unshare " + prefix.toStringUtf8() + " --force\" there");
+        }
+    }
+
     /** Returns whether the site shares the prefix at feature level 4. */
     boolean hasMarks() {
         return share().filter(share -> share.getMarksCount() > 0).isPresent();

@@ -6,11 +6,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import io.lockstep.client.ShareOptions.ExistingKeys;
 import io.lockstep.proto.share.ConflictRule;
+import io.lockstep.proto.share.Head;
+import io.lockstep.proto.share.Join;
+import io.lockstep.proto.share.Peer;
+import io.lockstep.proto.share.Share;
 import io.lockstep.proto.share.ShareStatus;
 import io.lockstep.proto.share.ShareStatusResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 final class MeshPlanTest {
@@ -42,7 +47,7 @@ final class MeshPlanTest {
                 site.response().toBuilder().addShares(status).build());
     }
 
-    private static List<String> plan(ExistingKeys keys, SiteFacts here, SiteFacts there, SiteFacts... others) {
+    private static Stream<Join> joins(ExistingKeys keys, SiteFacts here, SiteFacts there, SiteFacts... others) {
         Wish wish = new Wish(
                 PREFIX,
                 null,
@@ -51,15 +56,17 @@ final class MeshPlanTest {
                 new Wish.Side(here.label(), List.of()),
                 new Wish.Side(there.label(), List.of()),
                 Duration.ZERO);
-        return new MeshPlan(wish, here, there, List.of(others))
-                .steps().stream()
-                        .map(MeshPlan.Step::join)
-                        .map(join -> join.getSite() + " " + join.getRule() + " " + join.getKeys() + " with "
-                                + join.getPeersList().stream()
-                                        .map(peer -> peer.getSite())
-                                        .sorted()
-                                        .collect(Collectors.joining()))
-                        .toList();
+        return new MeshPlan(wish, here, there, List.of(others)).steps().stream().map(MeshPlan.Step::join);
+    }
+
+    private static List<String> plan(ExistingKeys keys, SiteFacts here, SiteFacts there, SiteFacts... others) {
+        return joins(keys, here, there, others)
+                .map(join -> join.getSite() + " " + join.getRule() + " " + join.getKeys() + " with "
+                        + join.getPeersList().stream()
+                                .map(peer -> peer.getSite())
+                                .sorted()
+                                .collect(Collectors.joining()))
+                .toList();
     }
 
     @Test
@@ -86,6 +93,28 @@ final class MeshPlanTest {
     void expelledSite_returning_mustChoose() {
         assertThatThrownBy(() -> plan(ExistingKeys.REFUSE, sharing("b", false, "a"), sharing("a", true)))
                 .hasMessageContaining("--copy");
+    }
+
+    @Test
+    void expelledSite_returning_learnsWhatItsPeerHasReadOfIt() {
+        Peer read = Peer.newBuilder()
+                .setOrigin(7)
+                .setHead(Head.newBuilder().setMark(1).setSequence(9))
+                .build();
+        SiteFacts b = with(sharing("b", false, "a"), Share.newBuilder().setOrigin(7));
+        SiteFacts a = with(
+                sharing("a", true),
+                Share.newBuilder()
+                        .addPastPeers(read)
+                        .addPastPeers(read.toBuilder().setOrigin(8)));
+
+        assertThat(joins(ExistingKeys.MERGE, b, a).map(Join::getKnownList)).containsExactly(List.of(), List.of(read));
+    }
+
+    private static SiteFacts with(SiteFacts site, Share.Builder more) {
+        ShareStatusResponse.Builder response = site.response().toBuilder();
+        response.getSharesBuilder(0).mergeShare(more.build());
+        return new SiteFacts(site.label(), PREFIX, site.urls(), response.build());
     }
 
     @Test
