@@ -11,6 +11,7 @@ import io.lockstep.cli.usage.CommandFailed;
 import io.lockstep.client.DefiniteFailure;
 import io.lockstep.client.Endpoint;
 import io.lockstep.client.KvClient;
+import io.lockstep.client.SiteStatus;
 import io.lockstep.client.Sites.FollowOption;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -75,6 +76,8 @@ final class SiteFollowCommand extends SiteCommand {
     @Mixin
     OtherSite other = new OtherSite();
 
+    private boolean hasStoppedWrites;
+
     SiteFollowCommand(Console console) {
         super(console);
     }
@@ -115,11 +118,20 @@ final class SiteFollowCommand extends SiteCommand {
         if (withUsers || ownUsers) {
             options.add(withUsers ? FollowOption.WITH_USERS : FollowOption.OWN_USERS);
         }
-        if (force) {
-            keepOwnChanges(client, options);
-            options.add(FollowOption.FORCE);
+        try {
+            if (force) {
+                keepOwnChanges(client, options);
+                options.add(FollowOption.FORCE);
+            }
+            Waiting.on(client.sites().follow(endpoints(), options));
+        } catch (DefiniteFailure | CommandFailed failed) {
+            if (!hasStoppedWrites) {
+                throw failed;
+            }
+            throw new CommandFailed(
+                    failed.getMessage() + "; this site keeps its data, but accepts no writes: repeat the"
+                            + " command, or see " + advice(client, "status"));
         }
-        Waiting.on(client.sites().follow(endpoints(), options));
         SiteLook look = new SiteLook(console());
         out.line(look.name(client.endpoints()) + " follows " + look.name(endpoints()) + " from now on: "
                 + advice(client, "status") + " shows its progress");
@@ -150,7 +162,8 @@ final class SiteFollowCommand extends SiteCommand {
         Set<FollowOption> keep = EnumSet.of(FollowOption.KEEP_CHANGES);
         keep.addAll(options);
         try {
-            Waiting.on(client.sites().follow(endpoints(), keep));
+            hasStoppedWrites =
+                    Waiting.on(client.sites().follow(endpoints(), keep)).role() == SiteStatus.Role.SUPERSEDED;
         } catch (DefiniteFailure refused) {
             // Tolerate the refusal "has keys of its own". Release 0.2.0 gives it, because that release can't stop a
             // site's writes without making the site follow.

@@ -124,6 +124,8 @@ final class ShareCommands implements VisibleKeys {
     void beforeRoleChange(SetSite change, SiteRecord site) {
         if (change.hasFollow()) {
             beforeFollowing(change.getFollow(), site);
+        } else if (change.getSuperseded().getWillDropShares()) {
+            table.requireMayFollow(false);
         } else if (change.hasLead() && table.level() >= FeatureLevel.MARKS) {
             if (change.getLead().getTimeline().getCause() == Timeline.Cause.DETACH) {
                 table.dropAll(); // the source continues to share under this name

@@ -29,9 +29,7 @@ public final class FollowRules {
             requireCopyIsPossible(here, source, force, hasKeys);
         }
         if (request.getKeepChanges()) {
-            return copyFirst && here.leads()
-                    ? Rivals.giveWay(here, source.site(), source.epoch())
-                    : SiteState.NO_CHANGE;
+            return copyFirst && here.leads() ? stopWrites(here, source) : SiteState.NO_CHANGE;
         }
         FollowSource.Builder follow = FollowSource.newBuilder()
                 .setSource(source.site())
@@ -46,6 +44,13 @@ public final class FollowRules {
             follow.setTerms(isOrdered ? terms.setOrderedCopy(here.storable(source)) : terms);
         }
         return here.change().setFollow(follow).build();
+    }
+
+    /** A site must not stop its writes for a request to follow that its shared prefixes would then refuse. */
+    private static SetSite stopWrites(SiteState here, SiteState source) {
+        SetSite.Builder change = Rivals.giveWay(here, source.site(), source.epoch()).toBuilder();
+        change.getSupersededBuilder().setWillDropShares(here.keepsMarks() && !here.sharesTimelineWith(source));
+        return change.build();
     }
 
     private static void requirePossible(SiteState here, SiteState source, FollowSiteRequest request) {
