@@ -146,8 +146,12 @@ final class RecoverTest {
         n1.done("snapshot", "save", "backup.db");
         n1.done("put", "k", "later");
         n1.stop();
-        assertThat(recover(n1, "backup.db", "--yes").err()).contains("start them");
-        assertThat(done(recover(n1, "backup.db", "--lost", "n1", "--dry-run"))).contains("nothing was changed");
+        assertThat(n1.kv("recover", "--command-timeout", "1s").err()).contains("no member answers at these endpoints");
+        assertThat(recover(n1, "backup.db", "--yes").err()).contains("start it");
+        assertThat(recover(n1, "--report", "backup.db").err()).contains("which is no report");
+        Files.createDirectory(n1.file("/kv-recover7"));
+        assertThat(done(recover(n1, "backup.db", "--lost", "n1", "--dry-run")))
+                .contains("kv-recover7 holds temporary files", "nothing was changed");
 
         done(recover(n1, "backup.db", "--lost", "n1", "--yes"));
         n1.start();
@@ -184,9 +188,8 @@ final class RecoverTest {
         n2.stop();
         done(recover(n2, "--report", report));
         n1.done("put", "k", "old");
-        n2.start();
-        n2.awaitMembers(4);
         n1.stop();
+        n2.start();
         n2.done("put", "k", "new");
         machines.close();
         String file = recoveryFile(done(recover(n1, report, "--lost", "n3,n4", "--yes")));
@@ -194,8 +197,9 @@ final class RecoverTest {
         assertThat(recover(n2, file).err()).contains("has run since");
 
         done(recover(n1, "--report", report));
+        String older = file;
         file = recoveryFile(done(recover(n2, report, "--lost", "n3,n4", "--yes")));
-        done(recover(n1, file));
+        assertThat(done(recover(n1, file, older))).contains("The newest of these files is " + file);
         assertThat(done(recover(n1, file))).contains("already recovered");
         assertThat(done(recover(n2, file))).contains("already recovered");
         n1.start();

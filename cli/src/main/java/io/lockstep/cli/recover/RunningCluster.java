@@ -2,6 +2,7 @@ package io.lockstep.cli.recover;
 
 import io.grpc.Status;
 import io.lockstep.api.Member;
+import io.lockstep.api.ResponseHeader;
 import io.lockstep.cli.command.Console;
 import io.lockstep.cli.command.Explain;
 import io.lockstep.cli.command.Waiting;
@@ -28,8 +29,16 @@ record RunningCluster(RecoverCommand command, KvClient client) {
             if (Explain.isRefusedCaller(failed)) {
                 throw failed;
             }
-            throw new CommandFailed("no majority of the members answers (" + failed.reason()
-                    + "). If you can start the missing ones with their data, do that: it loses nothing. Otherwise "
+            if (failed.reason().contains("not supported for learner")) {
+                throw new CommandFailed("this member is a learner, and can't tell whether the cluster has a majority:"
+                        + " give the addresses of the voters with --endpoints");
+            }
+            throw new CommandFailed((client.endpoints().stream()
+                                    .anyMatch(each -> header(each).isPresent())
+                            ? "no majority of the members answers (" + failed.reason() + "). If"
+                            : "no member answers at these endpoints (" + failed.reason()
+                                    + "): try those of the other members." + " If a majority is down, and")
+                    + " you can start the missing ones with their data, do that: it loses nothing. Otherwise "
                     + command.localSite()
                             .map(site -> "run " + site.command("down") + ", and then " + site.command("recover"))
                             .orElse("stop the others too, and run \"kv recover --config-file FILE\" or \"kv recover"
@@ -54,10 +63,11 @@ record RunningCluster(RecoverCommand command, KvClient client) {
                             + " blocks writes: see \"kv alarm list\", and docs/operate/recovery.md");
                 });
         console.say("The cluster has a majority, so there is nothing to recover.");
-        members.stream()
-                .filter(member -> !answers(member))
-                .forEach(member -> console.say(Shown.line(member.getName() + " at " + member.getPeerURLs(0)
-                        + " does not answer: start it, or replace it if its disk is lost (docs/operate/recovery.md)")));
+        for (Member member : members) {
+            trouble(member)
+                    .ifPresent(text -> console.say(Shown.line(
+                            member.getName() + " at " + member.getPeerURLs(0) + text + " (docs/operate/recovery.md)")));
+        }
         return CommandFailed.DONE;
     }
 
@@ -73,13 +83,29 @@ record RunningCluster(RecoverCommand command, KvClient client) {
         }
     }
 
-    private boolean answers(Member member) {
+    private Optional<String> trouble(Member member) {
+        Optional<ResponseHeader> answer;
         try {
-            return member.getClientURLsCount() > 0
-                    && Waiting.on(client.maintenance().status(Endpoint.parse(member.getClientURLs(0))))
-                            .hasHeader();
-        } catch (ClientException | IllegalArgumentException silent) {
-            return false;
+            answer = member.getClientURLsList().stream()
+                    .findFirst()
+                    .map(Endpoint::parse)
+                    .flatMap(this::header);
+        } catch (IllegalArgumentException badUrl) {
+            answer = Optional.empty();
+        }
+        if (answer.isEmpty()) {
+            return Optional.of(" does not answer: start it, or replace it if its disk is lost");
+        }
+        return answer.filter(header -> header.getMemberId() != member.getID())
+                .map(header -> " answers as a member of another cluster, as after a recovery that this one has missed:"
+                        + " both may accept writes, so stop one of the two");
+    }
+
+    private Optional<ResponseHeader> header(Endpoint member) {
+        try {
+            return Optional.of(Waiting.on(client.maintenance().status(member)).getHeader());
+        } catch (ClientException silent) {
+            return Optional.empty();
         }
     }
 }

@@ -46,7 +46,7 @@ final class StoppedCluster implements Recovery.Operator {
                     recovery.run(places, files, lost);
                 }
             } else if (places.size() == 1 && files.isEmpty()) {
-                report(places.get(0), OutputFile.ofText(Bytes.text(command.report), console));
+                report(places.get(0), command.report);
             } else {
                 throw CommandFailed.usage("--report describes one member: name it with --config-file or --data-dir");
             }
@@ -57,7 +57,12 @@ final class StoppedCluster implements Recovery.Operator {
         }
     }
 
-    private void report(Place place, OutputFile file) throws IOException {
+    private void report(Place place, String name) throws IOException {
+        OutputFile file = OutputFile.ofText(Bytes.text(name), console);
+        if (file.hasContent() && !Recovery.isReport(command.path(name))) {
+            throw CommandFailed.usage("--report would overwrite " + command.path(name)
+                    + ", which is no report: name a new file, or leave out --report to recover from this one");
+        }
         try (Recovery recovery = new Recovery(file.workFolder(), this)) {
             byte[] text = recovery.report(place).getBytes(StandardCharsets.UTF_8);
             file.write(out -> out.write(text));

@@ -19,6 +19,7 @@ import io.lockstep.client.SiteStatus.Role;
 import io.lockstep.client.Sites.Comparison;
 import io.lockstep.client.Sites.FollowOption;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -68,7 +69,7 @@ public record ReturnedSite(KvClient client, Connection connection, OtherSite oth
     public int rejoin(List<Endpoint> successor, Path folder, Predicate<String> agrees) {
         String where = other.endpoints == null ? SiteCommand.urls(successor) : other.endpoints;
         try (KvClient leads = other.open(where, connection, console)) {
-            Comparison before = compare(leads);
+            Comparison before = compare(leads, successor);
             say(name(leads) + " has taken over from " + name(client) + ", and has "
                     + (before.kind() == Comparison.Kind.BEHIND
                             ? "all of its changes."
@@ -80,7 +81,7 @@ public record ReturnedSite(KvClient client, Connection connection, OtherSite oth
             }
             // Stops this site's writes, if it still accepts any, and checks that it can follow.
             follow(successor, FollowOption.KEEP_CHANGES);
-            Comparison last = compare(leads);
+            Comparison last = compare(leads, successor);
             Path file = OwnChanges.newFileIn(folder);
             boolean hasOwn = last.kind() != Comparison.Kind.BEHIND
                     && OwnChanges.write(client, last, Optional.of(leads), file, console) > 0;
@@ -105,12 +106,17 @@ public record ReturnedSite(KvClient client, Connection connection, OtherSite oth
         return new SiteLook(console).name(site.endpoints());
     }
 
-    private Comparison compare(KvClient leads) {
+    private Comparison compare(KvClient leads, List<Endpoint> successor) {
         if (new SiteLook(console).of(leads).status().role() != Role.LEADS) {
             throw new CommandFailed("nothing was deleted: " + name(leads) + " does not lead now; see "
                     + SiteCommand.advice(leads, "status"));
         }
         Comparison comparison = Waiting.on(client.sites().compare(leads));
+        if (comparison.sharedRevision() == 0 && Collections.disjoint(successor, leads.endpoints())) {
+            throw new CommandFailed("nothing was deleted: " + name(leads) + " has no history in common with "
+                    + name(client) + ". The site that has taken over is " + SiteCommand.urls(successor)
+                    + ": give its addresses with --other-endpoints, or leave that out");
+        }
         if (!comparison.proven() || comparison.sharedRevision() == 0) {
             throw new CommandFailed("nothing was deleted: the sites can't prove which changes they share. "
                     + SiteCommand.advice(

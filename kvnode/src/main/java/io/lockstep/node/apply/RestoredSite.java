@@ -33,7 +33,7 @@ public record RestoredSite(SiteRecord now, long clusterId, long revision) {
      * Whether a forced cluster may skip revisions. A site that does not lead must keep its source's. And a standby
      * accepts a gap only if a timeline explains it, so a site that has standbys but no timelines skips none either.
      */
-    boolean maySkip() {
+    public static boolean maySkip(SiteRecord now) {
         return now.getRole() == Role.LEADS && (now.getTimelinesCount() > 0 || now.getStandbysCount() == 0);
     }
 

@@ -130,7 +130,7 @@ public final class RestoredState {
         Revisions before = StateMeta.position(database).revisions();
         RestoredSite site = new RestoredSite(StateMeta.site(database), found.clusterId(), before.current());
         boolean isForced = changes.cause() == Cause.FORCED;
-        long skipped = isForced && !site.maySkip() ? 0 : changes.bumpRevisions();
+        long skipped = isForced && !RestoredSite.maySkip(site.now()) ? 0 : changes.bumpRevisions();
         StateMeta.putSite(batch, site(site, skipped, changes));
         int format = changes.source().isEmpty() ? found.format() : Math.max(found.format(), SITES_FORMAT);
         StateMeta.putIdentity(batch, new StateMeta.Identity(format, changes.clusterId()));

@@ -151,7 +151,7 @@ public final class DataDirectory implements AutoCloseable {
         if (file.tryLock(0, Long.MAX_VALUE, true) == null) {
             try (file) {
                 throw new IOException(path + " is in use by process " + read(file)
-                        + ": stop that node, or save from it with --endpoints");
+                        + ": stop that node first; only a backup can be made while it runs, with --endpoints");
             }
         }
         return file;

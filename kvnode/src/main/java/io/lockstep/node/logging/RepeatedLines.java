@@ -20,12 +20,13 @@ final class RepeatedLines extends Filter<ILoggingEvent> {
     private static final String OURS = "io.lockstep.";
 
     /**
-     * Prefixes of messages that are never logged: they duplicate a clearer line of ours, are normal at a first start,
-     * or only mean that a client has disconnected.
+     * Prefixes of messages that are never logged: they duplicate a clearer line of ours, are normal at a first start
+     * or a quick stop, or only mean that a client has disconnected.
      */
     private static final Set<String> NEVER = Set.of(
             "Stream Error",
             "Fail to issue RPC to {}, consecutiveErrorTimes={}, error={}, groupId={}",
+            "DB is null while truncating prefixed logs",
             "No data for snapshot reader {}.",
             "Failed to find a usable hardware address from the network interfaces");
 

@@ -68,7 +68,7 @@ final class RunKeeper implements Witness {
         peers.putAll(stored.getPeersMap());
     }
 
-    private static RunRecord read(Path file) throws RaftStartException {
+    static RunRecord read(Path file) throws RaftStartException {
         try {
             if (!Files.exists(file)) {
                 return RunRecord.getDefaultInstance();

@@ -1,6 +1,7 @@
 package io.lockstep.node.raft;
 
 import io.lockstep.proto.peer.Progress;
+import io.lockstep.proto.peer.RunRecord;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -20,7 +21,7 @@ import java.util.stream.Stream;
  *
  * @param starts what the disk held at the start of the newest runs, oldest first
  */
-record Runs(List<Progress> starts) {
+public record Runs(List<Progress> starts) {
     /** A peer that has missed more starts than this proves nothing. */
     static final int MAX_RUNS = 100;
 
@@ -59,6 +60,19 @@ record Runs(List<Progress> starts) {
             return "entries " + (end.getIndex() + 1) + " to " + remembered.getIndex();
         }
         return end.getTerm() < remembered.getTerm() ? "term " + remembered.getTerm() : "";
+    }
+
+    /**
+     * Like {@link #lacks}, for a stopped member whose log ends at this index. Its newest term is not checked.
+     *
+     * @return empty also if the member has no runs, because it ran an older release
+     */
+    public static String stoppedLacks(RunRecord own, long lastIndex, Progress remembered) {
+        Progress now = Progress.newBuilder()
+                .setTerm(Long.MAX_VALUE)
+                .setIndex(lastIndex)
+                .build();
+        return own.getStartsCount() == 0 ? "" : new Runs(own.getStartsList()).lacks(remembered, now);
     }
 
     /** One of two members that have compared their runs. */

@@ -8,6 +8,7 @@ import com.alipay.sofa.jraft.storage.snapshot.local.LocalSnapshotMetaTable;
 import io.lockstep.node.raft.log.GuardedLogStorage;
 import io.lockstep.node.raft.log.StartChecks;
 import io.lockstep.node.raft.snapshot.SnapshotFiles;
+import io.lockstep.proto.peer.RunRecord;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -43,6 +44,15 @@ public final class StoppedLog {
     /** Whether the member has ever opened a log, which leaves a mark next to it. */
     public boolean wasWritten() {
         return Files.exists(raft.resolve("log.mark"));
+    }
+
+    /** Returns the member's runs. A damaged file counts as none, because the data is still worth saving. */
+    public static RunRecord runsIn(Path directory) {
+        try {
+            return RunKeeper.read(directory.resolve("raft").resolve(RunKeeper.FILE));
+        } catch (RaftStartException damaged) {
+            return RunRecord.getDefaultInstance();
+        }
     }
 
     /** Installs the newest snapshot if the state is older. Returns the last entry that the state then covers. */

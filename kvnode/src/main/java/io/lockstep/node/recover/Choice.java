@@ -2,13 +2,16 @@ package io.lockstep.node.recover;
 
 import io.lockstep.node.config.HostPort;
 import io.lockstep.node.config.ShellWord;
+import io.lockstep.node.raft.Runs;
 import io.lockstep.proto.backup.CopyReport;
 import io.lockstep.proto.backup.CopyReport.Kind;
 import io.lockstep.proto.backup.FormerMember;
+import io.lockstep.proto.peer.Progress;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -63,6 +66,7 @@ final class Choice {
         usable.forEach(this::requireSameHistory);
         requireDistinct();
         best.getMembersList().forEach(member -> requireStopped(member.getName(), member.getPeerUrl(), answers));
+        usable.forEach(copy -> usable.forEach(witness -> requireNotSetBack(copy, witness)));
         requireNoMajority();
         requireAccounted();
     }
@@ -127,6 +131,17 @@ final class Choice {
                 || one.getMembersList().stream().anyMatch(member -> member.getId() == other.getMemberId());
     }
 
+    /** Such a copy has forgotten writes that it acknowledged, so it does not count towards a majority. */
+    private static void requireNotSetBack(CopyReport copy, CopyReport witness) {
+        Progress remembered = witness.getRuns().getPeersOrDefault(copy.getMemberId(), Progress.getDefaultInstance());
+        String lacks = Runs.stoppedLacks(copy.getRuns(), copy.getIndex(), remembered);
+        if (copy.getKind() == Kind.MEMBER && !lacks.isEmpty()) {
+            throw new Refused(copy.getName() + " lacks " + lacks + ", which " + witness.getName() + " remembers. If its"
+                    + " report is outdated, make a new one. If its disk was set back, add --lost "
+                    + ShellWord.of(copy.getName()));
+        }
+    }
+
     private void requireDistinct() {
         Set<Object> seen = new HashSet<>();
         for (CopyReport place : places()) {
@@ -141,8 +156,11 @@ final class Choice {
     private void requireNoMajority() {
         long able = voters(copy -> copy.getKind() == Kind.MEMBER && !hasMoved(copy));
         if (able > voters() / 2) {
-            throw new Refused(able + " of the " + voters() + " voting members have their data, which is a majority:"
-                    + " start them, and nothing is lost. To discard the data of some, name them with --lost");
+            throw new Refused(
+                    voters() == 1
+                            ? "the only member has its data: start it, and nothing is lost. To discard its data, name it with --lost"
+                            : able + " of the " + voters() + " voting members have their data, which is a majority:"
+                                    + " start them, and nothing is lost. To discard the data of some, name them with --lost");
         }
     }
 
@@ -157,9 +175,11 @@ final class Choice {
                 .map(FormerMember::getName)
                 .collect(Collectors.joining(","));
         if (!unseen.isEmpty()) {
-            throw new Refused("nothing is known about " + unseen + ", whose data may be newer: add the file that \"kv"
-                    + " recover --report FILE\" writes on each of their machines. If they are gone for good, add --lost "
-                    + ShellWord.of(unseen));
+            throw new Refused(
+                    foreignBackup().map(text -> text + "; if it is, then ").orElse("") + "nothing is known about "
+                            + unseen + ", whose data may be newer: add the file that \"kv"
+                            + " recover --report FILE\" writes on each of their machines. If they are gone for good, add --lost "
+                            + ShellWord.of(unseen));
         }
         Set<String> unknown = new HashSet<>(lost);
         best.getMembersList().forEach(member -> unknown.remove(member.getName()));
@@ -210,6 +230,7 @@ final class Choice {
         best.getMembersList().stream()
                 .filter(member -> !isShown(member))
                 .forEach(member -> lines.add(member.getName() + " is lost"));
+        foreignBackup().ifPresent(text -> lines.add("Warning: " + text + "."));
         lines.add("The best copy is " + best.getName() + ".");
         usable.stream()
                 .filter(copy -> copy.getIndex() > best.getIndex() || copy.getRevision() > best.getRevision())
@@ -219,8 +240,29 @@ final class Choice {
                 losesNothing()
                         ? "No acknowledged write is lost."
                         : "All writes up to its revision " + best.getRevision() + " are kept. Any later ones are lost;"
-                                + " nobody can tell how many there were.");
+                                + lostCount());
         return lines;
+    }
+
+    /** A cluster gets a new id with each recovery, so its own older backup may have another id too. */
+    private Optional<String> foreignBackup() {
+        return places().stream()
+                .filter(place -> best.getKind() == Kind.BACKUP && place.getClusterId() != 0)
+                .filter(place -> place.getClusterId() != best.getClusterId())
+                .findFirst()
+                .map(place -> best.getName() + " is a backup of the cluster " + Long.toHexString(best.getClusterId())
+                        + ", but " + place.getName() + " belongs to " + Long.toHexString(place.getClusterId())
+                        + ": make sure that it is the right file");
+    }
+
+    private String lostCount() {
+        return copies.stream()
+                .filter(copy -> copy.getClusterId() == best.getClusterId() && NEWER.compare(copy, best) > 0)
+                .max(NEWER)
+                .filter(newer -> newer.getRevision() > best.getRevision())
+                .map(newer -> " " + newer.getName() + ", which is not used, has them up to revision "
+                        + newer.getRevision() + ".")
+                .orElse(" nobody can tell how many there were.");
     }
 
     static String describe(CopyReport copy) {

@@ -7,6 +7,7 @@ import io.lockstep.node.backup.EtcdStore;
 import io.lockstep.node.backup.ReadListener;
 import io.lockstep.node.directory.NativeCode;
 import io.lockstep.node.directory.StoppedMember;
+import io.lockstep.node.raft.StoppedLog;
 import io.lockstep.node.restore.BackupTables;
 import io.lockstep.node.restore.EtcdImport;
 import io.lockstep.proto.backup.BackupManifest;
@@ -66,6 +67,7 @@ record Copy(CopyReport report, Optional<Place> place, Optional<StoppedMember> da
                 FoundingRecord.parseFrom(Files.exists(founding) ? Files.readAllBytes(founding) : new byte[0]);
         StoppedMember member = StoppedMember.read(folder, scratch);
         describe(member, report.setKind(member.hasLog() ? Kind.MEMBER : Kind.WITHOUT_LOG));
+        report.setRuns(StoppedLog.runsIn(folder));
         if (disks.getFounded()) {
             report.putAllFoundingNonces(disks.getSeenNoncesMap())
                     .putFoundingNonces(member.memberId(), disks.getNonce());

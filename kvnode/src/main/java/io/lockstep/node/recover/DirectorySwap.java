@@ -110,7 +110,8 @@ record DirectorySwap(Path directory) {
         }
     }
 
-    private boolean isPending() throws IOException {
+    /** Whether a recovery has begun here, and its cluster has not started. */
+    boolean isPending() throws IOException {
         return Files.exists(unfinished()) || isUnused();
     }
 

@@ -25,12 +25,14 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -46,9 +48,10 @@ import java.util.stream.Collectors;
  * recoveries refuse each other.
  */
 public final class Recovery implements AutoCloseable {
+    private static final String SCRATCH = "kv-recover";
     private static final int CONNECT_TIMEOUT_MILLIS = 3_000;
     private static final DateTimeFormatter TIME =
-            DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
+            DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'-SSS", Locale.ROOT).withZone(ZoneOffset.UTC);
 
     /** The person who runs the command. */
     public interface Operator {
@@ -75,7 +78,12 @@ public final class Recovery implements AutoCloseable {
 
     /** @param folder has space for a copy of the data; {@link #close} deletes what is written there */
     public Recovery(Path folder, Operator operator) throws IOException {
-        this.scratch = Files.createTempDirectory(folder, "kv-recover");
+        try (DirectoryStream<Path> left = Files.newDirectoryStream(folder, SCRATCH + "[0-9]*")) {
+            // Machines may share the folder, so this one can't tell whether that run is over.
+            left.forEach(old -> operator.say("Note: " + old + " holds temporary files of another run. If that was"
+                    + " interrupted, delete it."));
+        }
+        this.scratch = Files.createTempDirectory(folder, SCRATCH);
         this.operator = operator;
     }
 
@@ -94,6 +102,11 @@ public final class Recovery implements AutoCloseable {
         } catch (Choice.Refused | ConfigException | StateOpenException | StorageException e) {
             throw new IOException(Reason.of(e), e);
         }
+    }
+
+    /** Whether the file is a report, which a newer one may replace. */
+    public static boolean isReport(Path file) throws IOException {
+        return Copy.isReport(file);
     }
 
     /**
@@ -155,19 +168,24 @@ public final class Recovery implements AutoCloseable {
         if (!operator.agrees("Recover the cluster from " + choice.best().getName() + "?")) {
             return;
         }
+        boolean isRepeated = false;
         for (Copy copy : copies) {
             if (copy.place().isPresent()) {
+                isRepeated |= new DirectorySwap(copy.place().get().directory()).isPending();
                 install(copy.place().get(), copy.report(), plan, data::copyInto);
             }
         }
         if (plan.getWaitingCount() > 0) {
             BackupManifest more = BackupManifest.newBuilder().setRecovery(plan).build();
             Path file = operator.save("recovery-" + plan.getToken() + ".db", out -> data.writeTo(out, more));
-            operator.say("Copy " + file + " to the other machines, and run there:");
+            operator.say("Copy " + file + " to the other machines"
+                    + (isRepeated ? ", also to those that got the file of an earlier attempt" : "")
+                    + ", and run there:");
             plan.getWaitingList()
                     .forEach(other -> operator.say("  " + other.getName() + ": " + command(other, ShellWord.of(file))));
         }
-        operator.say("Now start " + names + ". The cluster serves once all of them have started.");
+        operator.say("Now start " + names + "."
+                + (choice.places().size() == 1 ? "" : " The cluster serves once all of them have started."));
     }
 
     private RecoveryPlan plan(Choice choice, SiteRecord site) {
@@ -180,53 +198,65 @@ public final class Recovery implements AutoCloseable {
                 .forEach(copy -> plan.addWaiting(copy.report()));
         // An etcd that loses nothing is only converted, so its clients can resume their watches.
         boolean isConversion = choice.best().getKind() == CopyReport.Kind.ETCD && choice.losesNothing();
-        // A standby has its source's revisions, and accepts a gap in them only if a timeline explains it.
-        boolean maySkip = site.getRole() == SiteRecord.Role.LEADS
-                && (site.getStandbysCount() == 0 || site.getTimelinesCount() > 0);
-        if (maySkip && !isConversion) {
+        if (RestoredSite.maySkip(site) && !isConversion) {
             plan.setSkippedRevisions(RestoredSite.skippedByForce(
                     choice.best().getRevision(), TimeUnit.MILLISECONDS.toMicros(now.toEpochMilli())));
         }
         return plan.build();
     }
 
-    /** Carries out the plan of another machine. Returns false if the files hold no plan that includes this place. */
-    private boolean join(Place place, List<Path> files) throws IOException {
-        DirectorySwap directory = new DirectorySwap(place.directory());
+    /** A file that a recovery has written for the other machines. */
+    private record Result(Path file, RecoveryPlan plan) {}
+
+    /** A recovery that is repeated replaces the earlier ones, whose files a wildcard finds too. */
+    private static Optional<Result> newestResult(List<Path> files) throws IOException {
+        List<Result> results = new ArrayList<>();
         for (Path file : files) {
-            if (Copy.isReport(file) || EtcdStore.isAt(file)) {
-                continue;
-            }
-            RecoveryPlan plan = BackupReader.check(file, false).manifest().getRecovery();
-            if (plan.getWaitingCount() == 0) {
-                continue;
-            }
-            if (files.size() > 1) {
-                throw new Choice.Refused(file + " is the result of a recovery, and goes with no other file: name only"
-                        + " the file that \"kv recover\" has printed last");
-            }
-            if (directory.isRecoveredBy(plan.getToken())) {
-                operator.say(place.directory() + " was already recovered from this file, so nothing was changed.");
-                return true;
-            }
-            long fingerprint = DirectorySwap.fingerprint(directory.data());
-            Optional<CopyReport> own = plan.getWaitingList().stream()
-                    .filter(report -> place.peerUrl().isEmpty()
-                            ? fingerprint != 0 && report.getFingerprint() == fingerprint
-                            : report.getPeerUrl().equals(place.peerUrl()))
-                    .findAny();
-            if (own.isPresent()) {
-                Choice.requireStopped(own.get().getName(), own.get().getPeerUrl(), Recovery::answers);
-                operator.say("According to its report, " + Choice.describe(own.get()) + ".");
-                if (!operator.isDryRun()) {
-                    NativeCode.load(scratch);
-                    install(place, own.get(), plan, into -> BackupReader.unpack(file, into, false, ReadListener.NONE));
-                    operator.say("Now start " + own.get().getName() + ".");
-                }
-                return true;
+            if (!Copy.isReport(file) && !EtcdStore.isAt(file)) {
+                results.add(new Result(
+                        file, BackupReader.check(file, false).manifest().getRecovery()));
             }
         }
-        return false;
+        results.removeIf(result -> result.plan().getWaitingCount() == 0);
+        if (!results.isEmpty() && results.size() < files.size()) {
+            throw new Choice.Refused(results.get(0).file() + " is the result of a recovery, and goes with no report or"
+                    + " backup: name only the file that \"kv recover\" has printed last");
+        }
+        return results.stream().max(Comparator.comparing(result -> result.plan().getToken()));
+    }
+
+    /** Carries out the plan of another machine. Returns false if the files hold no plan that includes this place. */
+    private boolean join(Place place, List<Path> files) throws IOException {
+        Optional<Result> newest = newestResult(files);
+        if (newest.isEmpty()) {
+            return false;
+        }
+        Path file = newest.get().file();
+        RecoveryPlan plan = newest.get().plan();
+        if (files.size() > 1) {
+            operator.say("The newest of these files is " + file + "; the others are not used.");
+        }
+        DirectorySwap directory = new DirectorySwap(place.directory());
+        if (directory.isRecoveredBy(plan.getToken())) {
+            operator.say(place.directory() + " was already recovered from this file, so nothing was changed.");
+            return true;
+        }
+        long fingerprint = DirectorySwap.fingerprint(directory.data());
+        Optional<CopyReport> own = plan.getWaitingList().stream()
+                .filter(report -> place.peerUrl().isEmpty()
+                        ? fingerprint != 0 && report.getFingerprint() == fingerprint
+                        : report.getPeerUrl().equals(place.peerUrl()))
+                .findAny();
+        if (own.isPresent()) {
+            Choice.requireStopped(own.get().getName(), own.get().getPeerUrl(), Recovery::answers);
+            operator.say("According to its report, " + Choice.describe(own.get()) + ".");
+            if (!operator.isDryRun()) {
+                NativeCode.load(scratch);
+                install(place, own.get(), plan, into -> BackupReader.unpack(file, into, false, ReadListener.NONE));
+                operator.say("Now start " + own.get().getName() + ".");
+            }
+        }
+        return own.isPresent();
     }
 
     private void install(Place place, CopyReport report, RecoveryPlan plan, RestoredState.Unpacking state)

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.lockstep.proto.backup.CopyReport;
 import io.lockstep.proto.backup.CopyReport.Kind;
 import io.lockstep.proto.backup.FormerMember;
+import io.lockstep.proto.peer.Progress;
+import io.lockstep.proto.peer.RunRecord;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -64,6 +66,44 @@ final class ChoiceTest {
 
         assertThat(choice.best().getName()).isEqualTo("b.db");
         assertThat(choice.places()).hasSize(2);
+    }
+
+    @Test
+    void backup_ofAnotherClusterThanTheDiscardedMember_isPointedOut() {
+        CopyReport.Builder backup = copy(3, 2, 40)
+                .setKind(Kind.BACKUP)
+                .setName("b.db")
+                .setClusterId(8)
+                .clearMemberId();
+        String warning = "b.db is a backup of the cluster 8, but n1 belongs to 7";
+
+        assertRefused(warning, Set.of("n1"), copy(1, 2, 30), backup);
+        assertThat(choose(Set.of("n1", "n2", "n3", "n4", "n5"), copy(1, 2, 30), backup)
+                        .story())
+                .anyMatch(line -> line.contains(warning));
+    }
+
+    @Test
+    void majority_withACopyThatWasSetBack_isRecoveredOnlyWithoutIt() {
+        Progress.Builder run = Progress.newBuilder().setRun(1).setMark(77).setTerm(2);
+        CopyReport.Builder old = copy(1, 2, 12).setRuns(RunRecord.newBuilder().addStarts(run));
+        CopyReport.Builder witness = copy(2, 2, 30)
+                .setRuns(RunRecord.newBuilder().putPeers(1, run.setIndex(20).build()));
+
+        assertRefused("n1 lacks entries 13 to 20, which n2 remembers", Set.of(), old, witness, copy(3, 2, 30));
+        assertThat(choose(Set.of("n1", "n4", "n5"), old, witness, copy(3, 2, 30))
+                        .losesNothing())
+                .isFalse();
+        assertRefused("which is a majority", Set.of(), old.setIndex(20), witness, copy(3, 2, 30));
+    }
+
+    @Test
+    void story_newerCopyIsDiscarded_namesItsRevision() {
+        assertThat(choose(Set.of("n2", "n3", "n4", "n5"), copy(1, 2, 12), copy(2, 2, 30))
+                        .story())
+                .last()
+                .asString()
+                .endsWith("are lost; n2, which is not used, has them up to revision 30.");
     }
 
     @Test
