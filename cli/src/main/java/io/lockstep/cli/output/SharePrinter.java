@@ -54,14 +54,16 @@ public final class SharePrinter {
                         .orElse("no bound is proven");
     }
 
-    /** Returns what an operator should know about the first link that does not work, or an empty string. */
-    public static String problem(List<SharedPrefix> shares) {
+    /**
+     * Returns a line for each link that does not work.
+     *
+     * @param site the option that names this site, for the command that heals a link here
+     */
+    static Stream<String> problems(List<SharedPrefix> shares, String site) {
         return shares.stream()
                 .flatMap(share -> share.peers().stream()
                         .filter(peer -> !peer.works())
-                        .map(peer -> share.prefix().toStringUtf8() + ": " + problem(peer)))
-                .findFirst()
-                .orElse("");
+                        .map(peer -> share.prefix().toStringUtf8() + ": " + problem(peer) + (peer.cut() ? site : "")));
     }
 
     /** Returns why the link to this peer does not work. */

@@ -26,9 +26,7 @@ public record SitePrinter(Format format) {
         Stream.concat(Stream.of(site), site.standbys().stream())
                 .flatMap(each -> each.warnings().stream())
                 .forEach(text -> out.line("warning: " + text));
-        if (!site.problem().isEmpty()) {
-            out.line("problem: " + site.problem());
-        }
+        site.problems().forEach(text -> out.line("problem: " + text));
     }
 
     /** Returns a line such as "b follows a: revision 88,112, 0 behind, at most 41 ms stale". */

@@ -4,7 +4,6 @@ import io.lockstep.client.SharedPrefix;
 import io.lockstep.client.SiteStatus;
 import io.lockstep.client.SiteStatus.Link;
 import java.util.List;
-import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
 
@@ -34,18 +33,24 @@ public record SiteView(
         return new SiteView(name, other, status, stalenessMillis, standbys, silent, refusals, known);
     }
 
-    /** Returns the problem that needs an operator's attention, or an empty string if there is none. */
+    /** Returns the most urgent problem, or an empty string if there is none. */
     public String problem() {
-        return switch (status.role()) {
+        return problems().stream().findFirst().orElse("");
+    }
+
+    /** Returns what needs an operator's attention: the site's own problem, then those of its standbys and links. */
+    List<String> problems() {
+        Stream<String> all = switch (status.role()) {
             case LEADS ->
-                status.problem()
-                        .or(() -> Optional.of(problemOfStandbys()).filter(text -> !text.isEmpty()))
-                        .orElseGet(() -> SharePrinter.problem(shares));
-            case FOLLOWS -> link();
+                Stream.concat(
+                        Stream.of(status.problem().orElse(""), problemOfStandbys()),
+                        SharePrinter.problems(shares, (name.contains(":") ? " --endpoints " : " --site ") + name));
+            case FOLLOWS -> Stream.of(link());
             case SUPERSEDED ->
-                status.problem()
-                        .orElse(other + " has taken over: what it never received is listed by \"kv site lost\"");
+                Stream.of(status.problem()
+                        .orElse(other + " has taken over: what it never received is listed by \"kv site lost\""));
         };
+        return all.filter(text -> !text.isEmpty()).toList();
     }
 
     boolean hasStandbys() {

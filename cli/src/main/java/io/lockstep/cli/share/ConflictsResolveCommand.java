@@ -85,6 +85,11 @@ final class ConflictsResolveCommand extends ChangeCommand {
             resolveAll(client);
             return;
         }
+        List<Conflict> below = new ConflictPages(client, KeyRange.prefix(Bytes.of(key)), false).next();
+        if (!below.isEmpty() && !below.get(0).getKey().equals(Bytes.of(key))) {
+            throw new CommandFailed(Bytes.quoted(key) + " has no open conflict at this site, but keys with this prefix"
+                    + " have: add --prefix to resolve all of them");
+        }
         Conflict conflict = ConflictPages.require(client, Bytes.of(key));
         Version result = resultOf(conflict);
         if (result == null) {
@@ -103,16 +108,21 @@ final class ConflictsResolveCommand extends ChangeCommand {
         ConflictPages pages = new ConflictPages(client, KeyRange.prefix(Bytes.of(key)), true);
         long found = 0;
         long resolved = 0;
+        boolean isTakeKnown = false;
         for (List<Conflict> page = pages.next(); !page.isEmpty(); page = pages.next()) {
             found += page.size();
+            isTakeKnown |= page.stream().anyMatch(conflict -> resultOf(conflict) != null);
             for (int from = 0; from < page.size(); from += AT_ONCE) {
                 resolved += resolveSome(client, page.subList(from, Math.min(page.size(), from + AT_ONCE)));
             }
         }
         String summary = SharePrinter.count(resolved, "conflict") + " resolved";
         if (resolved < found) {
-            throw new CommandFailed(summary + "; " + (found - resolved) + " had no such version or changed meanwhile:"
-                    + " see \"kv conflicts list " + Words.escape(Bytes.text(key)) + connection.typed() + '"');
+            String why = isTakeKnown
+                    ? (found - resolved) + " had no such version or changed meanwhile"
+                    : "none has a version from " + Bytes.quoted(String.valueOf(take));
+            throw new CommandFailed(summary + "; " + why + ": see \"kv conflicts list " + Words.escape(Bytes.text(key))
+                    + connection.typed() + '"');
         }
         console().note(summary);
     }

@@ -183,7 +183,11 @@ final class ShareCommand extends ChangeCommand {
             SharedPrefix share = Sharing.await(client.shares().change(Sharing.prefix(prefix), options()));
             String retained = "; the retention is "
                     + share.retention().toString().substring(2).toLowerCase(Locale.ROOT);
-            SharePrinter.changed(out, output.format, List.of(share), List.of(Sharing.line(share) + retained));
+            String dropped = rule == Rule.NEWEST && share.conflicts() > 0
+                    ? ", after which it also drops the hidden versions of "
+                            + SharePrinter.count(share.conflicts(), "open conflict")
+                    : "";
+            SharePrinter.changed(out, output.format, List.of(share), List.of(Sharing.line(share) + retained + dropped));
             return;
         }
         String question = "Replace this site's keys below " + Bytes.quoted(prefix) + " with those of the other site?";

@@ -79,7 +79,7 @@ final class UnshareCommand extends ChangeCommand {
         for (Peer remaining : share.peers()) {
             try {
                 if (!remaining.name().equals(gone)) {
-                    messages.add(expelAt(remaining, gone));
+                    messages.add(expelAt(remaining, gone, share));
                 }
             } catch (ClientException failed) {
                 failures.add(remaining.name() + " still waits for " + gone + " (" + failed.getMessage() + "): run "
@@ -92,7 +92,7 @@ final class UnshareCommand extends ChangeCommand {
         }
     }
 
-    private String expelAt(Peer remaining, String gone) {
+    private String expelAt(Peer remaining, String gone, SharedPrefix here) {
         try (KvClient there = other.open(remaining.site(), connection, console())) {
             List<Peer> peers = SharesLook.find(there, Bytes.of(prefix))
                     .map(SharedPrefix::peers)
@@ -100,12 +100,25 @@ final class UnshareCommand extends ChangeCommand {
             if (peers.stream().noneMatch(each -> each.name().equals(gone))) {
                 return remaining.name() + " had already forgotten " + gone;
             }
+            if (peers.stream().anyMatch(each -> isAnotherCluster(each, here))) {
+                return remaining.name() + " was not notified, since it knows another cluster as " + here.site()
+                        + ". Unless this one is a spare copy, run "
+                        + advice(remaining, " --peer " + Words.escape(gone));
+            }
             Waiting.on(there.shares().expel(Sharing.prefix(prefix), gone));
             return remaining.name() + " has forgotten " + gone
                     + (peers.size() == 1
                             ? ", its last peer: " + advice(remaining, "") + " ends the sharing there too"
                             : "");
         }
+    }
+
+    /** A restored copy has the name of its original, and must not speak for it. */
+    private static boolean isAnotherCluster(Peer known, SharedPrefix here) {
+        long origin = known.merged().origin();
+        return known.name().equals(here.site())
+                && origin != 0
+                && origin != here.progress().origin();
     }
 
     private String advice(Peer at, String options) {

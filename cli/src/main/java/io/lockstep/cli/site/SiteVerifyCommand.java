@@ -88,11 +88,14 @@ final class SiteVerifyCommand extends ClientCommand {
             case BEHIND, UNKNOWN -> false;
         };
         if (differs) {
+            // The site that does not lead is the one whose changes are at stake.
+            boolean leads = here.role() == SiteStatus.Role.LEADS;
+            String lost = "lost --other-endpoints " + SiteCommand.urls((leads ? client : there).endpoints());
             throw new CommandFailed((comparison.sharedRevision() == 0
                             ? "the sites have no history in common"
                             : "the sites have parted after revision " + SitePrinter.number(comparison.sharedRevision()))
-                    + ": " + SiteCommand.advice(client, "lost --other-endpoints " + SiteCommand.urls(there.endpoints()))
-                    + " lists what only this one has");
+                    + ": " + SiteCommand.advice(leads ? there : client, lost)
+                    + " lists what only " + (leads ? "the other" : "this") + " one has");
         }
     }
 }

@@ -30,7 +30,7 @@ public final class DurationConverter implements ITypeConverter<Duration> {
     private static Duration parse(String argument) {
         Duration duration = GoDuration.parse(Bytes.text(argument)).orElse(null);
         if (duration == null) {
-            throw new TypeConversionException("is not a duration: write 5s, 500ms or 1m30s");
+            throw new TypeConversionException("is not a duration: write 5s, 500ms or 1m30s, and 24h for a day");
         }
         if (duration.compareTo(LONGEST) > 0) {
             throw new TypeConversionException("is longer than 70 years");

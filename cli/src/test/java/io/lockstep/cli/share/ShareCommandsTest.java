@@ -82,7 +82,8 @@ final class ShareCommandsTest {
         try {
             done("b", "put cut/ada tea");
             done("a", "del cut/ada");
-            assertThat(failed("a", "site status")).contains("a shares cut/ (keep)", "with b: cut", "kv site heal");
+            assertThat(failed("a", "site status"))
+                    .contains("a shares cut/ (keep)", "with b: cut", "kv site heal b --endpoints");
             assertThat(failed("a", "site verify"))
                     .contains("cut/ is not verified at a and b for 1 of 1 key")
                     .doesNotContain("differs");
@@ -96,6 +97,7 @@ final class ShareCommandsTest {
         assertThat(done("a", "conflicts show cut/ada -w json")).isEqualTo(done("b", "conflicts show cut/ada -w json"));
         assertThat(done("a", "site verify")).contains("cut/ is equal at a and b: 2 keys compared");
         assertThat(failed("a", "conflicts resolve cut/ada --take c")).contains("has no version from \"c\"");
+        assertThat(failed("a", "conflicts resolve cut/ --take b")).contains("add --prefix");
         assertThat(failed("a", "site unshare cut/")).contains("--force");
         done("a", "conflicts resolve cut/ada --take b");
         awaitOutput("b", "conflicts list cut/", "");
@@ -194,7 +196,8 @@ final class ShareCommandsTest {
         done("b", share("many/", "b", "a") + " --merge");
         awaitOutput("a", "conflicts list many/", "many/1: put at b, put at a\nmany/2: put at b, put at a\n");
 
-        assertThat(failed("a", "conflicts resolve many/ --prefix --take c")).contains("0 conflicts resolved; 2 had no");
+        assertThat(failed("a", "conflicts resolve many/ --prefix --take c"))
+                .contains("0 conflicts resolved; none has a version from");
         assertThat(done("a", "conflicts resolve many/ --prefix --take a"))
                 .contains("many/1 is resolved", "many/2 is resolved", "dropped  b  from before the sharing");
         awaitOutput("b", "get many/ --prefix --print-value-only", "a\na\n");

@@ -7,6 +7,7 @@ import io.lockstep.proto.site.Site;
 import io.lockstep.proto.site.SiteRecord.Role;
 import io.lockstep.proto.timeline.Relation;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -114,7 +115,8 @@ public record Advice(SiteState here, SiteAnswer look, List<SiteAnswer> others, l
         SiteState source = look.site();
         String name = OtherSite.name(here.record().getSource());
         if (source != null && look.serves()) {
-            return name + " has taken over: " + rejoin(source.site());
+            return name + " has taken over: " + AdvisedCommands.recover(here.site()) + " writes this site's own changes"
+                    + " there and makes it a standby; without writing them, " + rejoin(source.site());
         }
         if (look.reach() == SiteAnswer.Reach.REFUSES) {
             return name + " has taken over, and refuses this site (" + look.why() + "); once that is corrected, "
@@ -162,6 +164,12 @@ public record Advice(SiteState here, SiteAnswer look, List<SiteAnswer> others, l
 
     /** Returns the line for a leading site whose standby no longer follows it. */
     public static String ofStrayStandby(SiteState here, Site listed, SiteState standby) {
+        List<String> source = standby.record().getSource().getEndpointsList();
+        if (!Collections.disjoint(source, here.site().getEndpointsList())) {
+            return "the standby " + standby.name() + " still follows the cluster that this one has replaced, and may"
+                    + " have changes that this site lacks: " + AdvisedCommands.status(standby.site())
+                    + " shows how to keep either site's data";
+        }
         return "the standby " + standby.name() + " does not follow this site: " + OtherSite.whoLeads(standby)
                 + "; if that is intended, run " + AdvisedCommands.forget(here.site(), listed);
     }

@@ -41,6 +41,10 @@ public final class AdvisedCommands {
         return command("status", at);
     }
 
+    static String recover(Site at) {
+        return "\"kv recover --endpoints " + OtherSite.name(at) + "\"";
+    }
+
     static String finishUpgrade(Site at) {
         return "\"kv upgrade finish --endpoints " + OtherSite.name(at) + "\"";
     }
