@@ -27,7 +27,7 @@ final class Clients {
     static final String OWN = "own/";
     private static final String LOCK = "lock";
 
-    /** Written after the lock was acquired, so a store that has this revision of it also has the lock. */
+    /** Written after the lock was acquired, and with its lease, so a store that has this key also has the lock. */
     private static final String LOCKED = "locked";
 
     /** The first keys, which never change. A check that looks at a few keys only sees these. */
@@ -52,7 +52,7 @@ final class Clients {
                 .join()
                 .getID();
         keys.put(LOCK, "holder", PutOptions.DEFAULT.lease(lease));
-        keys.put(LOCKED, "yes");
+        keys.put(LOCKED, "yes", PutOptions.DEFAULT.lease(lease));
         return keys.read(LOCKED).first().orElseThrow();
     }
 

@@ -1,7 +1,6 @@
 package io.lockstep.cli.walk;
 
 import io.lockstep.client.KeyValue;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -10,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * What the clients were promised. Every put has a value of its own, so a value names its write. The ledger knows only
@@ -22,11 +22,14 @@ final class Ledger {
     /** The values that an acknowledged write has replaced, and whether that write was a deletion. */
     private final Map<String, Boolean> replaced = new HashMap<>();
 
+    /** The key of each acknowledged value. */
+    private final Map<String, String> keys = new HashMap<>();
+
     /** For each machine, the replaced values that it has stopped serving. They must not come back there. */
     private final Map<Place, Set<String>> past = new HashMap<>();
 
-    /** For each machine, the values that it served after the last step. */
-    private final Map<Place, Collection<String>> served = new HashMap<>();
+    /** For each machine, what it served after the last step. */
+    private final Map<Place, Look> served = new HashMap<>();
 
     /** The key that each acknowledged revision of each cluster id has changed, and how. */
     private final Map<List<Long>, String> revisions = new HashMap<>();
@@ -37,6 +40,7 @@ final class Ledger {
         Ledger copy = new Ledger();
         copy.owed.putAll(owed);
         copy.replaced.putAll(replaced);
+        copy.keys.putAll(keys);
         past.forEach((place, values) -> copy.past.put(place, new HashSet<>(values)));
         copy.revisions.putAll(revisions);
         copy.written = written;
@@ -50,6 +54,7 @@ final class Ledger {
 
     void put(String key, String value) {
         owed.put(value, key);
+        keys.put(value, key);
     }
 
     /** A write at this machine was acknowledged with this previous value. */
@@ -93,8 +98,11 @@ final class Ledger {
         served.remove(at);
     }
 
+    /** A deleted key may come back with any of its values. */
     void allowDeletedKeys() {
-        past.values().forEach(values -> values.removeIf(replaced::get));
+        Set<String> deleted =
+                replaced.keySet().stream().filter(replaced::get).map(keys::get).collect(Collectors.toSet());
+        past.values().forEach(values -> values.removeIf(value -> deleted.contains(keys.get(value))));
     }
 
     static boolean holds(Place place, String value) {
@@ -135,10 +143,14 @@ final class Ledger {
 
     /** Notes what a machine serves once a step has settled. */
     void settled(Place place, Look look) {
-        Set<String> now = new HashSet<>(look.data().values());
-        Collection<String> before = served.put(place, now);
+        Look before = served.get(place);
+        if (before != null && look.status().revision() < before.status().revision()) {
+            return; // It has restarted, and is still applying its log.
+        }
+        served.put(place, look);
         if (before != null) {
-            before.stream()
+            Set<String> now = new HashSet<>(look.data().values());
+            before.data().values().stream()
                     .filter(value -> replaced.containsKey(value) && !now.contains(value))
                     .filter(value -> !look.conflicts().contains(value))
                     .forEach(pastOf(place)::add);

@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 
 /** What happens to the members of one cluster, and the procedures of recovery.md for them. */
 record MemberActions(World world, Operator operator, Oracles oracles) {
-    private static final Pattern LOST = Pattern.compile("gone for good, add --lost '?([\\w,]+)");
+    private static final Pattern LOST = Pattern.compile("(?:gone for good|was set back), add --lost '?([\\w,]+)");
     private static final Pattern TWO_HISTORIES = Pattern.compile("different (clusters|histories)");
 
     Outcome isolate(Place at) {
@@ -99,7 +99,7 @@ record MemberActions(World world, Operator operator, Oracles oracles) {
             destroyAllBut(left);
             said = runRecover(left);
         }
-        if (!said.ok() && !said.text().contains("which is a majority: start them")) {
+        if (!said.ok() && !said.text().contains(", and nothing is lost")) {
             throw new Violation("O7 kv recover does not recover a cluster", said.text());
         }
         for (Place member : left) {
@@ -119,12 +119,19 @@ record MemberActions(World world, Operator operator, Oracles oracles) {
         world.places.stream().filter(each -> !left.contains(each)).forEach(world::destroyDisk);
     }
 
-    /** The first run names the members that it knows nothing about. */
+    /** Each refusal names members that the command knows nothing about, or whose disks were set back. */
     private Said runRecover(List<Place> left) {
         String disks = left.stream().map(each -> each.disk().toString()).collect(Collectors.joining(" "));
         String command = "recover " + disks + " --yes";
         Said said = operator.kv(left.get(0), command);
-        Matcher lost = LOST.matcher(said.text());
-        return !said.ok() && lost.find() ? operator.kv(left.get(0), command + " --lost " + lost.group(1)) : said;
+        for (int refusals = 0; refusals < world.places.size(); refusals++) {
+            Matcher lost = LOST.matcher(said.text());
+            if (said.ok() || !lost.find()) {
+                break;
+            }
+            command += " --lost " + lost.group(1);
+            said = operator.kv(left.get(0), command);
+        }
+        return said;
     }
 }

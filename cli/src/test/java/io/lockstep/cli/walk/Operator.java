@@ -89,8 +89,13 @@ final class Operator {
             world.leaveLease();
         }
         if (command.contains("--merge")) {
-            // shared-prefixes.md, on --merge: "A key that only one site had deleted comes back".
+            // shared-prefixes.md, on --merge: "A key that only one site had deleted may come back".
             world.ledger.allowDeletedKeys();
+            // There too: a key from before the sharing "ranks below every write to a shared key, and stays listed".
+            world.places.stream()
+                    .filter(site ->
+                            site.seen().filter(look -> look.shares().isEmpty()).isPresent())
+                    .forEach(world.ledger::allowOlderValues);
         }
         if (command.contains("--copy")) {
             // shared-prefixes.md, on --copy: the site "replaces its keys with those of the other". O1 still holds.
@@ -100,7 +105,7 @@ final class Operator {
                     .forEach(world.ledger::allowOlderValues);
         }
         if (command.matches("site unshare.*--force.*")) {
-            // kv.md, on unshare --force: "Hidden versions are lost here."
+            // kv help site unshare, on --force: "Hidden versions are lost here."
             at.seen()
                     .ifPresent(look -> world.ledger.excuse(value ->
                             look.conflicts().contains(value) && !look.data().containsValue(value)));
@@ -108,11 +113,16 @@ final class Operator {
     }
 
     /**
-     * Runs what the line "problem" of a site's status advises, and what those commands advise in turn. If the line has
+     * Runs what the first line "problem" of a site's status advises, and what those commands advise in turn. If the line has
      * alternatives, recovery.md says: "the last one ends the outage". Returns the commands that were run.
      */
     List<String> obey(Place at, int most) {
-        String problem = kv(at, "site status").text().replaceFirst("(?s)^.*?(\nproblem: |$)", "");
+        String problem = kv(at, "site status")
+                .text()
+                .lines()
+                .filter(line -> line.startsWith("problem: "))
+                .findFirst()
+                .orElse("");
         List<String> done = new ArrayList<>();
         List<String> advice = new Said(0, problem).advice();
         while (!advice.isEmpty() && done.size() < most) {

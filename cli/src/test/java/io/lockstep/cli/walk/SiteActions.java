@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 record SiteActions(World world, Operator operator, Oracles oracles) {
     /**
      * A command that says this was not refused, but has stopped half-way. sites.md: "If the command fails half-way, run
-     * it again". kv.md, on share: "If it is interrupted, repeat it"; on unshare: "If one of them can't be notified, the
+     * it again". The help of share: "If it is interrupted, repeat it"; of unshare: "If one of them can't be notified, the
      * exit code is 1"; on heal: "The exit code is 1 if that has not happened in time".
      */
     private static final Pattern HALF_WAY =

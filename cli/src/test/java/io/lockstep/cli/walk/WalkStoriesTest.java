@@ -19,10 +19,12 @@ final class WalkStoriesTest {
             standby: wipe a, obey b;
             shared: cut a, set-back b, heal a;
             shared: restore a, heal a;
+            shared: expel a, set-back b, merge b;
             both: switch c, switch a, fail-over c, merge c;
             both: switch c, switch a, fail-over c, rejoin a;
             both: switch c, copy c;
-            cluster: force b, crash a
+            cluster: force b, crash a;
+            cluster: set-back a, recover-pair c
             """;
 
     @TempDir
