@@ -12,6 +12,7 @@ import io.lockstep.node.config.Settings;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.URI;
@@ -24,8 +25,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
@@ -45,11 +44,12 @@ public final class Machines implements AutoCloseable {
     private static final Pattern ADDRESS = Pattern.compile("(10\\.\\d+\\.\\d+\\.\\d+|127\\.0\\.0\\.1):(2379|2380)\\b");
     private static final Pattern VARIABLE = Pattern.compile("(?m)^(\\w+)=\"?(.*?)\"?$");
 
-    /** The ports of all instances. Tests on several threads use them, and a stopped node does not hold its ports. */
-    private static final Set<Integer> RESERVED = ConcurrentHashMap.newKeySet();
-
     private final Path folder;
     private final Map<String, Integer> ports = new HashMap<>();
+
+    /** A stopped node does not hold its ports. A UDP socket with the same number keeps other tests and JVMs off each. */
+    private final List<DatagramSocket> reservations = new ArrayList<>();
+
     private final List<Machine> all = new ArrayList<>();
 
     public Machines(Path folder) {
@@ -90,10 +90,10 @@ public final class Machines implements AutoCloseable {
     private int freePort() {
         while (true) {
             int port = ThreadLocalRandom.current().nextInt(12_000, 20_000);
-            try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-                if (RESERVED.add(port)) {
-                    return socket.getLocalPort();
-                }
+            try {
+                reservations.add(new DatagramSocket(port, InetAddress.getLoopbackAddress()));
+                new ServerSocket(port, 1, InetAddress.getLoopbackAddress()).close();
+                return port;
             } catch (IOException taken) {
                 // Try another one.
             }
@@ -103,7 +103,7 @@ public final class Machines implements AutoCloseable {
     @Override
     public void close() {
         all.forEach(Machine::powerOff);
-        RESERVED.removeAll(ports.values());
+        reservations.forEach(DatagramSocket::close);
     }
 
     /** One machine. The thread of the test uses it. */
