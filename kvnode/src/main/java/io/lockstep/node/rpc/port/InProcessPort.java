@@ -6,10 +6,13 @@ import io.grpc.Server;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.inprocess.InProcessChannelBuilder;
 import io.grpc.inprocess.InProcessServerBuilder;
+import io.lockstep.node.loops.DaemonThreads;
 import io.lockstep.proto.host.GrpcProviders;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -31,8 +34,23 @@ final class InProcessPort {
                 .build();
         GrpcProviders.addMissing();
         channel = InProcessChannelBuilder.forName(name)
+                .executor(answerThreads())
                 .maxInboundMetadataSize(MAX_METADATA_BYTES)
                 .build();
+    }
+
+    /**
+     * The pool is never shut down; its threads end when they are idle. gRPC's default pool ends a second after the
+     * channel, and a later call would then throw instead of ending as UNAVAILABLE.
+     */
+    private static Executor answerThreads() {
+        return new ThreadPoolExecutor(
+                0,
+                Integer.MAX_VALUE,
+                1,
+                TimeUnit.SECONDS,
+                new SynchronousQueue<>(),
+                new DaemonThreads("lockstep-channel-"));
     }
 
     void start() throws IOException {
