@@ -20,6 +20,7 @@ final class WalkStoriesTest {
             shared: cut a, set-back b, heal a;
             shared: restore a, heal a;
             shared: expel a, set-back b, merge b;
+            shared: force a, set-back a, force a;
             both: switch c, switch a, fail-over c, merge c;
             both: switch c, switch a, fail-over c, rejoin a;
             both: switch c, copy c;

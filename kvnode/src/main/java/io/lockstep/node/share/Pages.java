@@ -61,7 +61,9 @@ final class Pages {
                 .setAskedBy(request.getOrigin())
                 .setKnownOrigin(known.getOrigin());
         if (!share.getSecret().isEmpty()) {
-            page.setHead(Proof.head(share)).setPassHash(Moves.hash(Moves.pass(share, caller)));
+            page.setHead(Proof.head(share))
+                    .addAllMarks(share.getMarksList())
+                    .setPassHash(Moves.hash(Moves.pass(share, caller)));
         }
         // A restored site sends nothing until it has its new origin.
         if (share.getOrigin() != 0 && fill(page)) {

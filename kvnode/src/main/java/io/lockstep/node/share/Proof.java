@@ -3,11 +3,15 @@ package io.lockstep.node.share;
 import io.lockstep.proto.mark.Mark;
 import io.lockstep.proto.share.Head;
 import io.lockstep.proto.share.Join;
+import io.lockstep.proto.share.Page;
 import io.lockstep.proto.share.Peer;
 import io.lockstep.proto.share.Share;
 import io.lockstep.proto.share.ShareOrBuilder;
+import io.lockstep.proto.share.VersionId;
 import io.lockstep.proto.timeline.Marks;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Proves that a site still has all that a peer has read of it. Pure functions.
@@ -17,10 +21,16 @@ import java.util.List;
  *
  * <p><b>Rule 8.</b> A page names the sender's newest change with its {@link Marks mark}. The peer stores this head and
  * presents it. What a site writes after a set-back has other marks, so the head never fits again.
+ *
+ * <p>A restore, a force or a promotion gives such a site a new origin, but leaves its rows with the reused numbers. A
+ * restored site may lack the head for good reasons, so the peer also keeps the marks that it has read of each origin.
  */
 final class Proof {
     /** A peer that is away for more terms with changes is checked by its position only. */
     private static final int MAX_MARKS = 64;
+
+    /** Every pull and page carries these, so they are few. A set-back by more terms than this may go unnoticed. */
+    private static final int MAX_PEER_MARKS = 16;
 
     private Proof() {}
 
@@ -49,26 +59,64 @@ final class Proof {
                 .build();
     }
 
-    /** Whether a peer's record of this site names changes that this site does not have. Older peers have no head. */
+    /** Whether a peer's record of this site shows that the site was set back. Older peers have no head. */
     static boolean showsLoss(Peer known, Share share) {
         Head head = known.getHead();
         long mark = Marks.at(share.getMarksList(), head.getSequence());
-        return known.getOrigin() == share.getOrigin()
+        boolean lacksHead = known.getOrigin() == share.getOrigin()
                 && (Math.max(known.getPosition(), head.getSequence()) > share.getSequence()
                         || (mark != 0 && mark != head.getMark()));
+        return lacksHead || histories(known).anyMatch(read -> hasOtherChanges(share, read));
     }
 
-    /** Keeps the head of a peer whose record is about to be dropped or reset, in case that history joins again. */
-    static Share.Builder remember(Share.Builder share, Peer peer) {
-        if (!peer.hasHead()) {
-            return share;
-        }
-        Peer past = Peer.newBuilder()
+    /** Whether this site has used numbers of an origin for other changes than the peer has read under them. */
+    private static boolean hasOtherChanges(Share share, Peer read) {
+        long used = Stream.concat(
+                        share.getFormerList().stream(), Stream.of(RowRules.id(share.getOrigin(), share.getSequence())))
+                .filter(history -> history.getOrigin() == read.getOrigin())
+                .mapToLong(VersionId::getNumber)
+                .findAny()
+                .orElse(0);
+        return Marks.fork(read.getMarksList(), share.getMarksList())
+                < Math.min(used, read.getHead().getSequence());
+    }
+
+    /** Returns what a site has read of each history of a peer. */
+    private static Stream<Peer> histories(Peer peer) {
+        Peer current = Peer.newBuilder()
                 .setOrigin(peer.getOrigin())
                 .setHead(peer.getHead())
+                .addAllMarks(peer.getMarksList())
                 .build();
-        List<Peer> all = Peers.appended(share.getPastPeersList(), past);
-        return share.clearPastPeers().addAllPastPeers(all);
+        return Stream.concat(peer.getPastList().stream(), Stream.of(current).filter(any -> peer.hasHead()));
+    }
+
+    /** Stores the head and the marks of a page in the record of its sender, which was {@code before}. */
+    static Peer.Builder read(Peer.Builder peer, Peer before, Page page) {
+        List<Mark> marks = new ArrayList<>(page.getMarksList());
+        if (page.getOrigin() != before.getOrigin()) {
+            peer.clearPast().addAllPast(newest(histories(before).toList(), ShareLimits.MAX_FORMER));
+        } else if (!marks.isEmpty()) {
+            long first = marks.get(0).getAfter();
+            marks.addAll(
+                    0,
+                    before.getMarksList().stream()
+                            .filter(mark -> mark.getAfter() < first)
+                            .toList());
+        }
+        peer.clearMarks().addAllMarks(newest(marks, MAX_PEER_MARKS));
+        return page.hasHead() ? peer.setHead(page.getHead()) : peer.clearHead();
+    }
+
+    /** Keeps what was read of a peer whose record is about to be dropped or reset, in case it joins again. */
+    static Share.Builder remember(Share.Builder share, Peer peer) {
+        List<Peer> all = Stream.concat(share.getPastPeersList().stream(), histories(peer))
+                .toList();
+        return share.clearPastPeers().addAllPastPeers(newest(all, ShareLimits.MAX_FORMER));
+    }
+
+    private static <T> List<T> newest(List<T> list, int most) {
+        return list.subList(Math.max(0, list.size() - most), list.size());
     }
 
     /** Notes a set-back that no link has revealed, because the site was expelled, or its peers have joined anew. */

@@ -104,7 +104,7 @@ public final class PullRules {
                 .setJoining(before.getJoining() && !knowsThisSite(share, page))
                 .setRestored(false);
         if (Proof.isKept(share)) {
-            Moves.follow(page.hasHead() ? peer.setHead(page.getHead()) : peer.clearHead(), page);
+            Moves.follow(Proof.read(peer, before, page), page);
         }
         Peer known = page.getReceiver();
         if (known.getOrigin() == 0 || knowsThisSite(share, page)) {
@@ -117,9 +117,6 @@ public final class PullRules {
             peer.setFloor(page.getForgotten());
         }
         Share.Builder next = share.toBuilder();
-        if (page.getOrigin() != before.getOrigin()) {
-            Proof.remember(next, before);
-        }
         if (before.getJoining() && (page.getForgotten() > 0 || page.getLacksDeletions())) {
             next.setLacksDeletions(true);
         }

@@ -21,8 +21,11 @@ import io.lockstep.proto.share.PullRequest;
 import io.lockstep.proto.share.Terms;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What feature level 4 changes for shared prefixes: adopted keys, moves and changes of the terms. */
 class SharedLevelFourTest extends SharingSites {
@@ -160,5 +163,24 @@ class SharedLevelFourTest extends SharingSites {
         b.join(OWN, a);
 
         assertThatThrownBy(() -> a.fetch(b)).hasMessageContaining("as if its disks were set back");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 5})
+    void setBackSite_writesAndIsRestoredBeforeItNotices_isRefusedUntilItMerges(int lostWrites) throws IOException {
+        connect(a, b);
+        Path disk = b.copyOfDisk();
+        IntStream.range(0, lostWrites).forEach(i -> b.put("c/k", "before"));
+        settle(a, b);
+        b.setBack(disk);
+        b.put("c/k", "after");
+        b.put("c/new", "v");
+        b.restore(b.backup());
+
+        assertThatThrownBy(() -> a.fetch(b)).hasMessageContaining("as if its disks were set back");
+
+        b.join(MERGE, a);
+        settle(a, b);
+        assertThat(a.conflicts()).containsExactly("c/k: b=before b=after");
     }
 }

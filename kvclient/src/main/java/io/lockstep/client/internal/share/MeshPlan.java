@@ -98,14 +98,18 @@ final class MeshPlan {
 
     /** Returns what the sites have read of this one's history, by which it can tell whether it was set back. */
     private List<Peer> knownOf(SiteFacts site) {
-        long origin = site.share().map(Share::getOrigin).orElse(0L);
+        Share own = site.share().orElse(Share.getDefaultInstance());
         return all.stream()
                 .flatMap(other -> other.share().stream())
                 .flatMap(share -> Stream.concat(share.getPeersList().stream(), share.getPastPeersList().stream()))
-                .filter(peer -> peer.hasHead() && peer.getOrigin() == origin)
+                .flatMap(peer -> Stream.concat(peer.getPastList().stream(), Stream.of(peer)))
+                .filter(Peer::hasHead)
+                .filter(peer -> peer.getOrigin() == own.getOrigin()
+                        || own.getFormerList().stream().anyMatch(former -> former.getOrigin() == peer.getOrigin()))
                 .map(peer -> Peer.newBuilder()
-                        .setOrigin(origin)
+                        .setOrigin(peer.getOrigin())
                         .setHead(peer.getHead())
+                        .addAllMarks(peer.getMarksList())
                         .build())
                 .toList();
     }
