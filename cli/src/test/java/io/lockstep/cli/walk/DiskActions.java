@@ -68,9 +68,11 @@ record DiskActions(World world, Operator operator, Oracles oracles) {
         world.destroyDisk(at);
         at.history = new Object();
         world.start(at);
-        if (!world.setup.isCluster()) {
+        if (!world.setup.isCluster() || world.others(at).stream().noneMatch(Place::hasKeys)) {
             // A store that lost all its disks can't know its revisions, and its cluster id comes from its settings.
             forgetPromises(at);
+        }
+        if (!world.setup.isCluster()) {
             enableAuth(at);
         }
         return CHANGED;

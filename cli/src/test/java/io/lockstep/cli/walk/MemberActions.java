@@ -85,7 +85,7 @@ record MemberActions(World world, Operator operator, Oracles oracles) {
     /** All members crash, and only the disks of the survivors are left. The others join again with new disks. */
     private Outcome recover(List<Place> survivors) {
         List<Place> left = new ArrayList<>(survivors);
-        left.removeIf(each -> each.seen().filter(look -> !look.keys().isEmpty()).isEmpty());
+        left.removeIf(each -> !each.hasKeys());
         if (left.isEmpty()) {
             return SKIPPED;
         }

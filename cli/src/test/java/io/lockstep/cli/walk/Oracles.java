@@ -4,6 +4,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.lockstep.client.ClientException;
 import io.lockstep.client.SharedPrefix;
+import io.lockstep.client.Site;
+import io.lockstep.client.SiteStatus;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -170,10 +172,18 @@ final class Oracles {
             return;
         }
         compare("O2 a standby is 0 behind, but differs from its source", standby, source, Look::keys);
-        if (source.live().orElseThrow().status().standbys().stream()
-                .noneMatch(site -> world.place(site).equals(Optional.of(standby)))) {
+        if (!isAmong(standby, source.live().orElseThrow().status().standbys())) {
             unrest.add(source + " does not know " + standby);
         }
+    }
+
+    private boolean lists(Place one, Place other) {
+        SiteStatus status = one.live().orElseThrow().status();
+        return isAmong(other, status.standbys()) || isAmong(other, status.others());
+    }
+
+    private boolean isAmong(Place place, List<Site> sites) {
+        return sites.stream().anyMatch(site -> world.place(site).equals(Optional.of(place)));
     }
 
     /** O2: a site whose link works, and its peer, come to have the same keys and conflicts. */
@@ -195,6 +205,9 @@ final class Oracles {
 
     /** O4: of two sites with one history that reach each other, one stops accepting writes. */
     private void judgeLeaders(Place one, Place other) {
+        if (world.reach(one, other) && one.leads() && other.leads() && lists(one, other)) {
+            unrest.add(one + " may still stop " + other + ", or give way to it");
+        }
         if (one.name.compareTo(other.name) < 0
                 && one.history.equals(other.history)
                 && world.reach(one, other)

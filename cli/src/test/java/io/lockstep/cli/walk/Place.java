@@ -194,6 +194,10 @@ final class Place implements AutoCloseable {
         return Optional.ofNullable(look);
     }
 
+    boolean hasKeys() {
+        return seen().filter(last -> !last.keys().isEmpty()).isPresent();
+    }
+
     /** The last look, if the node runs. */
     Optional<Look> live() {
         return seen().filter(any -> runs());
