@@ -124,7 +124,7 @@ final class SiteFollowCommand extends SiteCommand {
                 options.add(FollowOption.FORCE);
             }
             Waiting.on(client.sites().follow(endpoints(), options));
-        } catch (DefiniteFailure | CommandFailed failed) {
+        } catch (DefiniteFailure failed) {
             if (!hasStoppedWrites) {
                 throw failed;
             }
