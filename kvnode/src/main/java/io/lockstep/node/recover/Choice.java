@@ -155,7 +155,8 @@ final class Choice {
 
     private void requireNoMajority() {
         long able = voters(copy -> copy.getKind() == Kind.MEMBER && !hasMoved(copy));
-        if (able > voters() / 2) {
+        // A cluster that has had no term yet, as just after a restore, bootstraps only with all of its members.
+        if (best.getTerm() == 0 ? able > 0 && able == voters() : able > voters() / 2) {
             throw new Refused(
                     voters() == 1
                             ? "the only member has its data: start it, and nothing is lost. To discard its data, name it with --lost"

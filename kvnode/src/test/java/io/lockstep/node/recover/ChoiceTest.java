@@ -98,6 +98,15 @@ final class ChoiceTest {
     }
 
     @Test
+    void majority_ofAClusterThatHasNeverStarted_isRecovered() {
+        assertThat(choose(Set.of("n4", "n5"), copy(1, 0, 0), copy(2, 0, 0), copy(3, 0, 0))
+                        .places())
+                .hasSize(3);
+        assertRefused(
+                "start them", Set.of(), copy(1, 0, 0), copy(2, 0, 0), copy(3, 0, 0), copy(4, 0, 0), copy(5, 0, 0));
+    }
+
+    @Test
     void story_newerCopyIsDiscarded_namesItsRevision() {
         assertThat(choose(Set.of("n2", "n3", "n4", "n5"), copy(1, 2, 12), copy(2, 2, 30))
                         .story())
