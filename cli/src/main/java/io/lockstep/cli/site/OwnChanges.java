@@ -101,7 +101,7 @@ final class OwnChanges implements AutoCloseable {
                         ? "all " + changes + " of this site are saved in " + file + doubt(comparison)
                         : changes + " that only this site has are saved in " + file + ": "
                                 + SiteCommand.advice(source.orElseThrow(), "replay " + Words.escape(file.toString()))
-                                + " writes them back");
+                                + " writes them back, unless you have replayed them before");
     }
 
     private static String doubt(Comparison comparison) {

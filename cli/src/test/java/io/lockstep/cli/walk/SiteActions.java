@@ -48,9 +48,24 @@ record SiteActions(World world, Operator operator, Oracles oracles) {
         }
         Optional<String> replay = said.advice().stream()
                 .filter(advice -> said.ok() && advice.startsWith("site replay"))
+                .filter(advice -> isFirstReplay(savedList(advice.split(" ", -1)[2])))
                 .findFirst();
         replay.ifPresent(advice -> operator.kv(at, advice));
         return replay.isEmpty() && roles().equals(before) && now.equals(standing) ? UNCHANGED : CHANGED;
+    }
+
+    private String savedList(String file) {
+        try {
+            return Files.readString(world.desk().resolve(file));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** sites.md, on replay: "You can rerun the command after an interruption, but not later". */
+    private boolean isFirstReplay(String list) {
+        return world.replayed.add(
+                list.lines().filter(line -> line.startsWith("{\"revision\"")).collect(Collectors.joining("\n")));
     }
 
     /** Describes who follows whom and who shares with whom, to see whether a command had an effect. */
@@ -147,8 +162,8 @@ record SiteActions(World world, Operator operator, Oracles oracles) {
         Said lost = operator.kv(at, "site lost");
         String changes =
                 lost.text().lines().filter(line -> line.startsWith("{")).collect(Collectors.joining("\n"));
-        if (!lost.ok() || changes.isEmpty() || !leader.leads() || !world.replayed.add(changes)) {
-            return UNCHANGED; // sites.md: "You can rerun the command after an interruption, but not later"
+        if (!lost.ok() || changes.isEmpty() || !leader.leads() || !isFirstReplay(changes)) {
+            return UNCHANGED;
         }
         try {
             operator.kv(leader, "site replay " + Files.writeString(world.newFile("lost.jsonl"), changes + "\n"));
