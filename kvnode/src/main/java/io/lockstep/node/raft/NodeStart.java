@@ -9,6 +9,7 @@ import io.lockstep.node.raft.log.GuardedServiceFactory;
 import io.lockstep.node.raft.log.StartChecks;
 import io.lockstep.node.raft.log.StartFacts;
 import io.lockstep.node.raft.snapshot.SnapshotFiles;
+import io.lockstep.node.raft.transport.LogStart;
 import io.lockstep.node.raft.transport.PeerIds;
 import io.lockstep.node.raft.transport.PeerTransport;
 import io.lockstep.node.raft.transport.RaftNodeOptions;
@@ -49,7 +50,11 @@ final class NodeStart implements Lifecycle.Starter {
         PeerId self = PeerIds.of(config.me().address());
         NodeManager.getInstance().addAddress(self.getEndpoint());
         NodeImpl jraft = new NodeImpl(config.groupId(), self);
-        RaftRequests requests = new RaftRequests(config.groupId(), config.me(), this::needsSnapshot, news::entriesCame);
+        RaftRequests requests = new RaftRequests(
+                config.groupId(),
+                config.me(),
+                new LogStart(this::needsSnapshot, this::newestSnapshot),
+                news::entriesCame);
         RaftNode node = new RaftNode(config, jraft, log, storages, requests);
         boolean started = false;
         try {

@@ -43,7 +43,7 @@ public final class RaftGroup implements AutoCloseable {
     private final Lifecycle life;
     private final GroupView view;
     private final ThreadPoolExecutor background;
-    private final PeerTransport transport;
+    final PeerTransport transport;
     private final CommitNews news;
     private final ReadIndex readIndex;
     private final Membership membership;

@@ -3,7 +3,9 @@ package io.lockstep.node.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
 import io.lockstep.node.raft.TestCluster.Member;
+import io.lockstep.node.raft.transport.LateRequest;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -25,6 +27,26 @@ class RaftGroupTest {
             cluster.commit("v", 200);
             cluster.awaitSame();
             assertThat(cluster.nodes.get(0).state.values()).hasSize(200).startsWith("v0", "v1");
+        }
+    }
+
+    @Test
+    void firstEntries_arriveAfterTheLogWasCut_onlyTheNewOnesAreAppended() throws Exception {
+        try (TestCluster cluster = new TestCluster(directory, 3).startAll()) {
+            cluster.commit("a");
+            cluster.awaitSame();
+            Member leader = cluster.leader();
+            Member follower = cluster.follower();
+            follower.group.snapshots().offer().get(1, TimeUnit.MINUTES);
+            int count = (int) follower.state.appliedIndex() + 1;
+
+            var answer = new LateRequest(leader.config(), follower.config(), leader.group.term())
+                    .sendFirstEntries(leader.group.transport, count);
+
+            assertThat(answer.get(1, TimeUnit.MINUTES))
+                    .isInstanceOfSatisfying(
+                            AppendEntriesResponse.class,
+                            done -> assertThat(done.getSuccess()).isTrue());
         }
     }
 

@@ -22,7 +22,6 @@ import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -54,7 +53,7 @@ public final class RaftRequests extends RaftService {
     private final AppendEntriesRequestProcessor appendEntries;
     private final Map<MessageType, RpcProcessor<?>> processors = new EnumMap<>(MessageType.class);
     private final ThreadPoolExecutor pool;
-    private final BooleanSupplier needsSnapshot;
+    private final LogStart start;
     private final Runnable entriesCame;
     /** When a leader last sent something. Written by event loops, read by the watchdog. */
     private volatile long heardNanos = System.nanoTime();
@@ -62,14 +61,10 @@ public final class RaftRequests extends RaftService {
     /** Counts the AppendEntries queued or running on JRaft's thread. Updated by event loops and that thread. */
     private final AtomicInteger appendsQueued = new AtomicInteger();
 
-    /**
-     * @param needsSnapshot whether this member can't start with the first entry of the log, because it lacks the state
-     *     that the founders started with
-     * @param entriesCame runs after each AppendEntries, on the same thread; must not block
-     */
-    public RaftRequests(String groupId, PeerMember self, BooleanSupplier needsSnapshot, Runnable entriesCame) {
+    /** @param entriesCame runs after each AppendEntries, on the same thread; must not block */
+    public RaftRequests(String groupId, PeerMember self, LogStart start, Runnable entriesCame) {
         this.groupId = groupId;
-        this.needsSnapshot = needsSnapshot;
+        this.start = start;
         this.entriesCame = entriesCame;
         this.selfText = PeerIds.text(self.address());
         this.pool = new ThreadPoolExecutor(
@@ -103,10 +98,16 @@ public final class RaftRequests extends RaftService {
         if (frame.type() == MessageType.APPEND_ENTRIES || frame.type() == MessageType.INSTALL_SNAPSHOT) {
             heardNanos = System.nanoTime();
         }
-        if (beginsWithTheFirstEntry(frame.message()) && needsSnapshot.getAsBoolean()) {
+        if (!(frame.message() instanceof RpcRequests.AppendEntriesRequest append && beginsWithTheFirstEntry(append))) {
+            dispatch(processor, stream, frame);
+        } else if (start.needsSnapshot().getAsBoolean()) {
             stream.answer(frame.id(), answer(EBUSY, "this member joins with a snapshot"));
-            return;
+        } else {
+            dispatch(processor, stream, new Inbound(frame.id(), frame.type(), start.afterSnapshot(append)));
         }
+    }
+
+    private void dispatch(RpcProcessor<?> processor, InboundStream stream, Inbound frame) {
         try {
             if (!(frame.message() instanceof RpcRequests.AppendEntriesRequest append)) {
                 pool.execute(() -> handle(processor, stream, frame));
@@ -186,10 +187,8 @@ public final class RaftRequests extends RaftService {
         return append.getEntriesCount() > 0 && append.getData().size() <= SMALL_BYTES;
     }
 
-    private static boolean beginsWithTheFirstEntry(Message message) {
-        return message instanceof RpcRequests.AppendEntriesRequest append
-                && append.getPrevLogIndex() == 0
-                && append.getEntriesCount() > 0;
+    private static boolean beginsWithTheFirstEntry(RpcRequests.AppendEntriesRequest append) {
+        return append.getPrevLogIndex() == 0 && append.getEntriesCount() > 0;
     }
 
     /** Checks that the sender and receiver named in a JRaft message are the two ends of the stream. */

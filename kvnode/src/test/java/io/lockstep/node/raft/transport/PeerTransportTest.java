@@ -240,7 +240,7 @@ class PeerTransportTest {
         caller.onPeerReady(ready::add);
         PeerTransport early = start(two);
         await().atMost(PATIENCE).until(() -> ready.size() == 1);
-        caller.serve(new RaftRequests("g", one, () -> false, () -> {}));
+        caller.serve(new RaftRequests("g", one, new LogStart(() -> false, () -> 0), () -> {}));
         early.close();
         open.remove(early);
         start(two);
@@ -343,7 +343,7 @@ class PeerTransportTest {
     @Test
     void requestInTheNameOfAnother_isNotServed() throws Exception {
         PeerTransport caller = start(one);
-        start(two).serve(new RaftRequests("g", two, () -> false, () -> {}));
+        start(two).serve(new RaftRequests("g", two, new LogStart(() -> false, () -> 0), () -> {}));
         await().atMost(PATIENCE).until(() -> caller.isUsable(2));
         CompletableFuture<Message> answer = new CompletableFuture<>();
         RpcRequests.RequestVoteRequest forged = RpcRequests.RequestVoteRequest.newBuilder()
