@@ -85,12 +85,12 @@ final class ConflictsResolveCommand extends ChangeCommand {
             resolveAll(client);
             return;
         }
-        List<Conflict> below = new ConflictPages(client, KeyRange.prefix(Bytes.of(key)), false).next();
-        if (!below.isEmpty() && !below.get(0).getKey().equals(Bytes.of(key))) {
-            throw new CommandFailed(Bytes.quoted(key) + " has no open conflict at this site, but keys with this prefix"
-                    + " have: add --prefix to resolve all of them");
+        Conflict conflict;
+        try {
+            conflict = ConflictPages.require(client, Bytes.of(key));
+        } catch (CommandFailed none) {
+            throw none.reworded(none.getMessage() + "; for all keys with this prefix, add --prefix");
         }
-        Conflict conflict = ConflictPages.require(client, Bytes.of(key));
         Version result = resultOf(conflict);
         if (result == null) {
             throw new CommandFailed(Bytes.quoted(key) + " has no version from " + Bytes.quoted(String.valueOf(take))
