@@ -303,4 +303,26 @@ final class RecoverTest {
         b.done("site", "follow", "10.0.0.1:2379");
         await().atMost(Machines.PATIENCE).until(() -> b.kv("get", "k").out().equals("k\nx\n"));
     }
+
+    @Test
+    void runningCluster_anotherClusterAnswersAtAMembersAddress_failsAndNamesIt() throws Exception {
+        List<Machine> cluster = machines.cluster("10.0.0", 3);
+        Machine n1 = cluster.get(0);
+        Machine n3 = cluster.get(2);
+        n3.stop();
+        assertThat(n1.done("recover")).contains("nothing to recover", "n3 at", "does not answer");
+        Files.move(data(n3), n3.file("/var/lib/old"));
+        Path settings = n3.file("/etc/lockstep/lockstep.yaml");
+        Files.writeString(
+                settings,
+                Files.readString(settings).replaceAll("n1=.*,", "").replace("10.0.0.3:2380", "10.0.0.9:2380"));
+        n3.start();
+        n3.done("get", "any");
+
+        KvRun.Result refused = n1.kv("recover");
+
+        assertThat(refused.err()).contains("n3 at", "answers as a member of another cluster");
+        assertThat(refused.out()).doesNotContain("nothing to recover");
+        assertThat(refused.exitCode()).isOne();
+    }
 }

@@ -62,11 +62,12 @@ record RunningCluster(RecoverCommand command, KvClient client) {
                     throw new CommandFailed("this cluster has a majority, but the alarm " + alarm.getAlarm()
                             + " blocks writes: see \"kv alarm list\", and docs/operate/recovery.md");
                 });
+        List<Member> silent =
+                members.stream().filter(member -> !answers(member)).toList();
         console.say("The cluster has a majority, so there is nothing to recover.");
-        for (Member member : members) {
-            trouble(member)
-                    .ifPresent(text -> console.say(Shown.line(
-                            member.getName() + " at " + member.getPeerURLs(0) + text + " (docs/operate/recovery.md)")));
+        for (Member member : silent) {
+            console.say(named(member)
+                    + " does not answer: start it, or replace it if its disk is lost (docs/operate/recovery.md)");
         }
         return CommandFailed.DONE;
     }
@@ -83,7 +84,12 @@ record RunningCluster(RecoverCommand command, KvClient client) {
         }
     }
 
-    private Optional<String> trouble(Member member) {
+    private static String named(Member member) {
+        return Shown.line(member.getName() + " at " + member.getPeerURLs(0));
+    }
+
+    /** @throws CommandFailed if a member of another cluster answers at the member's address */
+    private boolean answers(Member member) {
         Optional<ResponseHeader> answer;
         try {
             answer = member.getClientURLsList().stream()
@@ -93,12 +99,12 @@ record RunningCluster(RecoverCommand command, KvClient client) {
         } catch (IllegalArgumentException badUrl) {
             answer = Optional.empty();
         }
-        if (answer.isEmpty()) {
-            return Optional.of(" does not answer: start it, or replace it if its disk is lost");
+        if (answer.isPresent() && answer.get().getMemberId() != member.getID()) {
+            throw new CommandFailed(
+                    named(member) + " answers as a member of another cluster, as after a recovery that"
+                            + " this one has missed: both may accept writes, so stop one of the two (docs/operate/recovery.md)");
         }
-        return answer.filter(header -> header.getMemberId() != member.getID())
-                .map(header -> " answers as a member of another cluster, as after a recovery that this one has missed:"
-                        + " both may accept writes, so stop one of the two");
+        return answer.isPresent();
     }
 
     private Optional<ResponseHeader> header(Endpoint member) {
