@@ -61,7 +61,10 @@ final class RestoredSiteTest {
                 .contains("its links are off");
         assertThat(spare.kv("site", "share", "c/", "--with", "10.3.0.1:2379").err())
                 .contains("its links are off");
-        assertThat(spare.done("site", "unshare", "c/", "--force")).contains("tokyo was not notified");
+        KvRun.Result unshared = spare.kv("site", "unshare", "c/", "--force");
+        assertThat(unshared.out()).contains("has stopped sharing");
+        assertThat(unshared.err()).contains("tokyo still waits for paris", "do nothing if this one is a spare copy");
+        assertThat(unshared.exitCode()).isOne();
 
         paris.done("put", "c/later", "v", "--ack", "sites");
         assertThat(tokyo.done("site", "status")).contains("(keep)", "with paris");

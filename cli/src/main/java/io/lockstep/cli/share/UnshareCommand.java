@@ -81,9 +81,9 @@ final class UnshareCommand extends ChangeCommand {
                 if (!remaining.name().equals(gone)) {
                     messages.add(expelAt(remaining, gone, share));
                 }
-            } catch (ClientException failed) {
-                failures.add(remaining.name() + " still waits for " + gone + " (" + failed.getMessage() + "): run "
-                        + advice(remaining, " --peer " + Words.escape(gone)));
+            } catch (ClientException | CommandFailed failed) {
+                failures.add(remaining.name() + " still waits for " + gone + " (" + failed.getMessage()
+                        + "). To end that, run " + advice(remaining, " --peer " + Words.escape(gone)));
             }
         }
         SharePrinter.changed(out, output.format, left, messages);
@@ -101,9 +101,8 @@ final class UnshareCommand extends ChangeCommand {
                 return remaining.name() + " had already forgotten " + gone;
             }
             if (peers.stream().anyMatch(each -> isAnotherCluster(each, here))) {
-                return remaining.name() + " was not notified, since it knows another cluster as " + here.site()
-                        + ". Unless this one is a spare copy, run "
-                        + advice(remaining, " --peer " + Words.escape(gone));
+                throw new CommandFailed("it was not notified, since it knows another cluster as " + here.site()
+                        + "; do nothing if this one is a spare copy");
             }
             Waiting.on(there.shares().expel(Sharing.prefix(prefix), gone));
             return remaining.name() + " has forgotten " + gone
