@@ -3,6 +3,7 @@ package io.lockstep.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.lockstep.node.ports.SparePorts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -216,7 +217,7 @@ final class EtcdctlOutputTest {
 
     @Test
     void health_oneServerIsAway_printsBothAndFails() throws Exception {
-        int nobody = RealEtcd.freePort();
+        int nobody = SparePorts.take();
 
         KvRun.Result result = kv.run("endpoint", "health", "--endpoints", etcd.endpoint() + ",127.0.0.1:" + nobody);
 

@@ -7,9 +7,9 @@ import static org.awaitility.Awaitility.await;
 import io.lockstep.node.KvNode;
 import io.lockstep.node.config.NodeFlags;
 import io.lockstep.node.config.SettingSources;
+import io.lockstep.node.ports.SparePorts;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -20,7 +20,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
@@ -145,19 +144,8 @@ final class HttpToHttpsTest {
                 .replace(":12380", ":" + port("peer" + member));
     }
 
-    /** From below the ports of outgoing connections, since a port stays unused while its node restarts. */
     private int port(String name) {
-        while (!ports.containsKey(name)) {
-            int port = ThreadLocalRandom.current().nextInt(13_000, 20_000);
-            try (ServerSocket free = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-                if (!ports.containsValue(port)) {
-                    ports.put(name, free.getLocalPort());
-                }
-            } catch (IOException taken) {
-                // Try another one.
-            }
-        }
-        return ports.get(name);
+        return ports.computeIfAbsent(name, unused -> SparePorts.take());
     }
 
     private boolean peerPortSpeaksPlainText(int member) {

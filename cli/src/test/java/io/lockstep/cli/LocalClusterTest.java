@@ -3,6 +3,7 @@ package io.lockstep.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.lockstep.node.ports.SparePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -13,8 +14,8 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -66,19 +67,12 @@ final class LocalClusterTest {
         kv.run("down", "--wipe");
     }
 
-    /** A free port whose upper neighbour is free too; below the range that the kernel gives to clients. */
+    /** A free port whose upper neighbour is free too. */
     private static int freePair() {
-        while (true) {
-            int port = ThreadLocalRandom.current().nextInt(10_000, 15_000) * 2;
-            try (ServerSocket lower = new ServerSocket(port, 1, InetAddress.getLoopbackAddress());
-                    ServerSocket upper = new ServerSocket(port + 1, 1, InetAddress.getLoopbackAddress())) {
-                if (lower.isBound() && upper.isBound()) {
-                    return port;
-                }
-            } catch (IOException taken) {
-                // Try the next port.
-            }
-        }
+        return IntStream.generate(SparePorts::take)
+                .filter(port -> SparePorts.claim(port + 1))
+                .findFirst()
+                .orElseThrow();
     }
 
     private KvRun.Result up() {

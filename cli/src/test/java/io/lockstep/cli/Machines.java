@@ -9,12 +9,10 @@ import io.lockstep.node.config.NodeConfig;
 import io.lockstep.node.config.NodeFlags;
 import io.lockstep.node.config.SettingSources;
 import io.lockstep.node.config.Settings;
+import io.lockstep.node.ports.SparePorts;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.net.DatagramSocket;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -25,7 +23,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -46,9 +43,6 @@ public final class Machines implements AutoCloseable {
 
     private final Path folder;
     private final Map<String, Integer> ports = new HashMap<>();
-
-    /** A stopped node does not hold its ports. A UDP socket with the same number keeps other tests and JVMs off each. */
-    private final List<DatagramSocket> reservations = new ArrayList<>();
 
     private final List<Machine> all = new ArrayList<>();
 
@@ -86,24 +80,9 @@ public final class Machines implements AutoCloseable {
         return cluster;
     }
 
-    /** From below the ports of outgoing connections, since a port stays unused while its node is down. */
-    private int freePort() {
-        while (true) {
-            int port = ThreadLocalRandom.current().nextInt(12_000, 20_000);
-            try {
-                reservations.add(new DatagramSocket(port, InetAddress.getLoopbackAddress()));
-                new ServerSocket(port, 1, InetAddress.getLoopbackAddress()).close();
-                return port;
-            } catch (IOException taken) {
-                // Try another one.
-            }
-        }
-    }
-
     @Override
     public void close() {
         all.forEach(Machine::powerOff);
-        reservations.forEach(DatagramSocket::close);
     }
 
     /** One machine. The thread of the test uses it. */
@@ -148,7 +127,7 @@ public final class Machines implements AutoCloseable {
         public String reachable(String text) {
             return ADDRESS.matcher(text).replaceAll(found -> {
                 String address = found.group().replace("127.0.0.1", host);
-                return "127.0.0.1:" + ports.computeIfAbsent(address, key -> freePort());
+                return "127.0.0.1:" + ports.computeIfAbsent(address, key -> SparePorts.take());
             });
         }
 

@@ -3,10 +3,9 @@ package io.lockstep.cli;
 import static org.assertj.core.api.Assertions.fail;
 import static org.junit.jupiter.api.Assumptions.abort;
 
+import io.lockstep.node.ports.SparePorts;
 import java.io.File;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,9 +46,9 @@ public final class RealEtcd implements AutoCloseable {
 
     public static RealEtcd start(Path directory) throws IOException {
         Path etcd = program();
-        int port = freePort();
+        int port = SparePorts.take();
         String client = "http://127.0.0.1:" + port;
-        String peer = "http://127.0.0.1:" + freePort();
+        String peer = "http://127.0.0.1:" + SparePorts.take();
         Process process = new ProcessBuilder(
                         etcd.toString(),
                         "--data-dir=" + directory.resolve("etcd"),
@@ -71,12 +70,6 @@ public final class RealEtcd implements AutoCloseable {
                 : Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator))
                         .map(folder -> Path.of(folder, "etcd"));
         return candidates.filter(Files::isExecutable).findFirst();
-    }
-
-    public static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
     }
 
     public String endpoint() {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.lockstep.cli.output.Text;
+import io.lockstep.node.ports.SparePorts;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
@@ -144,7 +145,7 @@ final class UsageTest {
 
     @Test
     void nobodyListens_isOneLineThatSaysWhatToDo_exitCode1() throws IOException {
-        String nobody = "127.0.0.1:" + RealEtcd.freePort();
+        String nobody = "127.0.0.1:" + SparePorts.take();
         KvRun.Result result = run("get", "a", "--endpoints", nobody);
 
         assertThat(result.exitCode()).isEqualTo(1);
@@ -157,7 +158,7 @@ final class UsageTest {
 
     @Test
     void nobodyListens_atTheEndpointThatIsAsked_isNamedOnce() throws IOException {
-        String nobody = "127.0.0.1:" + RealEtcd.freePort();
+        String nobody = "127.0.0.1:" + SparePorts.take();
 
         assertThat(run("endpoint", "status", "--endpoints", nobody).err().strip())
                 .endsWith("cannot get the status of " + nobody + ": Connection refused");

@@ -6,11 +6,10 @@ import static org.awaitility.Awaitility.await;
 import io.lockstep.node.KvNode;
 import io.lockstep.node.config.HostPort;
 import io.lockstep.node.config.NodeConfig;
+import io.lockstep.node.ports.SparePorts;
 import io.lockstep.node.restore.Restoration;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -39,11 +38,8 @@ final class AfterARestoreTest {
 
     @BeforeEach
     void start() throws IOException {
-        try (ServerSocket first = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-                ServerSocket second = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            url = "http://127.0.0.1:" + first.getLocalPort();
-            peers = Map.of("n", "http://127.0.0.1:" + second.getLocalPort());
-        }
+        url = "http://127.0.0.1:" + SparePorts.take();
+        peers = Map.of("n", "http://127.0.0.1:" + SparePorts.take());
         startNode("before");
         client = KvClient.builder().endpoints(url).timeout(TIMEOUT).build();
         keys = client.keys();

@@ -8,9 +8,8 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
+import io.lockstep.node.ports.SparePorts;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -150,10 +149,7 @@ final class NearestTest {
 
     @Test
     void read_theNearestIsGone_isLeftAloneAndTakenBackWhenItAnswersProbes() throws IOException {
-        String gone;
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            gone = "127.0.0.1:" + socket.getLocalPort();
-        }
+        String gone = "127.0.0.1:" + SparePorts.take();
         try (FakeMember far = new FakeMember();
                 KvClient client = client(gone, far.endpoint())) {
             far.delayMillis = 60;

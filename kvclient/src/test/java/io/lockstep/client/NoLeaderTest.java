@@ -4,9 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
+import io.lockstep.node.ports.SparePorts;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -58,10 +57,7 @@ final class NoLeaderTest {
     /** The dead leader would never say that there is none. */
     @Test
     void write_leaderIsDeadAndTheOthersKnowNone_waitsAtOneOfThem() throws IOException {
-        String dead;
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            dead = "127.0.0.1:" + socket.getLocalPort();
-        }
+        String dead = "127.0.0.1:" + SparePorts.take();
         try (FakeMember two = new FakeMember();
                 FakeMember three = new FakeMember();
                 KvClient client = client(dead, two.endpoint(), three.endpoint()).build()) {

@@ -7,9 +7,8 @@ import static org.awaitility.Awaitility.await;
 import com.google.protobuf.ByteString;
 import io.lockstep.api.ResponseHeader;
 import io.lockstep.node.error.KvError;
+import io.lockstep.node.ports.SparePorts;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -169,10 +168,7 @@ final class StandbysTest {
 
     @Test
     void readLinearizable_siteThatLeadsCannotBeReached_staysWithTheStandby() throws IOException {
-        String gone;
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            gone = "127.0.0.1:" + socket.getLocalPort();
-        }
+        String gone = "127.0.0.1:" + SparePorts.take();
         b1.follow(gone);
         CallAttempts attempts = new CallAttempts();
         try (KvClient client = KvClient.builder()

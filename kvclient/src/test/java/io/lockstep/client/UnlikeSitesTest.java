@@ -16,9 +16,9 @@ import io.lockstep.client.ShareOptions.ExistingKeys;
 import io.lockstep.node.KvNode;
 import io.lockstep.node.config.NodeConfig;
 import io.lockstep.node.config.NodeLimits;
+import io.lockstep.node.ports.SparePorts;
 import io.lockstep.proto.share.ShareStatusResponse;
 import java.io.IOException;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -45,10 +45,7 @@ final class UnlikeSitesTest {
                 usual.logMarginEntries(),
                 usual.watchProgressInterval(),
                 usual.maxLearners());
-        int port;
-        try (ServerSocket socket = new ServerSocket(0)) {
-            port = socket.getLocalPort();
-        }
+        int port = SparePorts.take();
         return KvNode.start(NodeConfig.embedded(data)
                 .clientUrls("http://127.0.0.1:" + port)
                 .limits(limits)

@@ -21,6 +21,7 @@ import io.lockstep.node.config.HostPort;
 import io.lockstep.node.config.NodeConfig;
 import io.lockstep.node.config.NodeLimits;
 import io.lockstep.node.config.Upkeep;
+import io.lockstep.node.ports.SparePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -47,12 +48,6 @@ class KvNodeTest {
     @TempDir
     Path dir;
 
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0)) {
-            return socket.getLocalPort();
-        }
-    }
-
     private static HostPort local(int port) {
         return new HostPort("127.0.0.1", port, false);
     }
@@ -64,12 +59,12 @@ class KvNodeTest {
         try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getByAddress(loopback))) {
             return new HostPort("::1", socket.getLocalPort(), false);
         } catch (IOException noIpv6) {
-            return local(freePort());
+            return local(SparePorts.take());
         }
     }
 
     private NodeConfig config(String name, Map<String, HostPort> cluster) throws IOException {
-        HostPort client = local(freePort());
+        HostPort client = local(SparePorts.take());
         return new NodeConfig(
                 name,
                 dir.resolve(name),
@@ -171,7 +166,7 @@ class KvNodeTest {
 
     @Test
     void close_andStartAgain_keepsWhatWasPut() throws Exception {
-        NodeConfig config = config("a", Map.of("a", local(freePort())));
+        NodeConfig config = config("a", Map.of("a", local(SparePorts.take())));
         try (KvNode node = KvNode.start(config, NO_FATAL)) {
             put(node, "k", "v");
             assertThat(node.isLeader()).isTrue();
@@ -186,7 +181,7 @@ class KvNodeTest {
 
     @Test
     void start_dataDirectoryInUse_isRefusedAndNamesTheHolder() throws Exception {
-        NodeConfig config = config("a", Map.of("a", local(freePort())));
+        NodeConfig config = config("a", Map.of("a", local(SparePorts.take())));
         try (KvNode node = KvNode.start(config, NO_FATAL)) {
             assertThatThrownBy(() -> KvNode.start(config, NO_FATAL))
                     .isInstanceOf(ConfigException.class)
@@ -198,7 +193,7 @@ class KvNodeTest {
 
     @Test
     void start_underAnotherName_isTheSameMember() throws Exception {
-        NodeConfig config = config("a", Map.of("a", local(freePort())));
+        NodeConfig config = config("a", Map.of("a", local(SparePorts.take())));
         long memberId;
         try (KvNode node = KvNode.start(config, NO_FATAL)) {
             put(node, "k", "v");

@@ -16,11 +16,10 @@ import io.lockstep.node.config.EmbeddedConfig;
 import io.lockstep.node.config.HostPort;
 import io.lockstep.node.config.NodeConfig;
 import io.lockstep.node.config.Recovery;
+import io.lockstep.node.ports.SparePorts;
 import io.lockstep.node.raft.DurableFiles;
 import io.lockstep.node.restore.Restoration;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -34,7 +33,6 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -60,21 +58,7 @@ public final class NamedNodes implements AutoCloseable {
     }
 
     public String url(String name) {
-        return urls.computeIfAbsent(name, key -> "http://127.0.0.1:" + freePort());
-    }
-
-    /** From below the ports of outgoing connections, since a port stays unused while its node is down. */
-    private int freePort() {
-        while (true) {
-            int port = ThreadLocalRandom.current().nextInt(12_000, 20_000);
-            try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-                if (!urls.containsValue("http://127.0.0.1:" + port)) {
-                    return socket.getLocalPort();
-                }
-            } catch (IOException taken) {
-                // Try another one.
-            }
-        }
+        return urls.computeIfAbsent(name, key -> "http://127.0.0.1:" + SparePorts.take());
     }
 
     Map<String, String> urls(String... names) {
@@ -141,7 +125,7 @@ public final class NamedNodes implements AutoCloseable {
 
     /** Gives members new addresses for their next start. */
     void renumber(String... names) {
-        Stream.of(names).forEach(name -> urls.put(name, "http://127.0.0.1:" + freePort()));
+        Stream.of(names).forEach(name -> urls.put(name, "http://127.0.0.1:" + SparePorts.take()));
     }
 
     /** Waits until a node stops, and returns the reason. */

@@ -22,10 +22,10 @@ import io.lockstep.api.StatusResponse;
 import io.lockstep.api.mvcc.KeyValue;
 import io.lockstep.node.config.HostPort;
 import io.lockstep.node.config.NodeConfig;
+import io.lockstep.node.ports.SparePorts;
 import io.lockstep.node.restore.Restoration;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -123,10 +123,7 @@ class StoredDataTest {
 
     /** Restores a backup of this revision next to its file, and starts the member. */
     static KvNode restore(Path file, long revision) throws IOException {
-        HostPort own;
-        try (ServerSocket socket = new ServerSocket(0)) {
-            own = new HostPort("127.0.0.1", socket.getLocalPort(), false);
-        }
+        HostPort own = new HostPort("127.0.0.1", SparePorts.take(), false);
         Path directory = file.resolveSibling("restored");
         assertThat(new Restoration("r1", directory, Map.of("r1", own), "restored", 0, false, false)
                         .from(file)

@@ -8,9 +8,8 @@ import io.lockstep.node.KvNode;
 import io.lockstep.node.config.NodeConfig;
 import io.lockstep.node.config.TlsFiles;
 import io.lockstep.node.embedded.EmbeddedCluster;
+import io.lockstep.node.ports.SparePorts;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,7 +19,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Random;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -202,20 +200,6 @@ final class ClusterInBrowserTest {
 
     /** These ports are below those of embedded clusters, and below those that the kernel assigns. */
     private static List<Integer> freePorts(int count) {
-        return new Random()
-                .ints(15_000, 20_000)
-                .distinct()
-                .filter(ClusterInBrowserTest::isFree)
-                .limit(count)
-                .boxed()
-                .toList();
-    }
-
-    private static boolean isFree(int port) {
-        try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-            return socket.isBound();
-        } catch (IOException taken) {
-            return false;
-        }
+        return Stream.generate(SparePorts::take).limit(count).toList();
     }
 }

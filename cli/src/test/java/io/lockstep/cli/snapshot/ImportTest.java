@@ -23,6 +23,7 @@ import io.lockstep.client.Watch;
 import io.lockstep.client.WatchListener;
 import io.lockstep.node.KvNode;
 import io.lockstep.node.config.NodeConfig;
+import io.lockstep.node.ports.SparePorts;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -118,7 +119,7 @@ class ImportTest {
                     .isEqualTo("imported " + original.size() + " keys at revision " + newest(source) + " to copy.db\n");
             assertThat(directory).isDirectoryNotContaining("glob:**kv-import*");
 
-            String peer = "http://127.0.0.1:" + RealEtcd.freePort();
+            String peer = "http://127.0.0.1:" + SparePorts.take();
             assertThat(kv.run(
                                     "snapshot",
                                     "restore",

@@ -7,9 +7,8 @@ import io.lockstep.harness.process.ProcessUsage;
 import io.lockstep.harness.process.RunFolder;
 import io.lockstep.harness.process.ServerProcess;
 import io.lockstep.harness.server.ServerKind;
+import io.lockstep.node.ports.SparePorts;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,6 +20,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -127,7 +127,8 @@ public final class LoopbackCluster implements AutoCloseable {
 
     private void launch(List<Path> dataFolders) throws IOException {
         int members = system.members();
-        List<Integer> ports = freePorts(2 * members);
+        List<Integer> ports =
+                Stream.generate(SparePorts::take).limit(2L * members).toList();
         for (int i = 0; i < members; i++) {
             int peerPort = ports.get(members + i);
             int reachedAt = links == null ? peerPort : links.before(peerPort);
@@ -145,20 +146,6 @@ public final class LoopbackCluster implements AutoCloseable {
         return ServerProcess.start(
                 new ProcessBuilder(system.command(launch)).directory(folder.toFile()),
                 folder.resolve(launch.member().name() + ".log"));
-    }
-
-    private static List<Integer> freePorts(int count) throws IOException {
-        List<ServerSocket> held = new ArrayList<>();
-        try {
-            for (int i = 0; i < count; i++) {
-                held.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
-            }
-            return held.stream().map(ServerSocket::getLocalPort).toList();
-        } finally {
-            for (ServerSocket socket : held) {
-                socket.close();
-            }
-        }
     }
 
     /** Waits until every member answers a linearizable read. */

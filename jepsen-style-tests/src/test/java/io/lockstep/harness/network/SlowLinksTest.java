@@ -2,6 +2,7 @@ package io.lockstep.harness.network;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lockstep.node.ports.SparePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -52,10 +53,8 @@ class SlowLinksTest {
 
     @Test
     void relay_memberNotThereYet_endsTheConnectionAndServesTheNext() throws Exception {
-        try (SlowLinks links = new SlowLinks(1 << 30);
-                ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            int memberPort = free.getLocalPort();
-            free.close();
+        try (SlowLinks links = new SlowLinks(1 << 30)) {
+            int memberPort = SparePorts.take();
             int port = links.before(memberPort);
             try (Socket early = new Socket(InetAddress.getLoopbackAddress(), port)) {
                 assertThat(early.getInputStream().read()).isEqualTo(-1);

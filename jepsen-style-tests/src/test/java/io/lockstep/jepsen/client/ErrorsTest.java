@@ -13,9 +13,9 @@ import io.lockstep.api.PutResponse;
 import io.lockstep.jepsen.history.Action;
 import io.lockstep.jepsen.history.Consistency;
 import io.lockstep.jepsen.history.Outcome;
+import io.lockstep.node.ports.SparePorts;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -49,10 +49,7 @@ final class ErrorsTest {
 
     @Test
     void write_toAPortThatNobodyListensOn_failed() throws IOException {
-        int port;
-        try (ServerSocket socket = new ServerSocket(0)) {
-            port = socket.getLocalPort();
-        }
+        int port = SparePorts.take();
         try (NodeClient client = new NodeClient("127.0.0.1", port)) {
             CallException refused = catchThrowableOfType(CallException.class, () -> client.perform(WRITE, 5_000));
             assertThat(refused.outcome()).isEqualTo(Outcome.FAIL);

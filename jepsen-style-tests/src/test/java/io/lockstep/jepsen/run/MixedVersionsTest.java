@@ -22,12 +22,11 @@ import io.lockstep.jepsen.workload.Workload;
 import io.lockstep.jepsen.workload.Workloads;
 import io.lockstep.node.KvNode;
 import io.lockstep.node.config.NodeConfig;
+import io.lockstep.node.ports.SparePorts;
 import io.lockstep.proto.share.ChangeShareRequest;
 import io.lockstep.proto.share.Join;
 import io.lockstep.proto.share.Peer;
 import io.lockstep.proto.share.SharesGrpc;
-import java.io.IOException;
-import java.net.ServerSocket;
 import java.net.URLClassLoader;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -105,8 +104,8 @@ final class MixedVersionsTest {
     void members_upgradedAndBackAndAgain_holdTheSameAtEachStep(Release release) throws Exception {
         released = release.classes();
         for (int member = 0; member < MEMBERS; member++) {
-            peers.put("m" + member, "http://" + HOST + ":" + freePort());
-            clientPorts.add(freePort());
+            peers.put("m" + member, "http://" + HOST + ":" + SparePorts.take());
+            clientPorts.add(SparePorts.take());
         }
         for (int member = 0; member < MEMBERS; member++) {
             start(member, release.version);
@@ -168,12 +167,6 @@ final class MixedVersionsTest {
         System.out.println(report);
         assertThat(results).as(report).allMatch(result -> result.verdict() == Verdict.VALID);
         assertThat(history).as(report).anyMatch(Operation::changedStore);
-    }
-
-    static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0)) {
-            return socket.getLocalPort();
-        }
     }
 
     private void start(int member, String version) throws Exception {

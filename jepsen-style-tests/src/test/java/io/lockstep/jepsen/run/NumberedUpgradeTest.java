@@ -13,6 +13,7 @@ import io.lockstep.client.GetOptions;
 import io.lockstep.client.KvClient;
 import io.lockstep.node.KvNode;
 import io.lockstep.node.config.NodeConfig;
+import io.lockstep.node.ports.SparePorts;
 import java.net.URLClassLoader;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -62,8 +63,8 @@ final class NumberedUpgradeTest {
     void client_throughAnUpgradeAndBack_worksAndNumbersOnlyAfterTheFinish() throws Exception {
         released = Release.V0_2_0.classes();
         for (int member = 0; member < MEMBERS; member++) {
-            peers.put("m" + member, "http://127.0.0.1:" + MixedVersionsTest.freePort());
-            endpoints.add("http://127.0.0.1:" + MixedVersionsTest.freePort());
+            peers.put("m" + member, "http://127.0.0.1:" + SparePorts.take());
+            endpoints.add("http://127.0.0.1:" + SparePorts.take());
         }
         for (int member = 0; member < MEMBERS; member++) {
             start(member, false);

@@ -12,6 +12,7 @@ import io.lockstep.jepsen.history.Action;
 import io.lockstep.jepsen.history.Consistency;
 import io.lockstep.node.KvNode;
 import io.lockstep.node.config.NodeConfig;
+import io.lockstep.node.ports.SparePorts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -52,8 +53,8 @@ final class UpgradedSite implements AutoCloseable {
         this.nodes = new AutoCloseable[members];
         Arrays.fill(nodes, STOPPED);
         for (int member = 0; member < members; member++) {
-            int port = MixedVersionsTest.freePort();
-            peers.put(name + member, "http://" + HOST + ":" + MixedVersionsTest.freePort());
+            int port = SparePorts.take();
+            peers.put(name + member, "http://" + HOST + ":" + SparePorts.take());
             urls.add("http://" + HOST + ":" + port);
             direct.add(new NodeClient(HOST, port));
         }

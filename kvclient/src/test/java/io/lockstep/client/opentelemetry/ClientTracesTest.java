@@ -13,6 +13,7 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.lockstep.client.KvClient;
 import io.lockstep.node.junit.Lockstep;
+import io.lockstep.node.ports.SparePorts;
 import io.opentelemetry.api.common.AttributeKey;
 import io.opentelemetry.api.trace.Span;
 import io.opentelemetry.api.trace.SpanKind;
@@ -26,8 +27,6 @@ import io.opentelemetry.sdk.trace.SdkTracerProvider;
 import io.opentelemetry.sdk.trace.data.SpanData;
 import io.opentelemetry.sdk.trace.export.SimpleSpanProcessor;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
@@ -98,10 +97,7 @@ final class ClientTracesTest {
 
     @Test
     void call_withinASpan_isItsChildAndTellsTheServerOnEachAttempt() throws IOException {
-        String gone;
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            gone = "127.0.0.1:" + socket.getLocalPort();
-        }
+        String gone = "127.0.0.1:" + SparePorts.take();
         Span caller = telemetry.getTracer("test").spanBuilder("caller").startSpan();
         try (KvClient client = client(gone, endpoint)) {
             Context.current()

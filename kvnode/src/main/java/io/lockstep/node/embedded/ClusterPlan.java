@@ -1,35 +1,25 @@
 package io.lockstep.node.embedded;
 
+import io.lockstep.node.ports.SparePorts;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
-import java.util.Set;
-import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * The ports and the token of a cluster. They determine the members' identities, so they are stored in the cluster's
  * directory: opening that directory again yields the same cluster.
- *
- * <p>The ports lie below the kernel's ephemeral range. Otherwise a client that keeps dialing a stopped node might be
- * assigned the node's port as its source port, and connect to itself.
  */
 record ClusterPlan(String token, List<Integer> peerPorts, List<Integer> clientPorts) {
     private static final String FILE = "cluster.properties";
-    private static final int FIRST_PORT = 23_000;
-    private static final int PORTS = 9_000;
-    private static final int MAX_TRIES = 1_000;
 
     /** Reads the plan that is stored in the directory, or creates and stores a new plan. */
     static ClusterPlan in(Path directory, int nodes) {
@@ -47,34 +37,15 @@ record ClusterPlan(String token, List<Integer> peerPorts, List<Integer> clientPo
         }
     }
 
-    private static ClusterPlan make(int nodes) throws IOException {
-        Set<Integer> ports = freePorts(2 * nodes);
-        List<Integer> all = new ArrayList<>(ports);
+    private static ClusterPlan make(int nodes) {
+        List<Integer> all =
+                Stream.generate(SparePorts::take).limit(2L * nodes).sorted().toList();
         return new ClusterPlan(
                 Long.toHexString(new SecureRandom().nextLong()), all.subList(0, nodes), all.subList(nodes, 2 * nodes));
     }
 
-    private static Set<Integer> freePorts(int count) throws IOException {
-        Set<Integer> free = new TreeSet<>();
-        SecureRandom random = new SecureRandom();
-        for (int tries = 0; free.size() < count; tries++) {
-            int port = FIRST_PORT + random.nextInt(PORTS);
-            if (isFree(port)) {
-                free.add(port);
-            } else if (tries > MAX_TRIES) {
-                throw new IOException("found no free port between " + FIRST_PORT + " and " + (FIRST_PORT + PORTS));
-            }
-        }
-        return free;
-    }
-
-    private static boolean isFree(int port) {
-        try (ServerSocket socket = new ServerSocket()) {
-            socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
-            return true;
-        } catch (IOException taken) {
-            return false;
-        }
+    Stream<Integer> ports() {
+        return Stream.concat(peerPorts.stream(), clientPorts.stream());
     }
 
     private static ClusterPlan read(Path file, int nodes) throws IOException {
@@ -87,6 +58,7 @@ record ClusterPlan(String token, List<Integer> peerPorts, List<Integer> clientPo
         if (plan.peerPorts().size() != nodes) {
             throw new IOException("it holds a cluster of " + plan.peerPorts().size() + " nodes, not " + nodes);
         }
+        plan.ports().forEach(SparePorts::claim);
         return plan;
     }
 

@@ -2,6 +2,7 @@ package io.lockstep.node.embedded;
 
 import io.grpc.Channel;
 import io.lockstep.node.KvNode;
+import io.lockstep.node.ports.SparePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -41,6 +42,7 @@ public final class EmbeddedCluster implements AutoCloseable {
 
     private final Path directory;
     private final boolean temporary;
+    private final ClusterPlan plan;
     private final List<NodeSlot> slots;
     private final Readiness readiness;
     private final Duration startupTime;
@@ -53,7 +55,8 @@ public final class EmbeddedCluster implements AutoCloseable {
 
     private boolean closed;
 
-    EmbeddedCluster(Path directory, boolean temporary, List<NodeSlot> slots, long begunNanos) {
+    EmbeddedCluster(Path directory, boolean temporary, ClusterPlan plan, List<NodeSlot> slots, long begunNanos) {
+        this.plan = plan;
         this.directory = directory;
         this.temporary = temporary;
         this.slots = List.copyOf(slots);
@@ -288,6 +291,7 @@ public final class EmbeddedCluster implements AutoCloseable {
         QuietLog.install();
         links.values().forEach(ClientLink::close);
         NodeSlot.all(slots, temporary ? NodeSlot::crash : NodeSlot::leave);
+        plan.ports().forEach(SparePorts::release);
         if (temporary) {
             delete(directory);
         }

@@ -5,6 +5,7 @@ import io.lockstep.node.config.NodeConfig;
 import io.lockstep.node.config.NodeLimits;
 import io.lockstep.node.config.SiteAccess;
 import io.lockstep.node.config.Upkeep;
+import io.lockstep.node.ports.SparePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -110,11 +111,12 @@ public final class EmbeddedClusterBuilder {
         List<NodeSlot> slots = slots(place, plan);
         try {
             NodeSlot.all(slots, NodeSlot::start);
-            return new EmbeddedCluster(place, temporary, slots, begunNanos);
+            return new EmbeddedCluster(place, temporary, plan, slots, begunNanos);
         } catch (ClusterStartException e) {
             throw e;
         } catch (RuntimeException e) {
             NodeSlot.all(slots, NodeSlot::crash);
+            plan.ports().forEach(SparePorts::release);
             throw new ClusterStartException("the cluster does not start: " + e.getMessage(), e);
         }
     }

@@ -1,9 +1,8 @@
 package io.lockstep.node.compat;
 
+import io.lockstep.node.ports.SparePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
@@ -45,9 +44,8 @@ record Place(Path directory, int clientPort, int peerPort) {
     }
 
     private static Place free() {
-        try (ServerSocket client = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-                ServerSocket peer = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return new Place(newDirectory(), client.getLocalPort(), peer.getLocalPort());
+        try {
+            return new Place(newDirectory(), SparePorts.take(), SparePorts.take());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -9,8 +9,8 @@ import io.lockstep.api.RangeRequest;
 import io.lockstep.node.KvNode;
 import io.lockstep.node.config.HostPort;
 import io.lockstep.node.config.NodeConfig;
+import io.lockstep.node.ports.SparePorts;
 import io.lockstep.node.restore.Restoration;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -53,9 +53,7 @@ class SnapshotByEtcdctlTest {
         Map<String, HostPort> peers = new LinkedHashMap<>();
         Map<String, String> urls = new LinkedHashMap<>();
         for (String name : List.of("r1", "r2", "r3")) {
-            try (ServerSocket socket = new ServerSocket(0)) {
-                peers.put(name, new HostPort("127.0.0.1", socket.getLocalPort(), false));
-            }
+            peers.put(name, new HostPort("127.0.0.1", SparePorts.take(), false));
             urls.put(name, peers.get(name).url());
         }
         List<KvNode> nodes = new ArrayList<>();

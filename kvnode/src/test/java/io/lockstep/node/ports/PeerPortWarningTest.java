@@ -9,7 +9,6 @@ import io.lockstep.node.config.TlsFiles;
 import io.lockstep.node.tls.LogLines;
 import io.lockstep.node.tls.TestCa;
 import java.io.IOException;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -93,12 +92,7 @@ class PeerPortWarningTest {
     }
 
     private NodeConfig onAllAddresses() throws IOException {
-        int[] ports = new int[2];
-        try (ServerSocket peers = new ServerSocket(0);
-                ServerSocket clients = new ServerSocket(0)) {
-            ports[0] = peers.getLocalPort();
-            ports[1] = clients.getLocalPort();
-        }
+        int[] ports = {SparePorts.take(), SparePorts.take()};
         Holder holder = new Holder();
         var unused = new CommandLine(holder)
                 .parseArgs(

@@ -4,9 +4,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.loops.TestLoops;
+import io.lockstep.node.ports.SparePorts;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -154,14 +154,8 @@ final class TestCluster implements AutoCloseable {
     TestCluster(Path directory, int size, long clusterId) throws IOException {
         this.clusterId = clusterId;
         this.directory = directory;
-        List<ServerSocket> held = new ArrayList<>();
         for (int number = 0; number < size; number++) {
-            ServerSocket socket = new ServerSocket(0);
-            held.add(socket);
-            members.add(new PeerMember(100 + number, new PeerAddress("127.0.0.1", socket.getLocalPort(), 0)));
-        }
-        for (ServerSocket socket : held) {
-            socket.close();
+            members.add(new PeerMember(100 + number, new PeerAddress("127.0.0.1", SparePorts.take(), 0)));
         }
         for (int number = 0; number < size; number++) {
             nodes.add(new Member(number));

@@ -20,9 +20,9 @@ import io.lockstep.node.config.ConfigException;
 import io.lockstep.node.config.HostPort;
 import io.lockstep.node.config.NodeConfig;
 import io.lockstep.node.embedded.EmbeddedCluster;
+import io.lockstep.node.ports.SparePorts;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -102,9 +102,7 @@ public class RestorationTest {
     private static Map<String, HostPort> peers(int count) throws IOException {
         Map<String, HostPort> peers = new LinkedHashMap<>();
         for (int i = 1; i <= count; i++) {
-            try (ServerSocket socket = new ServerSocket(0)) {
-                peers.put("r" + i, new HostPort("127.0.0.1", socket.getLocalPort(), false));
-            }
+            peers.put("r" + i, new HostPort("127.0.0.1", SparePorts.take(), false));
         }
         return peers;
     }

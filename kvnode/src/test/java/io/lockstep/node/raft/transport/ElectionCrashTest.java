@@ -10,6 +10,7 @@ import com.alipay.sofa.jraft.storage.io.ProtoBufFile;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.lockstep.node.loops.TestLoops;
+import io.lockstep.node.ports.SparePorts;
 import io.lockstep.node.raft.PeerAddress;
 import io.lockstep.node.raft.PeerLinkGate;
 import io.lockstep.node.raft.PeerMember;
@@ -26,7 +27,6 @@ import io.lockstep.proto.peer.FoundingRequest;
 import io.lockstep.proto.peer.Lane;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -186,9 +186,7 @@ class ElectionCrashTest {
     }
 
     private static PeerMember member(long id) throws IOException {
-        try (ServerSocket socket = new ServerSocket(0)) {
-            return new PeerMember(id, new PeerAddress("127.0.0.1", socket.getLocalPort(), 0));
-        }
+        return new PeerMember(id, new PeerAddress("127.0.0.1", SparePorts.take(), 0));
     }
 
     private static final class NoState implements StateMachine {

@@ -1,5 +1,6 @@
 package io.lockstep.node.raft.transport;
 
+import io.lockstep.node.ports.SparePorts;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -20,9 +21,7 @@ final class MeteredLink implements AutoCloseable {
     private final ConcurrentLinkedQueue<Socket> sockets = new ConcurrentLinkedQueue<>();
 
     MeteredLink() throws IOException {
-        try (ServerSocket free = new ServerSocket(0)) {
-            farPort = free.getLocalPort();
-        }
+        farPort = SparePorts.take();
         daemon(this::accept);
     }
 

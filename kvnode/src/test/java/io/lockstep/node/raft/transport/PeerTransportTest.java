@@ -12,6 +12,7 @@ import com.google.protobuf.Message;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.loops.TestLoops;
+import io.lockstep.node.ports.SparePorts;
 import io.lockstep.node.raft.GroupMembers;
 import io.lockstep.node.raft.PeerAddress;
 import io.lockstep.node.raft.PeerLinkGate;
@@ -31,7 +32,6 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -66,11 +66,8 @@ class PeerTransportTest {
 
     @BeforeEach
     void addresses() throws IOException {
-        try (ServerSocket a = new ServerSocket(0);
-                ServerSocket b = new ServerSocket(0)) {
-            one = new PeerMember(1, new PeerAddress("127.0.0.1", a.getLocalPort(), 0));
-            two = new PeerMember(2, new PeerAddress("127.0.0.1", b.getLocalPort(), 3));
-        }
+        one = new PeerMember(1, new PeerAddress("127.0.0.1", SparePorts.take(), 0));
+        two = new PeerMember(2, new PeerAddress("127.0.0.1", SparePorts.take(), 3));
     }
 
     @AfterEach

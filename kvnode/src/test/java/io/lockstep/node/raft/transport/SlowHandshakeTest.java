@@ -4,6 +4,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.lockstep.node.loops.DaemonThreads;
 import io.lockstep.node.loops.TestLoops;
+import io.lockstep.node.ports.SparePorts;
 import io.lockstep.node.raft.PeerAddress;
 import io.lockstep.node.raft.PeerLinkGate;
 import io.lockstep.node.raft.PeerMember;
@@ -35,8 +36,8 @@ class SlowHandshakeTest {
     @Test
     void peer_whoseEveryHandshakeOutlastsTheFirstTimeout_isReached() throws Exception {
         try (ServerSocket relay = new ServerSocket(0, 50, LOOPBACK)) {
-            int ownPort = freePort();
-            int farPort = freePort();
+            int ownPort = SparePorts.take();
+            int farPort = SparePorts.take();
             List<PeerMember> members = List.of(
                     new PeerMember(1, new PeerAddress("127.0.0.1", ownPort, 0)),
                     new PeerMember(2, new PeerAddress("127.0.0.1", relay.getLocalPort(), 0)));
@@ -45,12 +46,6 @@ class SlowHandshakeTest {
                     PeerTransport own = start(members.get(0), ownPort, members)) {
                 await().atMost(Duration.ofMinutes(1)).until(() -> own.isUsable(2) && far.isUsable(1));
             }
-        }
-    }
-
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0)) {
-            return socket.getLocalPort();
         }
     }
 

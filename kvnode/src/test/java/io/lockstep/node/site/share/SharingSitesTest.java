@@ -15,6 +15,7 @@ import io.lockstep.node.config.HostPort;
 import io.lockstep.node.config.NodeConfig;
 import io.lockstep.node.embedded.ClientLink;
 import io.lockstep.node.embedded.EmbeddedCluster;
+import io.lockstep.node.ports.SparePorts;
 import io.lockstep.node.restore.Restoration;
 import io.lockstep.node.restore.RestorationTest;
 import io.lockstep.proto.share.Conflict;
@@ -27,7 +28,6 @@ import io.lockstep.proto.share.VersionId;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -310,15 +310,9 @@ class SharingSitesTest {
     }
 
     private static KvNode restore(Path backup, Path data) throws IOException {
-        HostPort peer;
-        try (ServerSocket socket = new ServerSocket(0)) {
-            peer = new HostPort("127.0.0.1", socket.getLocalPort(), false);
-        }
+        HostPort peer = new HostPort("127.0.0.1", SparePorts.take(), false);
         var unused = new Restoration("r", data, Map.of("r", peer), "restored", 0, false, false).from(backup);
-        int clientPort;
-        try (ServerSocket socket = new ServerSocket(0)) {
-            clientPort = socket.getLocalPort();
-        }
+        int clientPort = SparePorts.take();
         return KvNode.start(NodeConfig.embedded(data)
                 .memberOf("r", Map.of("r", peer.url()), "restored")
                 .clientUrls("http://127.0.0.1:" + clientPort)
