@@ -10,7 +10,7 @@ import io.lockstep.cli.usage.Bytes;
 import io.lockstep.cli.usage.CommandFailed;
 import io.lockstep.node.config.ConfigException;
 import io.lockstep.node.recover.Place;
-import io.lockstep.node.recover.Recovery;
+import io.lockstep.node.recover.RecoveryRun;
 import io.lockstep.proto.failure.Reason;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -25,7 +25,7 @@ import java.util.stream.Collectors;
  * Recovers from data directories, reports and backups. It is separate from {@link RecoverCommand} because it needs the
  * server's classes, and the shell loads that command without them.
  */
-final class StoppedCluster implements Recovery.Operator {
+final class StoppedCluster implements RecoveryRun.Operator {
     private final RecoverCommand command;
     private final Console console;
 
@@ -42,7 +42,7 @@ final class StoppedCluster implements Recovery.Operator {
                     sources.stream().filter(path -> !Files.isDirectory(path)).toList();
             if (command.report == null) {
                 Set<String> lost = command.lost.stream().map(Bytes::text).collect(Collectors.toSet());
-                try (Recovery recovery = new Recovery(command.folder(), this)) {
+                try (RecoveryRun recovery = new RecoveryRun(command.folder(), this)) {
                     recovery.run(places, files, lost);
                 }
             } else if (places.size() == 1 && files.isEmpty()) {
@@ -59,11 +59,11 @@ final class StoppedCluster implements Recovery.Operator {
 
     private void report(Place place, String name) throws IOException {
         OutputFile file = OutputFile.ofText(Bytes.text(name), console);
-        if (file.hasContent() && !Recovery.isReport(command.path(name))) {
+        if (file.hasContent() && !RecoveryRun.isReport(command.path(name))) {
             throw CommandFailed.usage("--report would overwrite " + command.path(name)
                     + ", which is no report: name a new file, or leave out --report to recover from this one");
         }
-        try (Recovery recovery = new Recovery(file.workFolder(), this)) {
+        try (RecoveryRun recovery = new RecoveryRun(file.workFolder(), this)) {
             byte[] text = recovery.report(place).getBytes(StandardCharsets.UTF_8);
             file.write(out -> out.write(text));
         }
@@ -110,7 +110,7 @@ final class StoppedCluster implements Recovery.Operator {
     }
 
     @Override
-    public Path save(String name, Recovery.Content content) throws IOException {
+    public Path save(String name, RecoveryRun.Content content) throws IOException {
         Path file = command.folder().resolve(name);
         OutputFile.named(file.toString(), console).write(content::writeTo);
         return file;

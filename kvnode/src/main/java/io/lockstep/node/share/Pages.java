@@ -18,7 +18,7 @@ final class Pages {
 
     /** @throws KvException.Rejected SHARE_REFUSED */
     Pages(Reader reader, Share share, PullRequest request) {
-        Admission admission = Admission.of(share, request.getSite(), request.getOrigin(), request.getKnown());
+        PeerAdmission admission = PeerAdmission.of(share, request.getSite(), request.getOrigin(), request.getKnown());
         admission.requireForPull(request);
         this.rows = new ShareRows(reader, share.getSlot());
         this.share = share;

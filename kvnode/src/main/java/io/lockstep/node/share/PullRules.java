@@ -44,7 +44,7 @@ public final class PullRules {
 
     /** @throws KvException.Rejected SHARE_PAGE_LATE, SHARE_REFUSED */
     static void requireMergeable(Share share, Page page) {
-        Admission admission = Admission.of(share, page.getSite(), page.getOrigin(), page.getReceiver());
+        PeerAdmission admission = PeerAdmission.of(share, page.getSite(), page.getOrigin(), page.getReceiver());
         if (isLate(share, admission.peer(), page)) {
             throw new KvException.Rejected(KvError.SHARE_PAGE_LATE);
         }

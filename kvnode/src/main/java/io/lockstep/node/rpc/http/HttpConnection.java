@@ -9,7 +9,7 @@ import io.lockstep.node.rpc.http.json.LongJsonSender;
 import io.lockstep.node.rpc.http.page.GatewayErrors;
 import io.lockstep.node.rpc.http.page.HttpAnswer;
 import io.lockstep.node.rpc.http.page.HttpRequestIn;
-import io.lockstep.node.rpc.http.page.Pages;
+import io.lockstep.node.rpc.http.page.HttpPages;
 import io.lockstep.node.rpc.http.page.RequestTarget;
 import io.lockstep.node.rpc.intake.OpenCalls;
 import io.netty.buffer.ByteBuf;
@@ -43,7 +43,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     /** A request up to this size is served even when memory is short, because such requests can't add up to much. */
     private static final int SMALL_BYTES = 64 * 1024;
 
-    private final Pages site;
+    private final HttpPages site;
     private final HttpTimer timer;
     private final RequestDecoder requests;
     private final OpenCalls openCalls;
@@ -53,7 +53,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
 
     private boolean takesChunks = true;
 
-    HttpConnection(Pages site, HttpTimer timer, RequestDecoder requests, OpenCalls openCalls, long limitNanos) {
+    HttpConnection(HttpPages site, HttpTimer timer, RequestDecoder requests, OpenCalls openCalls, long limitNanos) {
         this.site = site;
         this.timer = timer;
         this.requests = requests;

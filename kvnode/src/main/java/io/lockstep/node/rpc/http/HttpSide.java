@@ -5,7 +5,7 @@ import io.lockstep.node.rpc.NodeServices;
 import io.lockstep.node.rpc.ServiceTable;
 import io.lockstep.node.rpc.http.page.GatewayRoutes;
 import io.lockstep.node.rpc.http.page.HttpAnswer;
-import io.lockstep.node.rpc.http.page.Pages;
+import io.lockstep.node.rpc.http.page.HttpPages;
 import io.lockstep.node.rpc.http.page.Router;
 import io.lockstep.node.rpc.http.page.StreamGateway;
 import io.lockstep.node.rpc.intake.CallIntake;
@@ -116,7 +116,7 @@ public final class HttpSide implements AutoCloseable {
         connections.add(pipeline.channel());
     }
 
-    private Pages only(PageSet pages) {
+    private HttpPages only(PageSet pages) {
         return (request, call) -> pages.has(request.path()) && (access.gateway() || !GatewayRoutes.owns(request.path()))
                 ? site.answer(request, call)
                 : CompletableFuture.completedFuture(HttpAnswer.notFound());

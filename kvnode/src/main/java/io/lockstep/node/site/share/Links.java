@@ -28,7 +28,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a {@link Link} for each shared prefix and peer, and a {@link Tending} for each prefix, while this node leads a
+ * Keeps a {@link ShareLink} for each shared prefix and peer, and a {@link TendingLoop} for each prefix, while this node leads a
  * site that accepts writes. It owns the share thread, which exists only while there is such work.
  */
 public final class Links implements AutoCloseable {
@@ -56,9 +56,9 @@ public final class Links implements AutoCloseable {
     private final AtomicBoolean tickQueued = new AtomicBoolean();
 
     /** Changed by the share thread, read by any other. */
-    private final Map<Name, Link> links = new ConcurrentHashMap<>();
+    private final Map<Name, ShareLink> links = new ConcurrentHashMap<>();
 
-    private final Map<ByteString, Tending> tendings = new HashMap<>();
+    private final Map<ByteString, TendingLoop> tendings = new HashMap<>();
     private long examinedNanos = System.nanoTime();
 
     /** Set by the closing thread, read by the share thread. */
@@ -101,11 +101,11 @@ public final class Links implements AutoCloseable {
         }
         List<Share> shares = served();
         keepLinks(shares);
-        links.values().forEach(Link::onTick);
+        links.values().forEach(ShareLink::onTick);
         tendings.keySet().retainAll(shares.stream().map(Share::getPrefix).toList());
         for (Share share : shares) {
             tendings.computeIfAbsent(
-                            share.getPrefix(), prefix -> new Tending(site, prefix, this::execute, System::nanoTime))
+                            share.getPrefix(), prefix -> new TendingLoop(site, prefix, this::execute, System::nanoTime))
                     .onTick(share);
         }
     }
@@ -123,15 +123,15 @@ public final class Links implements AutoCloseable {
         unlisted.forEach(name -> Objects.requireNonNull(links.remove(name)).close());
     }
 
-    private Link open(Share share, Peer peer) {
+    private ShareLink open(Share share, Peer peer) {
         PeerConnection connection =
                 new PeerConnection((endpoints, received) -> new SourceClient(endpoints, access, loops, received));
-        return new Link(new Link.Setup(site, this::execute, clock), connection, share, peer);
+        return new ShareLink(new ShareLink.Setup(site, this::execute, clock), connection, share, peer);
     }
 
     /** Tells a link where its peer says that it is now. Any thread may call. */
     public void onAnnounced(PullRequest request) {
-        Link link = links.get(new Name(request.getPrefix(), request.getSite()));
+        ShareLink link = links.get(new Name(request.getPrefix(), request.getSite()));
         if (link != null) {
             link.onAnnounced(request.getEndpointsList());
         }
@@ -139,7 +139,7 @@ public final class Links implements AutoCloseable {
 
     /** Returns the state of the link to a peer, or empty if this node keeps no such link. Any thread may call. */
     public Optional<PeerLink> status(ByteString prefix, String peer) {
-        return Optional.ofNullable(links.get(new Name(prefix, peer))).map(Link::status);
+        return Optional.ofNullable(links.get(new Name(prefix, peer))).map(ShareLink::status);
     }
 
     /** Returns the states of a prefix's links, in the order of its peers. Any thread may call. */

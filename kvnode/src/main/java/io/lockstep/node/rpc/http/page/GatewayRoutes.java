@@ -17,11 +17,11 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /** Maps the paths of the JSON gateway to their methods. Each method's row ({@link Rpc}) names its paths. */
-public final class GatewayRoutes implements Pages {
+public final class GatewayRoutes implements HttpPages {
     /** etcd serves every path under both prefixes. */
     private static final List<String> PREFIXES = List.of("/v3/", "/v3beta/");
 
-    private final Map<String, Pages> byPath = new HashMap<>();
+    private final Map<String, HttpPages> byPath = new HashMap<>();
     private final Map<String, StreamGateway<?, ?>> streamsByPath = new HashMap<>();
 
     public GatewayRoutes(ServiceTable table, CallIntake intake, Executor pool, boolean strictJson) {
@@ -55,7 +55,7 @@ public final class GatewayRoutes implements Pages {
 
     @Override
     public CompletableFuture<HttpAnswer> answer(HttpRequestIn request, RpcCall call) {
-        @Nullable Pages page = byPath.get(request.path());
+        @Nullable HttpPages page = byPath.get(request.path());
         if (page == null && streamsByPath.containsKey(request.path())) {
             return CompletableFuture.completedFuture(GatewayErrors.onlyPost());
         }

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * Changes the log level of this process on a {@code PUT} of {@code {"Level":"debug"}}, like etcd up to 3.4. Unlike in
  * etcd, the caller must be root if auth is enabled.
  */
-final class LogLevelPage implements Pages {
+final class LogLevelPage implements HttpPages {
     static final String PATH = "/config/local/log";
 
     private static final int MAX_BODY_BYTES = 1_024;

@@ -15,7 +15,7 @@ import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /** Serves {@code /metrics}: the node's registry in a text format. */
-final class MetricsPage implements Pages {
+final class MetricsPage implements HttpPages {
     private final PrometheusRegistry registry;
     private final Executor pool;
     private final ExpositionFormats formats = ExpositionFormats.init();

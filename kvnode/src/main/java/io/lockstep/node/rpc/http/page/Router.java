@@ -13,10 +13,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 /** Routes each HTTP request to the page for its path. */
-public final class Router implements Pages {
+public final class Router implements HttpPages {
     private final GatewayRoutes gateway;
-    private final Map<String, Pages> pages;
-    private final Pages logLevel;
+    private final Map<String, HttpPages> pages;
+    private final HttpPages logLevel;
 
     public Router(NodeServices services, GatewayRoutes gateway, Executor pool) {
         this.gateway = gateway;
@@ -67,7 +67,7 @@ public final class Router implements Pages {
         if (request.path().equals(LogLevelPage.PATH)) {
             return logLevel.answer(request, call);
         }
-        Pages page = pages.get(request.path());
+        HttpPages page = pages.get(request.path());
         if (page == null) {
             return CompletableFuture.completedFuture(HttpAnswer.notFound());
         }

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Health, version and metrics; bodies and codes as etcd 3.5.30 gave them. */
-class PagesTest {
+class HttpPagesTest {
     private TestPort port;
 
     @BeforeEach

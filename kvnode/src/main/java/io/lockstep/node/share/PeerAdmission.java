@@ -23,14 +23,14 @@ import java.util.OptionalLong;
  * @param origin the origin that the peer has now
  * @param known the peer's record of this site
  */
-record Admission(Share share, Peer peer, long origin, Peer known) {
+record PeerAdmission(Share share, Peer peer, long origin, Peer known) {
     /** @throws KvException.Rejected SHARE_REFUSED if the site is no peer */
-    static Admission of(Share share, String site, long origin, Peer known) {
+    static PeerAdmission of(Share share, String site, long origin, Peer known) {
         Peer peer = Peers.find(share, site)
                 .orElseThrow(() -> Refusals.refused("site " + share.getSite() + " does not share "
                         + Refusals.word(share.getPrefix()) + " with a site named " + Refusals.word(site) + ": at site "
                         + Refusals.word(site) + ", run " + Refusals.share(share, known.getEndpointsList())));
-        return new Admission(share, peer, origin, known);
+        return new PeerAdmission(share, peer, origin, known);
     }
 
     /** @throws KvException.Rejected SHARE_REFUSED */

@@ -17,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Carries out what {@link LinkCore} decides for one prefix and one peer. It runs on the share thread. */
-final class Link implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(Link.class);
+final class ShareLink implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(ShareLink.class);
 
     private final Setup setup;
     private final PeerConnection connection;
@@ -40,7 +40,7 @@ final class Link implements AutoCloseable {
     /** @param clock provides the marks whose age is a link's bound */
     record Setup(SharingSite site, Executor thread, StalenessBound clock) {}
 
-    Link(Setup setup, PeerConnection connection, Share share, Peer peer) {
+    ShareLink(Setup setup, PeerConnection connection, Share share, Peer peer) {
         long nowNanos = System.nanoTime();
         this.setup = setup;
         this.connection = connection;

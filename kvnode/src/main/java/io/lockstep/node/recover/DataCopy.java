@@ -31,12 +31,12 @@ import java.util.Optional;
  * @param place the directory, if it is on this machine
  * @param data the state with the whole log applied, if it is on this machine and readable
  */
-record Copy(CopyReport report, Optional<Place> place, Optional<StoppedMember> data) {
+record DataCopy(CopyReport report, Optional<Place> place, Optional<StoppedMember> data) {
     private static final String HEADING = "# A report of \"kv recover\"";
     private static final int MAX_REPORT_BYTES = 1 << 20;
 
     /** @param scratch a folder with space for a copy of the data */
-    static Copy of(Place place, Path scratch) throws IOException {
+    static DataCopy of(Place place, Path scratch) throws IOException {
         Path folder = new DirectorySwap(place.directory()).data();
         CopyReport.Builder report = CopyReport.newBuilder()
                 .addAllArguments(place.arguments())
@@ -58,7 +58,7 @@ record Copy(CopyReport report, Optional<Place> place, Optional<StoppedMember> da
         String url = place.peerUrl().isEmpty() ? self.getPeerUrl() : place.peerUrl();
         String name = self.getName().isEmpty() ? place.name() : self.getName();
         report.setPeerUrl(url).setName(name.isEmpty() ? place.directory().toString() : name);
-        return new Copy(report.build(), Optional.of(place), data);
+        return new DataCopy(report.build(), Optional.of(place), data);
     }
 
     private static StoppedMember member(Path folder, Path scratch, CopyReport.Builder report) throws IOException {
@@ -116,13 +116,13 @@ record Copy(CopyReport report, Optional<Place> place, Optional<StoppedMember> da
     }
 
     /** Reads a report, a backup, or a snapshot file of etcd. */
-    static Copy of(Path file, Path scratch) throws IOException {
+    static DataCopy of(Path file, Path scratch) throws IOException {
         if (isReport(file)) {
-            return new Copy(parse(file), Optional.empty(), Optional.empty());
+            return new DataCopy(parse(file), Optional.empty(), Optional.empty());
         }
         CopyReport.Builder report = CopyReport.newBuilder().setKind(Kind.BACKUP).setName(file.toString());
         StoppedMember data = EtcdStore.isAt(file) ? etcd(file, scratch, report) : backup(file, scratch, report);
-        return new Copy(report.build(), Optional.empty(), Optional.of(data));
+        return new DataCopy(report.build(), Optional.empty(), Optional.of(data));
     }
 
     private static StoppedMember backup(Path file, Path scratch, CopyReport.Builder report) throws IOException {

@@ -13,14 +13,14 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-class TendingTest implements SharingSite {
+class TendingLoopTest implements SharingSite {
     private static final Share ADOPTING =
             Share.newBuilder().setStage(Share.Stage.ADOPTING).build();
 
     private final List<CompletableFuture<Void>> proposed = new ArrayList<>();
     private boolean due = true;
     private long nanos;
-    private final Tending tending = new Tending(this, ByteString.copyFromUtf8("p/"), Runnable::run, () -> nanos);
+    private final TendingLoop tending = new TendingLoop(this, ByteString.copyFromUtf8("p/"), Runnable::run, () -> nanos);
 
     @Override
     public boolean leads() {
@@ -70,7 +70,7 @@ class TendingTest implements SharingSite {
         tending.onTick(ADOPTING);
         assertThat(proposed).hasSize(1);
 
-        nanos += Tending.PAUSE_NANOS;
+        nanos += TendingLoop.PAUSE_NANOS;
         tending.onTick(ADOPTING);
 
         assertThat(proposed).hasSize(2);

@@ -11,7 +11,7 @@ import java.util.function.LongSupplier;
  * Proposes {@code tend_share} for one prefix while it has work, one command at a time and without a pause between them.
  * It runs on the share thread.
  */
-final class Tending {
+final class TendingLoop {
     /** How often a prefix is checked for versions and deletions that have aged, and a failed command is repeated. */
     static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -24,7 +24,7 @@ final class Tending {
     private boolean failed;
     private long checkedNanos;
 
-    Tending(SharingSite site, ByteString prefix, Executor thread, LongSupplier nanoTime) {
+    TendingLoop(SharingSite site, ByteString prefix, Executor thread, LongSupplier nanoTime) {
         this.site = site;
         this.prefix = prefix;
         this.thread = thread;

@@ -47,7 +47,7 @@ import java.util.stream.Collectors;
  * and writes it into a backup for the other machines. So each recovery has its own cluster id, and members of two
  * recoveries refuse each other.
  */
-public final class Recovery implements AutoCloseable {
+public final class RecoveryRun implements AutoCloseable {
     private static final String SCRATCH = "kv-recover";
     private static final int CONNECT_TIMEOUT_MILLIS = 3_000;
     private static final DateTimeFormatter TIME =
@@ -74,10 +74,10 @@ public final class Recovery implements AutoCloseable {
 
     private final Path scratch;
     private final Operator operator;
-    private final List<Copy> copies = new ArrayList<>();
+    private final List<DataCopy> copies = new ArrayList<>();
 
     /** @param folder has space for a copy of the data; {@link #close} deletes what is written there */
-    public Recovery(Path folder, Operator operator) throws IOException {
+    public RecoveryRun(Path folder, Operator operator) throws IOException {
         try (DirectoryStream<Path> left = Files.newDirectoryStream(folder, SCRATCH + "[0-9]*")) {
             // Machines may share the folder, so this one can't tell whether that run is over.
             left.forEach(old -> operator.say("Note: " + old + " holds temporary files of another run. If that was"
@@ -94,8 +94,8 @@ public final class Recovery implements AutoCloseable {
      */
     public String report(Place place) throws IOException {
         try {
-            Copy copy = add(Copy.of(place, scratch));
-            Choice.requireStopped(copy.report().getName(), copy.report().getPeerUrl(), Recovery::answers);
+            DataCopy copy = add(DataCopy.of(place, scratch));
+            Choice.requireStopped(copy.report().getName(), copy.report().getPeerUrl(), RecoveryRun::answers);
             Choice.requireAddress(copy.report());
             operator.say(Choice.describe(copy.report()));
             return copy.asText();
@@ -106,7 +106,7 @@ public final class Recovery implements AutoCloseable {
 
     /** Whether the file is a report, which a newer one may replace. */
     public static boolean isReport(Path file) throws IOException {
-        return Copy.isReport(file);
+        return DataCopy.isReport(file);
     }
 
     /**
@@ -121,12 +121,12 @@ public final class Recovery implements AutoCloseable {
                 return;
             }
             for (Place place : places) {
-                add(Copy.of(place, scratch));
+                add(DataCopy.of(place, scratch));
             }
             for (Path file : files) {
-                add(Copy.of(file, scratch));
+                add(DataCopy.of(file, scratch));
             }
-            Choice choice = new Choice(copies.stream().map(Copy::report).toList(), lost, Recovery::answers);
+            Choice choice = new Choice(copies.stream().map(DataCopy::report).toList(), lost, RecoveryRun::answers);
             choice.story().forEach(operator::say);
             carryOut(choice, bestData(choice, files, lost));
         } catch (Choice.Refused | ConfigException | StateOpenException | StorageException | UncheckedIOException e) {
@@ -135,7 +135,7 @@ public final class Recovery implements AutoCloseable {
     }
 
     /** A report of a directory on this machine adds nothing, unless it is outdated. */
-    private Copy add(Copy copy) {
+    private DataCopy add(DataCopy copy) {
         CopyReport report = copy.report().toBuilder().clearArguments().build();
         boolean isKnown = copies.stream()
                 .anyMatch(other ->
@@ -169,7 +169,7 @@ public final class Recovery implements AutoCloseable {
             return;
         }
         boolean isRepeated = false;
-        for (Copy copy : copies) {
+        for (DataCopy copy : copies) {
             if (copy.place().isPresent()) {
                 isRepeated |= new DirectorySwap(copy.place().get().directory()).isPending();
                 install(copy.place().get(), copy.report(), plan, data::copyInto);
@@ -212,7 +212,7 @@ public final class Recovery implements AutoCloseable {
     private static Optional<Result> newestResult(List<Path> files) throws IOException {
         List<Result> results = new ArrayList<>();
         for (Path file : files) {
-            if (!Copy.isReport(file) && !EtcdStore.isAt(file)) {
+            if (!DataCopy.isReport(file) && !EtcdStore.isAt(file)) {
                 results.add(new Result(
                         file, BackupReader.check(file, false).manifest().getRecovery()));
             }
@@ -248,7 +248,7 @@ public final class Recovery implements AutoCloseable {
                         : report.getPeerUrl().equals(place.peerUrl()))
                 .findAny();
         if (own.isPresent()) {
-            Choice.requireStopped(own.get().getName(), own.get().getPeerUrl(), Recovery::answers);
+            Choice.requireStopped(own.get().getName(), own.get().getPeerUrl(), RecoveryRun::answers);
             operator.say("According to its report, " + Choice.describe(own.get()) + ".");
             if (!operator.isDryRun()) {
                 NativeCode.load(scratch);
@@ -298,7 +298,7 @@ public final class Recovery implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        for (Copy copy : copies) {
+        for (DataCopy copy : copies) {
             if (copy.data().isPresent()) {
                 copy.data().get().close();
             }
