@@ -26,6 +26,7 @@ import io.lockstep.node.read.ReadLimits;
 import io.lockstep.node.read.RoundQuestion;
 import io.lockstep.node.read.StalenessBound;
 import io.lockstep.node.rpc.ShareWaits;
+import io.lockstep.node.rpc.kv.FencedWrites;
 import io.lockstep.node.site.role.LeadCheck;
 import io.lockstep.node.site.role.ThisSite;
 import io.lockstep.node.site.source.FollowedSite;
@@ -46,7 +47,7 @@ final class NodeReplication {
     final Proposer proposer;
     final AppliedElsewhere elsewhere;
     final ShareWaits shareWaits;
-    final NodeWrites writes;
+    final FencedWrites writes;
 
     final Decorator.All decorators = Decorator.All.onClassPath();
     final ReadGate gate;
@@ -92,7 +93,7 @@ final class NodeReplication {
 
         elsewhere = parts.opened(new AppliedElsewhere(link::askApplied, config.electionTimeout()));
         shareWaits = new ShareWaits(answers.pool(), answers::here);
-        writes = new NodeWrites(memberId, proposer, elsewhere, storage.state, lead);
+        writes = new FencedWrites(memberId, proposer, elsewhere, storage.state, lead);
 
         expiry = new Expiry(storage.leaseClock, this::leadershipOfAllSites, gate::awaitCluster, proposer::propose);
         leases = new NodeLeases(

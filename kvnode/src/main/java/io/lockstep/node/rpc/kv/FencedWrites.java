@@ -1,4 +1,4 @@
-package io.lockstep.node.wiring;
+package io.lockstep.node.rpc.kv;
 
 import io.lockstep.node.apply.CommandKind;
 import io.lockstep.node.apply.CommandResult;
@@ -15,8 +15,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** The write path as the client port uses it. */
-record NodeWrites(long memberId, Proposer proposer, AppliedElsewhere elsewhere, ReplicatedState state, LeadCheck lead)
+/** Passes the clients' commands through the site fence to the proposer, with the clock that shared keys need. */
+public record FencedWrites(long memberId, Proposer proposer, AppliedElsewhere elsewhere, ReplicatedState state, LeadCheck lead)
         implements Writes {
     @Override
     public boolean allKnow(int featureLevel) {
@@ -37,7 +37,7 @@ record NodeWrites(long memberId, Proposer proposer, AppliedElsewhere elsewhere, 
      * Renews leases. Like writes, renewals are refused while another site may have taken over, because a client that
      * holds a lock relies on the answer.
      */
-    CompletableFuture<CommandResult> renew(Command.Builder command, long deadlineNanos) {
+    public CompletableFuture<CommandResult> renew(Command.Builder command, long deadlineNanos) {
         return lead.write(deadlineNanos, () -> proposer.propose(command, deadlineNanos));
     }
 
@@ -65,7 +65,7 @@ record NodeWrites(long memberId, Proposer proposer, AppliedElsewhere elsewhere, 
     }
 
     /** The ids of the other members, except those that are leaving, according to this node's member list. */
-    List<Long> others() {
+    public List<Long> others() {
         try (ReadView view = state.acquireView()) {
             return others(view);
         }
