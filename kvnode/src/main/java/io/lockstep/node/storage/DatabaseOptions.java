@@ -20,6 +20,7 @@ import org.rocksdb.TablePropertiesCollectorFactory;
 final class DatabaseOptions implements AutoCloseable {
     private static final int BACKGROUND_JOBS = 2;
     private static final int OPEN_FILES = 512;
+    private static final long MANIFEST_STEP_BYTES = 256 << 10;
     private static final double BLOOM_BITS_PER_KEY = 10;
     /**
      * The block size. With millions of keys, reads gain nothing from smaller blocks, no compression, another cache or
@@ -79,7 +80,7 @@ final class DatabaseOptions implements AutoCloseable {
     private final List<ColumnFamilyDescriptor> families = new ArrayList<>();
 
     DatabaseOptions(StorageMemory memory) {
-        dbOptions = own(new DBOptions()
+        dbOptions = own(quickToOpen(new DBOptions())
                 .setCreateIfMissing(true)
                 .setCreateMissingColumnFamilies(true)
                 .setAtomicFlush(true)
@@ -94,6 +95,14 @@ final class DatabaseOptions implements AutoCloseable {
         for (Family family : Family.values()) {
             families.add(new ColumnFamilyDescriptor(family.diskName(), familyOptions(family, memory)));
         }
+    }
+
+    /**
+     * By default, RocksDB starts 15 threads for each family to open its tables, and reserves 4 MiB for the manifest. With
+     * a limit on open files it opens only a few tables at the start, so the threads cost more than they save.
+     */
+    static DBOptions quickToOpen(DBOptions options) {
+        return options.setMaxFileOpeningThreads(1).setManifestPreallocationSize(MANIFEST_STEP_BYTES);
     }
 
     private ColumnFamilyOptions familyOptions(Family family, StorageMemory memory) {

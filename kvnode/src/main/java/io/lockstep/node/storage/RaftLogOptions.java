@@ -38,7 +38,8 @@ public final class RaftLogOptions {
         if (options == null) {
             throw new IllegalStateException("this RocksDB does not know track_and_verify_wals_in_manifest");
         }
-        return options.setCreateIfMissing(true)
+        return DatabaseOptions.quickToOpen(options)
+                .setCreateIfMissing(true)
                 .setCreateMissingColumnFamilies(true)
                 .setWalRecoveryMode(WALRecoveryMode.TolerateCorruptedTailRecords)
                 .setMaxTotalWalSize(MAX_WAL_BYTES)

@@ -41,7 +41,7 @@ public final class Tables {
     public static void verify(Path database) throws IOException {
         List<ColumnFamilyHandle> handles = new ArrayList<>();
         try (Options listing = new Options();
-                DBOptions how = new DBOptions().setMaxOpenFiles(OPEN_FILES);
+                DBOptions how = DatabaseOptions.quickToOpen(new DBOptions()).setMaxOpenFiles(OPEN_FILES);
                 ColumnFamilyOptions standard = new ColumnFamilyOptions()) {
             // An older release has fewer families. A damaged list may give none; then opening reports the damage.
             List<byte[]> names = RocksDB.listColumnFamilies(listing, database.toString());

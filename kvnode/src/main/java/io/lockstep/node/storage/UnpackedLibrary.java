@@ -3,6 +3,7 @@ package io.lockstep.node.storage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -15,9 +16,16 @@ final class UnpackedLibrary {
     /** Matches the library's path at the end of a line of {@code /proc/self/maps}. */
     private static final Pattern MAPPED = Pattern.compile("(/\\S*/librocksdbjni\\d+\\.so)$");
 
+    /** Static, since a JVM loads the library once. Any thread that opens a database sets it. */
+    private static final AtomicBoolean REMOVED = new AtomicBoolean();
+
     private UnpackedLibrary() {}
 
+    /** Only the first call acts, because reading the mappings of a JVM with many threads is slow. */
     static void remove() {
+        if (REMOVED.getAndSet(true)) {
+            return;
+        }
         Path maps = Path.of("/proc/self/maps");
         if (!Files.isReadable(maps)) {
             return; // other systems than Linux may not allow deleting a mapped file
