@@ -72,6 +72,10 @@
       -Xep:MissingSummary:OFF -Xep:ReferenceEquality:OFF -Xep:StringConcatToTextBlock:OFF -Xep:StringSplitter:OFF
       -Xep:SystemConsoleNull:OFF -Xep:ThreadPriorityCheck:OFF -Xep:TypeParameterUnusedInFormals:OFF -Xep:UnnecessaryLambda:OFF</errorprone.off>
 
+    <!-- The profile "checks" sets these to false. -->
+    <spotless.check.skip>true</spotless.check.skip>
+    <enforcer.skip>true</enforcer.skip>
+
     <!-- Modules that others use set these to false. -->
     <maven.source.skip>true</maven.source.skip>
     <maven.javadoc.skip>true</maven.javadoc.skip>
@@ -255,42 +259,7 @@
           <version>3.16.0</version>
           <configuration>
             <parameters>true</parameters>
-            <showWarnings>true</showWarnings>
-            <compilerArgs>
-              <arg>-XDcompilePolicy=simple</arg>
-              <arg>--should-stop=ifError=FLOW</arg>
-              <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-.* -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.lockstep -XepOpt:NullAway:UnannotatedSubPackages=io.lockstep.api,io.lockstep.proto ${errorprone.off}</arg>
-              <arg>-Werror</arg>
-            </compilerArgs>
-            <annotationProcessorPaths>
-              <path>
-                <groupId>com.google.errorprone</groupId>
-                <artifactId>error_prone_core</artifactId>
-                <version>${errorprone.version}</version>
-              </path>
-              <path>
-                <groupId>com.uber.nullaway</groupId>
-                <artifactId>nullaway</artifactId>
-                <version>${nullaway.version}</version>
-              </path>
-            </annotationProcessorPaths>
           </configuration>
-          <executions>
-            <execution>
-              <id>default-testCompile</id>
-              <configuration>
-                <!-- Tests set fields in @BeforeEach: null checks there cost more than they find. -->
-                <compilerArgs combine.self="override">
-                  <arg>-XDcompilePolicy=simple</arg>
-                  <arg>--should-stop=ifError=FLOW</arg>
-                  <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:NullAway:OFF ${errorprone.off} -Xep:CollectionUndefinedEquality:OFF -Xep:JdkObsolete:OFF -Xep:LoopOverCharArray:OFF -Xep:NonApiType:OFF -Xep:NonAtomicVolatileUpdate:OFF</arg>
-                  <!-- Deprecated calls are tested for as long as they exist. -->
-                  <arg>-Xlint:-deprecation,-removal</arg>
-                  <arg>-Werror</arg>
-                </compilerArgs>
-              </configuration>
-            </execution>
-          </executions>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -510,53 +479,38 @@
   </build>
 
   <profiles>
-    <!-- Adds the tests that need root, other programs or the git history, run several sites, or take long. A test that is asked
-         for by name (-Dtest) runs without -Pfull too. -->
+    <!-- Adds the tests that need root, other programs or the git history, run several sites, or take long. -->
     <profile>
       <id>full</id>
+      <properties>
+        <excludedGroups>soak</excludedGroups>
+      </properties>
+    </profile>
+    <!-- All of those, and every workload under every group of faults: some hours. It comes after "full", so it wins. A test that
+         is asked for by name (-Dtest) runs whatever its tags are. -->
+    <profile>
+      <id>soak</id>
       <activation>
         <property>
           <name>test</name>
         </property>
       </activation>
       <properties>
-        <excludedGroups>soak</excludedGroups>
-      </properties>
-    </profile>
-    <!-- All of those, and every workload under every group of faults: some hours. It comes after "full", so it wins. -->
-    <profile>
-      <id>soak</id>
-      <properties>
         <excludedGroups/>
       </properties>
     </profile>
-    <!-- One application as a user's project, with Spring Boot 4 and with 3.5. Builds with -Dchecks=off leave it out, and so the
-         download of what Spring's parent names. -->
+    <!-- The formatter, the linter, the null check and the rules for dependencies. The linter triples the time of a compilation. -->
     <profile>
-      <id>applications</id>
-      <activation>
-        <property>
-          <name>!checks</name>
-        </property>
-      </activation>
+      <id>checks</id>
+      <properties>
+        <spotless.check.skip>false</spotless.check.skip>
+        <enforcer.skip>false</enforcer.skip>
+      </properties>
+      <!-- One application as a user's project, with Spring Boot 4 and with 3.5. -->
       <modules>
         <module>kvclient/spring-boot-starter/sample</module>
         <module>kvclient/spring-boot-starter/sample/boot-3.xml</module>
       </modules>
-    </profile>
-    <!-- ./kv builds what is committed, and was checked when it was: the linter takes two thirds of a compilation. -->
-    <profile>
-      <id>unchecked</id>
-      <activation>
-        <property>
-          <name>checks</name>
-          <value>off</value>
-        </property>
-      </activation>
-      <properties>
-        <spotless.check.skip>true</spotless.check.skip>
-        <enforcer.skip>true</enforcer.skip>
-      </properties>
       <build>
         <pluginManagement>
           <plugins>
@@ -564,14 +518,39 @@
               <groupId>org.apache.maven.plugins</groupId>
               <artifactId>maven-compiler-plugin</artifactId>
               <configuration>
-                <compilerArgs combine.self="override"/>
-                <annotationProcessorPaths combine.self="override"/>
+                <showWarnings>true</showWarnings>
+                <compilerArgs>
+                  <arg>-XDcompilePolicy=simple</arg>
+                  <arg>--should-stop=ifError=FLOW</arg>
+                  <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-.* -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.lockstep -XepOpt:NullAway:UnannotatedSubPackages=io.lockstep.api,io.lockstep.proto ${errorprone.off}</arg>
+                  <arg>-Werror</arg>
+                </compilerArgs>
+                <annotationProcessorPaths>
+                  <path>
+                    <groupId>com.google.errorprone</groupId>
+                    <artifactId>error_prone_core</artifactId>
+                    <version>${errorprone.version}</version>
+                  </path>
+                  <path>
+                    <groupId>com.uber.nullaway</groupId>
+                    <artifactId>nullaway</artifactId>
+                    <version>${nullaway.version}</version>
+                  </path>
+                </annotationProcessorPaths>
               </configuration>
               <executions>
                 <execution>
                   <id>default-testCompile</id>
                   <configuration>
-                    <compilerArgs combine.self="override"/>
+                    <!-- Tests set fields in @BeforeEach: null checks there cost more than they find. -->
+                    <compilerArgs combine.self="override">
+                      <arg>-XDcompilePolicy=simple</arg>
+                      <arg>--should-stop=ifError=FLOW</arg>
+                      <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:NullAway:OFF ${errorprone.off} -Xep:CollectionUndefinedEquality:OFF -Xep:JdkObsolete:OFF -Xep:LoopOverCharArray:OFF -Xep:NonApiType:OFF -Xep:NonAtomicVolatileUpdate:OFF</arg>
+                      <!-- Deprecated calls are tested for as long as they exist. -->
+                      <arg>-Xlint:-deprecation,-removal</arg>
+                      <arg>-Werror</arg>
+                    </compilerArgs>
                   </configuration>
                 </execution>
               </executions>

@@ -145,12 +145,6 @@
   <profiles>
     <profile>
       <id>packages</id>
-      <activation>
-        <property>
-          <name>packages</name>
-          <value>!off</value>
-        </property>
-      </activation>
       <build>
         <plugins>
           <plugin>

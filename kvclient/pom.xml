@@ -145,14 +145,8 @@
   </build>
 
   <profiles>
-    <!-- Its javadoc is checked by every build but those in a hurry: ./kv's passes -DskipTests. -->
     <profile>
-      <id>documentation</id>
-      <activation>
-        <property>
-          <name>!skipTests</name>
-        </property>
-      </activation>
+      <id>checks</id>
       <build>
         <plugins>
           <plugin>
