@@ -16,7 +16,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /** Passes the clients' commands through the site fence to the proposer, with the clock that shared keys need. */
-public record FencedWrites(long memberId, Proposer proposer, AppliedElsewhere elsewhere, ReplicatedState state, LeadCheck lead)
+public record FencedWrites(
+        long memberId, Proposer proposer, AppliedElsewhere elsewhere, ReplicatedState state, LeadCheck lead)
         implements Writes {
     @Override
     public boolean allKnow(int featureLevel) {

@@ -20,7 +20,8 @@ class TendingLoopTest implements SharingSite {
     private final List<CompletableFuture<Void>> proposed = new ArrayList<>();
     private boolean due = true;
     private long nanos;
-    private final TendingLoop tending = new TendingLoop(this, ByteString.copyFromUtf8("p/"), Runnable::run, () -> nanos);
+    private final TendingLoop tending =
+            new TendingLoop(this, ByteString.copyFromUtf8("p/"), Runnable::run, () -> nanos);
 
     @Override
     public boolean leads() {
