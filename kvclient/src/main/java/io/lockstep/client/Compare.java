@@ -3,7 +3,7 @@ package io.lockstep.client;
 import com.google.protobuf.ByteString;
 import io.lockstep.api.Compare.CompareResult;
 import io.lockstep.api.Compare.CompareTarget;
-import io.lockstep.client.internal.keys.Prefix;
+import io.lockstep.client.internal.port.Prefix;
 
 /**
  * A condition of a transaction: {@code Compare.value(key).equalTo(v)}, {@code Compare.version(key).greaterThan(0)}.

@@ -3,8 +3,8 @@ package io.lockstep.client;
 import com.google.protobuf.ByteString;
 import io.lockstep.client.internal.call.Blocking;
 import io.lockstep.client.internal.call.Writers;
-import io.lockstep.client.internal.keys.Port;
 import io.lockstep.client.internal.once.Additions;
+import io.lockstep.client.internal.port.Port;
 import io.lockstep.proto.write.AddRequest;
 import io.lockstep.proto.write.AddResponse;
 

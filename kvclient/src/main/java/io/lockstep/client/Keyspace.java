@@ -2,7 +2,7 @@ package io.lockstep.client;
 
 import com.google.protobuf.ByteString;
 import io.lockstep.client.internal.call.Blocking;
-import io.lockstep.client.internal.keys.Port;
+import io.lockstep.client.internal.port.Port;
 import io.lockstep.client.internal.stream.WatchEvents;
 import java.time.Duration;
 import java.util.List;

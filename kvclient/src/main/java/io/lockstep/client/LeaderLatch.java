@@ -2,10 +2,10 @@ package io.lockstep.client;
 
 import com.google.protobuf.ByteString;
 import io.lockstep.client.internal.call.Blocking;
-import io.lockstep.client.internal.keys.Port;
 import io.lockstep.client.internal.lock.Candidate;
 import io.lockstep.client.internal.lock.Claim;
 import io.lockstep.client.internal.lock.QueuePlace;
+import io.lockstep.client.internal.port.Port;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.function.Consumer;

@@ -2,8 +2,8 @@ package io.lockstep.client;
 
 import com.google.protobuf.ByteString;
 import io.lockstep.client.internal.call.Blocking;
-import io.lockstep.client.internal.keys.Prefix;
 import io.lockstep.client.internal.lock.QueuePlace;
+import io.lockstep.client.internal.port.Prefix;
 import java.util.concurrent.CompletableFuture;
 
 /**

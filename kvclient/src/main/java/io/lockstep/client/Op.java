@@ -5,7 +5,7 @@ import io.lockstep.api.DeleteRangeRequest;
 import io.lockstep.api.PutRequest;
 import io.lockstep.api.RangeRequest;
 import io.lockstep.api.RequestOp;
-import io.lockstep.client.internal.keys.Prefix;
+import io.lockstep.client.internal.port.Prefix;
 import java.util.function.Function;
 
 /** One operation of a transaction, also called a step. */

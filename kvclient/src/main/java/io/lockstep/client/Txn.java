@@ -2,7 +2,7 @@ package io.lockstep.client;
 
 import io.lockstep.api.RangeRequest;
 import io.lockstep.api.TxnRequest;
-import io.lockstep.client.internal.keys.Prefix;
+import io.lockstep.client.internal.port.Prefix;
 import java.util.List;
 import java.util.stream.Stream;
 

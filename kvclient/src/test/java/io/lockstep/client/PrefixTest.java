@@ -6,7 +6,7 @@ import com.google.protobuf.ByteString;
 import io.lockstep.api.Compare.CompareTarget;
 import io.lockstep.api.RequestOp;
 import io.lockstep.api.TxnRequest;
-import io.lockstep.client.internal.keys.Prefix;
+import io.lockstep.client.internal.port.Prefix;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

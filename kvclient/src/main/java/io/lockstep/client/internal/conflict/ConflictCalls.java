@@ -5,7 +5,7 @@ import io.lockstep.client.Conflict;
 import io.lockstep.client.KeyRange;
 import io.lockstep.client.internal.call.Caller;
 import io.lockstep.client.internal.call.Futures;
-import io.lockstep.client.internal.keys.Port;
+import io.lockstep.client.internal.port.Port;
 import io.lockstep.proto.share.ConflictsRequest;
 import io.lockstep.proto.share.NextConflictsRequest;
 import io.lockstep.proto.share.ResolveRequest;

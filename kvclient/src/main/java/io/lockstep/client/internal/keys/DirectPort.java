@@ -12,6 +12,8 @@ import io.lockstep.api.WatchCreateRequest;
 import io.lockstep.client.WatchListener;
 import io.lockstep.client.internal.call.Caller;
 import io.lockstep.client.internal.once.TtlPut;
+import io.lockstep.client.internal.port.Port;
+import io.lockstep.client.internal.port.Prefix;
 import io.lockstep.client.internal.stream.WatchStream;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;

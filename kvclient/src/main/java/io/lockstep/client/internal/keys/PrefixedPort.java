@@ -13,6 +13,8 @@ import io.lockstep.api.WatchResponse;
 import io.lockstep.client.WatchListener;
 import io.lockstep.client.internal.call.Caller;
 import io.lockstep.client.internal.call.Futures;
+import io.lockstep.client.internal.port.Port;
+import io.lockstep.client.internal.port.Prefix;
 import io.lockstep.client.internal.stream.WatchStream;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;

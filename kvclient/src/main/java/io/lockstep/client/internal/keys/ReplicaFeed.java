@@ -19,6 +19,7 @@ import io.lockstep.client.WatchListener;
 import io.lockstep.client.internal.call.Caller;
 import io.lockstep.client.internal.call.Futures;
 import io.lockstep.client.internal.once.MarkPlaces;
+import io.lockstep.client.internal.port.Port;
 import io.lockstep.client.internal.stream.Listeners;
 import io.lockstep.client.internal.stream.WatchStream;
 import java.time.Duration;

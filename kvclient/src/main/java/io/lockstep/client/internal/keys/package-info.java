@@ -1,5 +1,5 @@
 /**
- * The parts of a keyspace: the interface {@code Port} with its prefix and session decorators, chunked scans, and
+ * The parts of a keyspace: the direct port with its prefix and session decorators, chunked scans, and
  * replicas. The client's API package and the recipes call it from any thread.
  */
 @NullMarked

@@ -13,7 +13,7 @@ import io.lockstep.client.internal.call.Caller;
 import io.lockstep.client.internal.call.Futures;
 import io.lockstep.client.internal.call.RepeatedTxn;
 import io.lockstep.client.internal.call.Wait;
-import io.lockstep.client.internal.keys.Port;
+import io.lockstep.client.internal.port.Port;
 import io.lockstep.client.internal.stream.WatchEvents;
 import java.util.Objects;
 import java.util.Optional;

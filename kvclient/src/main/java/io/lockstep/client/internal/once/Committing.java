@@ -12,7 +12,7 @@ import io.lockstep.client.TxnResult;
 import io.lockstep.client.internal.call.Caller;
 import io.lockstep.client.internal.call.Failure;
 import io.lockstep.client.internal.call.Futures;
-import io.lockstep.client.internal.keys.Port;
+import io.lockstep.client.internal.port.Port;
 import java.util.concurrent.CompletableFuture;
 
 /**

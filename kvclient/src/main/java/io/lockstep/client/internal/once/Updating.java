@@ -13,7 +13,7 @@ import io.lockstep.client.Txn;
 import io.lockstep.client.internal.call.Answers;
 import io.lockstep.client.internal.call.Caller;
 import io.lockstep.client.internal.call.Futures;
-import io.lockstep.client.internal.keys.Port;
+import io.lockstep.client.internal.port.Port;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

@@ -3,7 +3,7 @@ package io.lockstep.client.internal.queue;
 import com.google.protobuf.ByteString;
 import io.lockstep.client.KeyRange;
 import io.lockstep.client.WorkQueue;
-import io.lockstep.client.internal.keys.Prefix;
+import io.lockstep.client.internal.port.Prefix;
 import java.util.Locale;
 import java.util.UUID;
 

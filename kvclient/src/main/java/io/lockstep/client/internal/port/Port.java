@@ -1,4 +1,4 @@
-package io.lockstep.client.internal.keys;
+package io.lockstep.client.internal.port;
 
 import io.lockstep.api.DeleteRangeRequest;
 import io.lockstep.api.DeleteRangeResponse;

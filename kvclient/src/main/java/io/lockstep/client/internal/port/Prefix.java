@@ -1,4 +1,4 @@
-package io.lockstep.client.internal.keys;
+package io.lockstep.client.internal.port;
 
 import com.google.protobuf.ByteString;
 import io.lockstep.api.Compare;
@@ -90,7 +90,7 @@ public record Prefix(ByteString bytes) {
                 .build();
     }
 
-    WatchCreateRequest added(WatchCreateRequest request) {
+    public WatchCreateRequest added(WatchCreateRequest request) {
         KeyRange range = added(request.getKey(), request.getRangeEnd());
         return request.toBuilder().setKey(range.key()).setRangeEnd(range.end()).build();
     }
@@ -99,7 +99,7 @@ public record Prefix(ByteString bytes) {
         return stored.toBuilder().setKey(removed(stored.getKey())).build();
     }
 
-    RangeResponse removed(RangeResponse answer) {
+    public RangeResponse removed(RangeResponse answer) {
         RangeResponse.Builder changed = answer.toBuilder().clearKvs();
         answer.getKvsList().forEach(each -> changed.addKvs(removed(each)));
         return changed.build();
@@ -121,7 +121,7 @@ public record Prefix(ByteString bytes) {
         return changed.build();
     }
 
-    WatchResponse removed(WatchResponse answer) {
+    public WatchResponse removed(WatchResponse answer) {
         WatchResponse.Builder changed = answer.toBuilder();
         for (Event.Builder event : changed.getEventsBuilderList()) {
             event.setKv(removed(event.getKv()));
