@@ -37,7 +37,8 @@ record RunningCluster(RecoverCommand command, KvClient client) {
                                     .anyMatch(each -> header(each).isPresent())
                             ? "no majority of the members answers (" + failed.reason() + "). If"
                             : "no member answers at these endpoints (" + failed.reason()
-                                    + "): try those of the other members." + " If a majority is down, and")
+                                    + "): try those of the other members, or a longer --command-timeout."
+                                    + " If a majority is down, and")
                     + " you can start the missing ones with their data, do that: it loses nothing. Otherwise "
                     + command.localSite()
                             .map(site -> "run " + site.command("down") + ", and then " + site.command("recover"))

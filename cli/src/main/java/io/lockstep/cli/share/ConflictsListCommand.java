@@ -57,10 +57,7 @@ final class ConflictsListCommand extends ClientCommand {
     }
 
     private String whyNone(KvClient client) {
-        ByteString asked = Bytes.of(prefix);
-        boolean isShared = SharesLook.all(client).stream()
-                .anyMatch(share -> share.prefix().startsWith(asked) || asked.startsWith(share.prefix()));
-        return isShared
+        return SharesLook.overlaps(client, Bytes.of(prefix))
                 ? "no open conflicts"
                 : "no open conflicts; no key with the prefix " + Bytes.quoted(prefix)
                         + " is shared, as far as you may see";

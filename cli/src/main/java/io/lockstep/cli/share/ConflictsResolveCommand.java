@@ -116,6 +116,11 @@ final class ConflictsResolveCommand extends ChangeCommand {
                 resolved += resolveSome(client, page.subList(from, Math.min(page.size(), from + AT_ONCE)));
             }
         }
+        if (found == 0 && !SharesLook.overlaps(client, Bytes.of(key))) {
+            throw new CommandFailed("no key with the prefix " + Bytes.quoted(key)
+                    + " is shared, as far as you may see: \"kv conflicts list" + connection.typed()
+                    + "\" shows all open conflicts");
+        }
         String summary = SharePrinter.count(resolved, "conflict") + " resolved";
         if (resolved < found) {
             String why = isTakeKnown

@@ -60,4 +60,10 @@ public final class SharesLook {
         }
         return true;
     }
+
+    /** Whether any key with this prefix is shared, as far as the user may see. */
+    static boolean overlaps(KvClient client, ByteString prefix) {
+        return all(client).stream()
+                .anyMatch(share -> share.prefix().startsWith(prefix) || prefix.startsWith(share.prefix()));
+    }
 }

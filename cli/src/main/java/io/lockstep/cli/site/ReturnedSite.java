@@ -48,11 +48,15 @@ public record ReturnedSite(KvClient client, Connection connection, OtherSite oth
                 : Stream.of(other.endpoints);
         for (String endpoints : known.toList()) {
             try (KvClient there = other.open(endpoints, connection, console)) {
-                boolean hasTakenOver = Waiting.on(SiteLook.ask(there, there.endpoints()))
-                        .filter(site -> site.role() == Role.LEADS && site.epoch() > here.epoch())
-                        .isPresent();
-                if (hasTakenOver) {
+                Optional<SiteStatus> status = Waiting.on(SiteLook.ask(there, there.endpoints()));
+                if (status.filter(site -> site.role() == Role.LEADS && site.epoch() > here.epoch())
+                        .isPresent()) {
                     return Optional.of(there.endpoints());
+                }
+                if (other.endpoints != null
+                        && status.filter(site -> site.role() == Role.SUPERSEDED).isPresent()) {
+                    throw new CommandFailed(name(client) + " leads, and it is " + name(there)
+                            + " that needs a recovery: swap --endpoints and --other-endpoints");
                 }
             } catch (ClientException silent) {
                 console.note("the site at " + endpoints + " can't be asked: " + silent.reason());

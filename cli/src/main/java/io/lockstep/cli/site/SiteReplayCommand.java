@@ -134,6 +134,11 @@ final class SiteReplayCommand extends ClientCommand {
                 + SitePrinter.number(counts.getOrDefault(Verdict.PRESENT, 0L)) + " already there, "
                 + SitePrinter.number(counts.getOrDefault(Verdict.LEASED, 0L)) + " skipped, "
                 + SitePrinter.number(conflicts) + " in conflict");
+        if (conflicts > 0) {
+            console()
+                    .note("keys in conflict keep the leading site's values: compare them with those in"
+                            + " the list, and put the ones that you need");
+        }
         return conflicts == 0 ? CommandFailed.DONE : CommandFailed.FAILED;
     }
 

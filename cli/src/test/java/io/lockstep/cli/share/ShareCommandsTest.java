@@ -196,6 +196,7 @@ final class ShareCommandsTest {
         done("b", share("many/", "b", "a") + " --merge");
         awaitOutput("a", "conflicts list many/", "many/1: put at b, put at a\nmany/2: put at b, put at a\n");
 
+        assertThat(failed("a", "conflicts resolve mayn/ --prefix --take a")).contains("no key with the prefix");
         assertThat(failed("a", "conflicts resolve many/ --prefix --take c"))
                 .contains("0 conflicts resolved; none has a version from");
         assertThat(done("a", "conflicts resolve many/ --prefix --take a"))

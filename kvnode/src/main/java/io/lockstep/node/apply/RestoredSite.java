@@ -13,20 +13,26 @@ import java.util.List;
  * @param revision the newest revision of that state
  */
 public record RestoredSite(SiteRecord now, long clusterId, long revision) {
-    /** More revisions than the lost members can have used without this one. */
-    private static final long MIN_SKIPPED = 1_000_000_000;
+    /** How far each change of the leading site moves the revisions ahead of the clock. */
+    public static final long REVISIONS_PER_EPOCH = 1_000_000_000;
+
+    /**
+     * More revisions than the lost members can have used since the last jump, as long as the clock has not passed them.
+     * It is far less than an epoch, so that a promotion starts above a recovery that it knows nothing of.
+     */
+    private static final long MIN_SKIPPED = 100_000_000;
 
     /** A clock beyond this time, the year 2112, is wrong, and must not use up the revisions below 2^53. */
     private static final long MAX_MICROS = 1L << 52;
 
     /**
      * Returns how many revisions a forced member skips, because clients may have seen revisions that it lacks. As after
-     * a promotion, it continues at the time in microseconds, so that a member that is forced later starts above all
-     * that this one has written. If the revisions are ahead of the clock, the time still keeps the two apart.
+     * a promotion, it continues at the time in microseconds plus its epochs, so that a member that is forced later starts
+     * above all that this one has written. If the revisions are ahead of the clock, the time still keeps the two apart.
      */
-    public static long skippedByForce(long revision, long nowMicros) {
-        return Math.max(
-                MIN_SKIPPED + Math.floorMod(nowMicros, MIN_SKIPPED), nowMicros > MAX_MICROS ? 0 : nowMicros - revision);
+    public static long skippedByForce(long revision, long epoch, long nowMicros) {
+        long start = nowMicros + epoch * REVISIONS_PER_EPOCH;
+        return Math.max(MIN_SKIPPED + Math.floorMod(nowMicros, MIN_SKIPPED), start > MAX_MICROS ? 0 : start - revision);
     }
 
     /**

@@ -119,6 +119,11 @@ final class ClusterOfOne {
                 throw RaftStartException.forGood("--force-new-cluster is refused, since " + objection.get()
                         + ". The refusal stands until a start without the flag, or until you delete " + mark);
             }
+            Identity.refusal(directory)
+                    .ifPresent(why -> LOG.warn(
+                            "--force-new-cluster: keep the other members' directories, since they may have writes"
+                                    + " that this one lacks. It had stopped because {}",
+                            why));
             MemberRecord self = MemberRecord.newBuilder()
                     .setMemberId(DurableFiles.newNonce())
                     .addPeerUrls(forcedUrl(old))
@@ -213,7 +218,8 @@ final class ClusterOfOne {
         Path next = Files.createDirectory(directory.resolve(WORK).resolve(NEXT));
         DataDirectory.create(next.resolve(DataDirectory.STATE));
         long skipped = cause == RestoredState.Cause.FORCED
-                ? RestoredSite.skippedByForce(old.revision(), ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now()))
+                ? RestoredSite.skippedByForce(
+                        old.revision(), old.site().getEpoch(), ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now()))
                 : 0;
         RestoredState.make(
                 next.resolve(DataDirectory.STATE),

@@ -114,7 +114,8 @@ public record RaftConfig(
     String removal() {
         return title() + " was removed from the cluster " + Long.toHexString(cluster.id())
                 + ": to use it again, move its data directory away, add it with \"kv member add\", and start it with"
-                + " the settings that this prints";
+                + " the settings that this prints. If the cluster was forced, keep that directory:"
+                + " it may have writes that the cluster lacks";
     }
 
     Duration electionTimeout() {

@@ -89,7 +89,8 @@ final class Choice {
 
     private void requireReadable(CopyReport place) {
         if (place.getKind() == Kind.UNREADABLE && (place.getPeerUrl().isEmpty() || !lost.contains(place.getName()))) {
-            throw new Refused(describe(place) + ". It may have the newest writes. To recover without them, "
+            throw new Refused(describe(place)
+                    + ". It may have the newest writes, so correct that first. Only if you can't, "
                     + (place.getPeerUrl().isEmpty() ? "leave it out" : "add --lost " + ShellWord.of(place.getName())));
         }
         requireAddress(place);

@@ -200,7 +200,7 @@ public final class RecoveryRun implements AutoCloseable {
         boolean isConversion = choice.best().getKind() == CopyReport.Kind.ETCD && choice.losesNothing();
         if (RestoredSite.maySkip(site) && !isConversion) {
             plan.setSkippedRevisions(RestoredSite.skippedByForce(
-                    choice.best().getRevision(), TimeUnit.MILLISECONDS.toMicros(now.toEpochMilli())));
+                    choice.best().getRevision(), site.getEpoch(), TimeUnit.MILLISECONDS.toMicros(now.toEpochMilli())));
         }
         return plan.build();
     }

@@ -50,6 +50,9 @@ public final class Node implements AutoCloseable {
     /** A thread of the Raft group releases this semaphore when it finds that this node has lost its disk. */
     private final Semaphore lost = new Semaphore(0);
 
+    /** Set by the thread of a part that fails, and read by the starting thread. */
+    private volatile boolean failed;
+
     private boolean closed;
 
     private record Running(
@@ -77,6 +80,13 @@ public final class Node implements AutoCloseable {
         NodeReplication replication = new NodeReplication(setup, storage);
         NodeBackground background = new NodeBackground(setup, storage, replication);
         ClientSide clients = new ClientSide(setup, storage, replication, background);
+        if (!failed) { // Operators look for the reason in the last line of the log.
+            announce(storage, clients);
+        }
+        return new Running(storage, replication, background, clients);
+    }
+
+    private void announce(NodeStorage storage, ClientSide clients) throws IOException {
         PortWarnings.of(config).forEach(LOG::warn);
         LOG.info(
                 "member {} ({}) of cluster {} serves clients on {}",
@@ -87,13 +97,13 @@ public final class Node implements AutoCloseable {
                                 clients.port.addresses().stream(),
                                 config.listenClientUrls().stream().filter(HostPort::isUnixSocket))
                         .toList());
-        return new Running(storage, replication, background, clients);
     }
 
     private void onFatal(String what, @Nullable Throwable cause) {
         if (cause instanceof DiskLost) {
             lost.release();
         } else {
+            failed = true;
             fatal.onFatal(what, cause);
         }
     }

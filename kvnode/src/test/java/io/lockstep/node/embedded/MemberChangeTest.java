@@ -88,7 +88,8 @@ class MemberChangeTest {
                 .containsExactly("member " + ClusterPlan.name(dead) + " (" + Long.toHexString(wanderer.memberId())
                         + ") was removed from the cluster " + clusterId(cluster.channel(last))
                         + ": to use it again, move its data directory away, add it with \"kv member add\","
-                        + " and start it with the settings that this prints");
+                        + " and start it with the settings that this prints. If the cluster was forced, keep that"
+                        + " directory: it may have writes that the cluster lacks");
     }
 
     private static String clusterId(Channel channel) {

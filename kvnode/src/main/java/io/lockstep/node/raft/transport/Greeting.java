@@ -69,7 +69,8 @@ final class Greeting {
         if (hello.getClusterId() != config.cluster().id()) {
             return "cluster id " + Long.toHexString(hello.getClusterId()) + " is not "
                     + Long.toHexString(config.cluster().id())
-                    + ": the two belong to different clusters; check the initial cluster and its token, and that both were restored from the same data, if any";
+                    + ": the two belong to different clusters; check the initial cluster and its token, and that"
+                    + " both were restored from the same data, if any: after \"kv recover\", from its newest file";
         }
         PeerMember self = config.me();
         if (hello.getToMember() != self.memberId()

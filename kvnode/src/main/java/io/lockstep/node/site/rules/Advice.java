@@ -5,6 +5,7 @@ import io.lockstep.node.site.rules.SiteState.Software;
 import io.lockstep.node.site.rules.SourceRules.Step;
 import io.lockstep.proto.site.Site;
 import io.lockstep.proto.site.SiteRecord.Role;
+import io.lockstep.proto.site.Timeline;
 import io.lockstep.proto.timeline.Relation;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -95,8 +96,11 @@ public record Advice(SiteState here, SiteAnswer look, List<SiteAnswer> others, l
      * to rejoin it.
      */
     private String choice(SiteState source) {
+        // A promotion that is part of this site's own history can't be why the two have parted.
+        long knownEpoch =
+                here.timelines().stream().mapToLong(Timeline::getEpoch).max().orElse(0);
         boolean hasTakenOver = here.relationTo(source).kind() == Relation.Kind.PARTED
-                && source.record().getPromotedEpoch() > 0;
+                && source.record().getPromotedEpoch() > knownEpoch;
         if (hasTakenOver) {
             return ": " + rejoin(source.site());
         }

@@ -1,5 +1,6 @@
 package io.lockstep.node.site.rules;
 
+import io.lockstep.node.apply.RestoredSite;
 import io.lockstep.proto.log.Lead;
 import io.lockstep.proto.log.SetSite;
 import io.lockstep.proto.site.SiteRecord.Role;
@@ -27,7 +28,7 @@ public final class PromotionRules {
      * The minimum number of revisions that a promotion skips. It exceeds the number of revisions that a source can
      * write after its last contact with this site.
      */
-    private static final long MIN_SKIPPED = 1_000_000_000;
+    private static final long MIN_SKIPPED = RestoredSite.REVISIONS_PER_EPOCH;
 
     /**
      * The highest revision at which a promoted site may start. It leaves space for a trillion writes below 2^53, above
@@ -108,16 +109,14 @@ public final class PromotionRules {
     /**
      * Returns the change that promotes this site.
      *
-     * @param looks the answers of the source and the other known sites. The new epoch exceeds theirs
+     * @param looks the answers of the source and the other known sites. The new epoch and revision exceed theirs
      * @param fresh the id and start of a new timeline
      */
     public static SetSite promote(SiteState here, List<SiteAnswer> looks, Timeline fresh) {
-        long epoch = 1
-                + looks.stream()
-                        .flatMap(look -> Stream.ofNullable(look.site()))
-                        .mapToLong(PromotionRules::highestEpoch)
-                        .reduce(highestEpoch(here), Math::max);
-        long start = TimeUnit.MILLISECONDS.toMicros(fresh.getStartedMillis()) + epoch * MIN_SKIPPED;
+        List<SiteState> others =
+                looks.stream().flatMap(look -> Stream.ofNullable(look.site())).toList();
+        long epoch = 1 + others.stream().mapToLong(PromotionRules::highestEpoch).reduce(highestEpoch(here), Math::max);
+        long start = above(others, TimeUnit.MILLISECONDS.toMicros(fresh.getStartedMillis()) + epoch * MIN_SKIPPED);
         // A clock that is centuries ahead must not use up the revision numbers.
         long skipped = start > MAX_START ? MIN_SKIPPED : Math.max(MIN_SKIPPED, start - here.revision());
         Lead.Builder lead = Lead.newBuilder().setEpoch(epoch).setSkippedRevisions(skipped);
@@ -126,6 +125,15 @@ public final class PromotionRules {
             lead.setTimeline(fresh.toBuilder().setCause(Timeline.Cause.PROMOTION));
         }
         return here.change().setLead(lead).build();
+    }
+
+    /**
+     * A site may be ahead of the clock, as after a restore with a large bump. It can follow this one only from below. The
+     * clock's remainder still keeps two promotions apart.
+     */
+    private static long above(List<SiteState> others, long byClock) {
+        long highest = others.stream().mapToLong(SiteState::revision).max().orElse(0);
+        return byClock > highest ? byClock : highest + MIN_SKIPPED + Math.floorMod(byClock, MIN_SKIPPED);
     }
 
     private static long highestEpoch(SiteState site) {

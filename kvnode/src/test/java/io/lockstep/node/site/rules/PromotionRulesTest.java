@@ -1,0 +1,41 @@
+package io.lockstep.node.site.rules;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.lockstep.node.apply.RestoredSite;
+import io.lockstep.proto.site.Site;
+import io.lockstep.proto.site.SiteFitness;
+import io.lockstep.proto.site.SiteRecord;
+import io.lockstep.proto.site.Timeline;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Revisions are fencing tokens, so they must rise through promotions and recoveries in any order. */
+final class PromotionRulesTest {
+    private static final long START_MILLIS = 1_800_000_000_000L;
+    private static final long MINUTE_MILLIS = 60_000;
+
+    private static long promoted(long revision, long epoch, long nowMillis) {
+        SiteState standby = new SiteState(
+                Site.getDefaultInstance(),
+                revision,
+                SiteRecord.newBuilder().setEpoch(epoch).build(),
+                SiteFitness.getDefaultInstance(),
+                SiteState.Software.CURRENT);
+        Timeline fresh = Timeline.newBuilder().setStartedMillis(nowMillis).build();
+        return revision
+                + PromotionRules.promote(standby, List.of(), fresh).getLead().getSkippedRevisions();
+    }
+
+    @Test
+    void promotion_afterARecoveryOfThePromotedSource_startsAboveIt_withoutAskingIt() {
+        long shared = promoted(10, 0, START_MILLIS);
+        for (int minutes = 0; minutes < 60; minutes++) {
+            long nowMillis = START_MILLIS + minutes * MINUTE_MILLIS;
+            long recovered = shared + RestoredSite.skippedByForce(shared, 1, nowMillis * 1_000);
+
+            assertThat(recovered).isGreaterThanOrEqualTo(shared + 100_000_000);
+            assertThat(promoted(shared, 1, nowMillis + MINUTE_MILLIS)).isGreaterThan(recovered + 100_000_000);
+        }
+    }
+}
