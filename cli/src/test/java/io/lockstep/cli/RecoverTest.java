@@ -210,6 +210,26 @@ final class RecoverTest {
     }
 
     @Test
+    void recovery_halfDoneWithTheReportOfAWrongPath_isRepeatedAlthoughAllHaveTheirData() throws Exception {
+        List<Machine> cluster = machines.cluster("10.0.0", 2);
+        Machine n1 = cluster.get(0);
+        Machine n2 = cluster.get(1);
+        n1.done("put", "k", "v");
+        machines.close();
+        String report = temp.resolve("n2.report").toString();
+        Path unmounted = Files.move(data(n2), temp.resolve("unmounted"));
+        assertThat(done(recover(n2, "--report", report))).contains("does not exist");
+        done(recover(n1, report, "--yes"));
+        Files.move(unmounted, data(n2));
+
+        done(n1.kv("recover", data(n1).toString(), data(n2).toString(), "--yes"));
+
+        n1.start();
+        n2.start();
+        assertThat(n2.done("get", "k")).isEqualTo("k\nv\n");
+    }
+
+    @Test
     void directories_allAddressesChangedAndOneIsDamagedAndOneInterrupted_areRecovered() throws Exception {
         List<Machine> cluster = machines.cluster("10.0.0", 2);
         Machine n1 = cluster.get(0);

@@ -61,6 +61,7 @@ final class RestoredSiteTest {
                 .contains("its links are off");
         assertThat(spare.kv("site", "share", "c/", "--with", "10.3.0.1:2379").err())
                 .contains("its links are off");
+        assertThat(spare.kv("recover").err()).contains("has a majority, but", "kv site heal");
         KvRun.Result unshared = spare.kv("site", "unshare", "c/", "--force");
         assertThat(unshared.out()).contains("has stopped sharing");
         assertThat(unshared.err()).contains("tokyo still waits for paris", "do nothing if this one is a spare copy");

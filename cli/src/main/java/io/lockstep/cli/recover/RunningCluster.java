@@ -8,6 +8,7 @@ import io.lockstep.cli.command.Explain;
 import io.lockstep.cli.command.Waiting;
 import io.lockstep.cli.output.Shown;
 import io.lockstep.cli.output.SiteView;
+import io.lockstep.cli.share.SharesLook;
 import io.lockstep.cli.site.ReturnedSite;
 import io.lockstep.cli.site.SiteLook;
 import io.lockstep.cli.usage.CommandFailed;
@@ -15,6 +16,7 @@ import io.lockstep.client.ClientException;
 import io.lockstep.client.Consistency;
 import io.lockstep.client.Endpoint;
 import io.lockstep.client.KvClient;
+import io.lockstep.client.SiteStatus;
 import java.util.List;
 import java.util.Optional;
 
@@ -52,6 +54,9 @@ record RunningCluster(RecoverCommand command, KvClient client) {
             Optional<List<Endpoint>> successor = returned.successor(site.status());
             if (successor.isPresent()) {
                 return returned.rejoin(successor.get(), command.folder(), command::agrees);
+            }
+            if (site.status().role() == SiteStatus.Role.LEADS) {
+                site = site.withShares(Waiting.on(SharesLook.forDisplay(client)));
             }
             if (!site.problem().isEmpty()) {
                 throw new CommandFailed("this cluster has a majority, but: " + site.problem());

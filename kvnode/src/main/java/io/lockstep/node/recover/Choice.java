@@ -155,7 +155,7 @@ final class Choice {
     }
 
     private void requireNoMajority() {
-        long able = voters(copy -> copy.getKind() == Kind.MEMBER && !hasMoved(copy));
+        long able = voters(copy -> copy.getKind() == Kind.MEMBER && !copy.getSetAside() && !hasMoved(copy));
         // A cluster that has had no term yet, as just after a restore, bootstraps only with all of its members.
         if (best.getTerm() == 0 ? able > 0 && able == voters() : able > voters() / 2) {
             throw new Refused(

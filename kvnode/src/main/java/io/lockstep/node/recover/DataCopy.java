@@ -41,6 +41,7 @@ record DataCopy(CopyReport report, Optional<Place> place, Optional<StoppedMember
         CopyReport.Builder report = CopyReport.newBuilder()
                 .addAllArguments(place.arguments())
                 .setFingerprint(DirectorySwap.fingerprint(folder))
+                .setSetAside(!folder.equals(place.directory()))
                 .setComplete(true);
         Optional<StoppedMember> data = Optional.empty();
         try {

@@ -94,7 +94,7 @@ public final class RecoveryRun implements AutoCloseable {
      */
     public String report(Place place) throws IOException {
         try {
-            DataCopy copy = add(DataCopy.of(place, scratch));
+            DataCopy copy = examine(place);
             Choice.requireStopped(copy.report().getName(), copy.report().getPeerUrl(), RecoveryRun::answers);
             Choice.requireAddress(copy.report());
             operator.say(Choice.describe(copy.report()));
@@ -121,7 +121,7 @@ public final class RecoveryRun implements AutoCloseable {
                 return;
             }
             for (Place place : places) {
-                add(DataCopy.of(place, scratch));
+                examine(place);
             }
             for (Path file : files) {
                 add(DataCopy.of(file, scratch));
@@ -136,14 +136,23 @@ public final class RecoveryRun implements AutoCloseable {
 
     /** A report of a directory on this machine adds nothing, unless it is outdated. */
     private DataCopy add(DataCopy copy) {
-        CopyReport report = copy.report().toBuilder().clearArguments().build();
-        boolean isKnown = copies.stream()
-                .anyMatch(other ->
-                        other.report().toBuilder().clearArguments().build().equals(report));
+        boolean isKnown = copies.stream().anyMatch(other -> content(other).equals(content(copy)));
         if (!isKnown || copy.data().isPresent()) {
             copies.add(copy);
         }
         return copy;
+    }
+
+    private static CopyReport content(DataCopy copy) {
+        return copy.report().toBuilder().clearArguments().clearSetAside().build();
+    }
+
+    private DataCopy examine(Place place) throws IOException {
+        if (Files.notExists(place.directory())) {
+            operator.say("Warning: " + place.directory()
+                    + " does not exist. If this member still has data, correct the path.");
+        }
+        return add(DataCopy.of(place, scratch));
     }
 
     private StoppedMember bestData(Choice choice, List<Path> files, Set<String> lost) {
