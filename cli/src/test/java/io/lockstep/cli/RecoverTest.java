@@ -218,7 +218,7 @@ final class RecoverTest {
         machines.close();
         String report = temp.resolve("n2.report").toString();
         Path unmounted = Files.move(data(n2), temp.resolve("unmounted"));
-        assertThat(done(recover(n2, "--report", report))).contains("does not exist");
+        assertThat(recover(n2, "--report", report).err()).contains("does not exist");
         done(recover(n1, report, "--yes"));
         Files.move(unmounted, data(n2));
 
