@@ -3,6 +3,7 @@ package io.lockstep.harness.cluster;
 import io.lockstep.client.Endpoint;
 import io.lockstep.client.KvClient;
 import io.lockstep.harness.network.SlowLinks;
+import io.lockstep.harness.process.Pause;
 import io.lockstep.harness.process.ProcessUsage;
 import io.lockstep.harness.process.RunFolder;
 import io.lockstep.harness.process.ServerProcess;
@@ -179,17 +180,11 @@ public final class LoopbackCluster implements AutoCloseable {
 
     /** Returns the leader's number, after waiting up to a minute for one. Needs servers with etcd's API. */
     public int leader() throws InterruptedException {
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(LEADER_SECONDS);
         try (Health health = new Health(addresses, node -> servers.get(node - 1).isAlive())) {
-            while (System.nanoTime() - end < 0) {
-                Optional<Integer> leader = health.leader();
-                if (leader.isPresent()) {
-                    return leader.get() - 1;
-                }
-                TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
-            }
+            return Pause.poll(Duration.ofSeconds(LEADER_SECONDS), POLL_MILLIS, health::leader, Optional::isPresent)
+                    .map(node -> node - 1)
+                    .orElseThrow(() -> new Failure(system.label() + " has had no leader for " + LEADER_SECONDS + " s"));
         }
-        throw new Failure(system.label() + " has had no leader for " + LEADER_SECONDS + " s");
     }
 
     /** Returns the endpoints of all members but the leader. */

@@ -214,14 +214,7 @@ final class Member {
     }
 
     private boolean awaitStopped(boolean stopped) {
-        long deadline = System.nanoTime() + SIGNAL_EFFECT.toNanos();
-        while (isStopped() != stopped) {
-            if (System.nanoTime() - deadline > 0) {
-                return false;
-            }
-            Pause.millis(5);
-        }
-        return true;
+        return Pause.until(SIGNAL_EFFECT, 5, () -> isStopped() == stopped);
     }
 
     boolean isStopped() {

@@ -207,13 +207,9 @@ public final class RunFolder {
 
     /** Unmounts a file system. Retries for a while, because a process that was just killed can still hold the mount. */
     public static void unmount(Path mount) {
-        long deadline = System.nanoTime() + Duration.ofSeconds(10).toNanos();
         Shell.attempt("fsfreeze", "-u", mount.toString()); // a frozen file system can't be unmounted
-        Shell.Result result = Shell.attempt("umount", mount.toString());
-        while (!result.ok() && System.nanoTime() - deadline < 0) {
-            Pause.millis(50);
-            result = Shell.attempt("umount", mount.toString());
-        }
+        Shell.Result result = Pause.poll(
+                Duration.ofSeconds(10), 50, () -> Shell.attempt("umount", mount.toString()), Shell.Result::ok);
         if (!result.ok()) {
             throw new IllegalStateException("cannot unmount " + mount + ": " + result.output());
         }

@@ -114,13 +114,8 @@ final class ClusterFaults {
 
     /** Returns the member id of a running node. Retries, because on a busy machine the node may not answer at once. */
     static long member(Cluster cluster, int node) {
-        long deadline = System.nanoTime() + TIMEOUT.toNanos();
-        Optional<NodeStatus> status = cluster.health().status(node);
-        while (status.isEmpty() && System.nanoTime() - deadline < 0) {
-            Pause.millis(RETRY_MILLIS);
-            status = cluster.health().status(node);
-        }
-        return status.map(NodeStatus::member)
+        return Pause.poll(TIMEOUT, RETRY_MILLIS, () -> cluster.health().status(node), Optional::isPresent)
+                .map(NodeStatus::member)
                 .orElseThrow(() -> new IllegalStateException("n" + node + " does not report its member id"));
     }
 

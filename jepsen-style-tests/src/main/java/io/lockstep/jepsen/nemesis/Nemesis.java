@@ -122,10 +122,7 @@ public final class Nemesis {
      */
     private void awaitClientWrite(long beganNanos) {
         hasAwaitedClient = true;
-        long end = System.nanoTime() + CLIENT_WRITE.toNanos();
-        while (!clientWroteSince.test(beganNanos) && System.nanoTime() - end < 0) {
-            Pause.millis(POLL_MILLIS);
-        }
+        Pause.until(CLIENT_WRITE, POLL_MILLIS, () -> clientWroteSince.test(beganNanos));
     }
 
     private static String attempt(Fault.Deed deed) {

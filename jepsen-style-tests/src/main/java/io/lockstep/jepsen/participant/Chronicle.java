@@ -2,7 +2,7 @@ package io.lockstep.jepsen.participant;
 
 import io.grpc.Channel;
 import io.grpc.ManagedChannel;
-import io.lockstep.harness.process.Pause;
+import io.lockstep.harness.process.Crew;
 import io.lockstep.jepsen.check.EventLog;
 import io.lockstep.jepsen.check.Promotions;
 import java.time.Duration;
@@ -27,8 +27,7 @@ public final class Chronicle implements AutoCloseable {
     private final List<Watcher> watchers = new ArrayList<>();
     private final int ofFirstSite;
     private final Supplier<Promotions> promotions;
-    private final Thread thread = new Thread(this::drive, "chronicle");
-    private volatile boolean closed; // set by the owner, read by the driving thread
+    private final Crew crew = new Crew();
 
     /** @param hosts the members' hosts, in order; empty to record nothing */
     public Chronicle(List<String> hosts, int port) {
@@ -52,15 +51,7 @@ public final class Chronicle implements AutoCloseable {
             String name = "everything from n" + (member + 1);
             watchers.add(new Watcher(name, EVERYTHING, site, first ? member : member - ofFirstSite, 1, true));
         }
-        thread.setDaemon(true);
-        thread.start();
-    }
-
-    private void drive() {
-        while (!closed) {
-            Pause.millis(TICK_MILLIS);
-            watchers.forEach(Watcher::tick);
-        }
+        crew.repeat("chronicle", TICK_MILLIS, () -> watchers.forEach(Watcher::tick));
     }
 
     public boolean isEmpty() {
@@ -73,11 +64,7 @@ public final class Chronicle implements AutoCloseable {
      * @throws IllegalStateException if every watch has missed something
      */
     public List<EventLog> logs(long lastRevision, Duration timeout) {
-        long deadline = System.nanoTime() + timeout.toNanos();
-        while (watchers.stream().anyMatch(watcher -> watcher.next() <= lastRevision)
-                && System.nanoTime() - deadline < 0) {
-            Pause.millis(TICK_MILLIS);
-        }
+        Watchers.awaitRevision(watchers, lastRevision, timeout);
         return ofFirstSite < watchers.size() ? logsOfSites(lastRevision) : logsOfMembers(lastRevision);
     }
 
@@ -115,7 +102,7 @@ public final class Chronicle implements AutoCloseable {
 
     @Override
     public void close() {
-        closed = true;
+        crew.stop();
         channels.forEach(ManagedChannel::shutdownNow);
     }
 }

@@ -2,12 +2,12 @@ package io.lockstep.jepsen.participant;
 
 import io.grpc.Channel;
 import io.grpc.ManagedChannel;
+import io.lockstep.harness.process.Crew;
 import io.lockstep.harness.process.Pause;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
-import java.util.concurrent.TimeUnit;
 
 /** Runs several lease holders, and one watch for each member that sees when the leased keys are deleted. */
 public final class LeaseHolders implements Participant {
@@ -18,10 +18,8 @@ public final class LeaseHolders implements Participant {
     private final List<ManagedChannel> channels;
     private final List<Watcher> watchers = new ArrayList<>();
     private final List<LeaseHolder> holders = new ArrayList<>();
-    private final List<Thread> threads = new ArrayList<>();
-    private final Thread driver = new Thread(this::drive, "lease-watchers");
-    private volatile boolean holding = true; // set by the owner, read by the holders' threads
-    private volatile boolean watching = true; // set by the owner, read by the driving thread
+    private final Crew holding = new Crew();
+    private final Crew watching = new Crew();
     private long dueTo;
 
     /** @param hosts the members' hosts, in order */
@@ -34,40 +32,32 @@ public final class LeaseHolders implements Participant {
         }
         SplittableRandom random = new SplittableRandom(seed);
         for (int number = 0; number < HOLDERS; number++) {
-            LeaseHolder holder =
-                    new LeaseHolder(number < FAITHFUL, prefix, members, this::isGone, () -> holding, random.split());
+            LeaseHolder holder = new LeaseHolder(
+                    number < FAITHFUL, prefix, members, this::isGone, holding::isWorking, random.split());
             holders.add(holder);
-            threads.add(new Thread(holder, "lease-holder-" + number));
+            holding.start("lease-holder-" + number, holder);
         }
-        threads.add(driver);
-        threads.forEach(thread -> {
-            thread.setDaemon(true);
-            thread.start();
-        });
+        watching.repeat("lease-watchers", TICK_MILLIS, () -> watchers.forEach(Watcher::tick));
     }
 
     private boolean isGone(String key) {
         return watchers.stream().anyMatch(watcher -> watcher.sawDeletionOf(key));
     }
 
-    private void drive() {
-        while (watching) {
-            Pause.millis(TICK_MILLIS);
-            watchers.forEach(Watcher::tick);
-        }
-    }
-
     /** Stops taking leases, and waits until the existing ones have expired. */
     @Override
     public void settle(Duration timeout) {
         long deadline = System.nanoTime() + timeout.toNanos();
-        holding = false;
-        threads.stream().filter(thread -> thread != driver).forEach(LeaseHolders::join);
-        List<LeaseLife> lives =
-                holders.stream().flatMap(holder -> holder.lives().stream()).toList();
-        while (System.nanoTime() - deadline < 0 && !lives.stream().allMatch(this::isOver)) {
-            Pause.millis(TICK_MILLIS);
-        }
+        holding.join(deadline);
+        List<LeaseLife> lives = lives();
+        Pause.until(
+                Duration.ofNanos(deadline - System.nanoTime()),
+                TICK_MILLIS,
+                () -> lives.stream().allMatch(this::isOver));
+    }
+
+    private List<LeaseLife> lives() {
+        return holders.stream().flatMap(holder -> holder.lives().stream()).toList();
     }
 
     /** Returns whether all keys of a lease are gone. If their put was not acknowledged, they may never have existed. */
@@ -79,40 +69,24 @@ public final class LeaseHolders implements Participant {
         return watchers.stream().anyMatch(watcher -> watcher.sawPutOf(key));
     }
 
-    private static void join(Thread thread) {
-        try {
-            thread.join(TimeUnit.SECONDS.toMillis(20));
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted", e);
-        }
-    }
-
     @Override
     public void awaitEnd(long lastRevision, Duration timeout) {
-        long deadline = System.nanoTime() + timeout.toNanos();
-        while (watchers.stream().anyMatch(watcher -> watcher.next() <= lastRevision)
-                && System.nanoTime() - deadline < 0) {
-            Pause.millis(TICK_MILLIS);
-        }
+        Watchers.awaitRevision(watchers, lastRevision, timeout);
         dueTo = lastRevision;
-        watching = false;
-        join(driver);
+        watching.join(System.nanoTime() + timeout.toNanos());
     }
 
     @Override
     public Seen seen() {
         List<WatchRecord> records =
                 watchers.stream().map(watcher -> watcher.close(dueTo)).toList();
-        List<LeaseLife> lives =
-                holders.stream().flatMap(holder -> holder.lives().stream()).toList();
-        return new Seen(Seen.Kind.LEASES, records, lives, List.of());
+        return new Seen(Seen.Kind.LEASES, records, lives(), List.of());
     }
 
     @Override
     public void close() {
-        holding = false;
-        watching = false;
+        holding.stop();
+        watching.stop();
         channels.forEach(ManagedChannel::shutdownNow);
     }
 }

@@ -2,11 +2,11 @@ package io.lockstep.jepsen.participant;
 
 import io.grpc.Channel;
 import io.grpc.ManagedChannel;
+import io.lockstep.harness.process.Crew;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
-import java.util.concurrent.TimeUnit;
 
 /** Runs several holders that compete for a few locks. */
 public final class LockHolders implements Participant {
@@ -15,8 +15,7 @@ public final class LockHolders implements Participant {
 
     private final List<ManagedChannel> channels;
     private final List<LockHolder> holders = new ArrayList<>();
-    private final List<Thread> threads = new ArrayList<>();
-    private volatile boolean holding = true; // set by the owner, read by the holders' threads
+    private final Crew crew = new Crew();
 
     /**
      * @param hosts the members' hosts, in order
@@ -28,12 +27,9 @@ public final class LockHolders implements Participant {
         SplittableRandom random = new SplittableRandom(seed);
         for (int number = 0; number < LOCKS * HOLDERS_PER_LOCK; number++) {
             String lock = prefix + "lock-" + number % LOCKS;
-            holders.add(new LockHolder(lock, protectedBy(lock), members, () -> holding, random.split()));
-            Thread thread = new Thread(holders.get(number), "lock-holder-" + number);
-            thread.setDaemon(true);
-            threads.add(thread);
+            holders.add(new LockHolder(lock, protectedBy(lock), members, crew::isWorking, random.split()));
+            crew.start("lock-holder-" + number, holders.get(number));
         }
-        threads.forEach(Thread::start);
     }
 
     static String protectedBy(String lock) {
@@ -42,21 +38,7 @@ public final class LockHolders implements Participant {
 
     @Override
     public void settle(Duration timeout) {
-        holding = false;
-        long deadline = System.nanoTime() + timeout.toNanos();
-        for (Thread thread : threads) {
-            try {
-                thread.join(Math.max(1, TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime())));
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                throw new IllegalStateException("interrupted", e);
-            }
-        }
-    }
-
-    @Override
-    public void awaitEnd(long lastRevision, Duration timeout) {
-        // Nothing to wait for: settle() has already ended the holders' threads.
+        crew.join(System.nanoTime() + timeout.toNanos());
     }
 
     @Override
@@ -68,7 +50,7 @@ public final class LockHolders implements Participant {
 
     @Override
     public void close() {
-        holding = false;
+        crew.stop();
         channels.forEach(ManagedChannel::shutdownNow);
     }
 }

@@ -14,7 +14,9 @@ public interface Participant extends AutoCloseable {
      *
      * @param lastRevision the store's final revision
      */
-    void awaitEnd(long lastRevision, Duration timeout);
+    default void awaitEnd(long lastRevision, Duration timeout) {
+        // A participant without watches has finished when it has settled.
+    }
 
     /** Returns this participant's records. Call it once, after {@link #awaitEnd}. */
     Seen seen();

@@ -46,11 +46,6 @@ public final class Recipes implements Participant {
     }
 
     @Override
-    public void awaitEnd(long lastRevision, Duration timeout) {
-        // Nothing to wait for: settle() has already ended the users' threads.
-    }
-
-    @Override
     public Seen seen() {
         return seen.get();
     }

@@ -4,12 +4,12 @@ import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
+import io.lockstep.harness.process.Crew;
 import io.lockstep.harness.process.Pause;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
@@ -32,8 +32,7 @@ public final class Watchers implements Participant {
     private final List<Channel> members;
     private final List<ManagedChannel> channels;
     private final List<Watcher> lasting = new ArrayList<>();
-    private final Thread thread = new Thread(this::drive, "watchers");
-    private volatile boolean ending; // set by the owner, read by the driving thread
+    private final Crew crew = new Crew();
     private volatile boolean working = true; // set by the owner, read by gRPC's threads
 
     /**
@@ -67,8 +66,7 @@ public final class Watchers implements Participant {
         lasting.add(new Watcher("puts", new WatchSpec(prefix, true, true, false, false), members, 1, 0, true));
         lasting.add(new Watcher(
                 "one that dozes", WatchSpec.allBelow(prefix), dozing(hosts, port), hosts.size() - 1, 0, true));
-        thread.setDaemon(true);
-        thread.start();
+        crew.start("watchers", this::drive);
     }
 
     /**
@@ -103,7 +101,7 @@ public final class Watchers implements Participant {
 
     private void drive() {
         List<ShortLived> shorts = new ArrayList<>();
-        while (!ending) {
+        while (crew.isWorking()) {
             Pause.millis(TICK_MILLIS);
             lasting.forEach(Watcher::tick);
             while (shorts.size() < SHORT_WATCHES) {
@@ -156,20 +154,14 @@ public final class Watchers implements Participant {
     @Override
     public void awaitEnd(long lastRevision, Duration timeout) {
         working = false;
-        long deadline = System.nanoTime() + timeout.toNanos();
-        // Progress notifications bring every watch to the last revision, even if its keys did not change.
-        while (lasting.stream().anyMatch(watcher -> watcher.next() <= lastRevision)
-                && System.nanoTime() - deadline < 0) {
-            Pause.millis(TICK_MILLIS);
-        }
-        ending = true;
-        try {
-            thread.join(TimeUnit.SECONDS.toMillis(10));
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted", e);
-        }
+        awaitRevision(lasting, lastRevision, timeout);
+        crew.join(System.nanoTime() + timeout.toNanos());
         lasting.forEach(watcher -> ended.add(watcher.close(lastRevision)));
+    }
+
+    /** Progress notifications bring every watch to the last revision, even if its keys did not change. */
+    static void awaitRevision(List<Watcher> watchers, long lastRevision, Duration timeout) {
+        Pause.until(timeout, TICK_MILLIS, () -> watchers.stream().allMatch(watcher -> watcher.next() > lastRevision));
     }
 
     @Override
@@ -180,7 +172,7 @@ public final class Watchers implements Participant {
     @Override
     public void close() {
         working = false;
-        ending = true;
+        crew.stop();
         channels.forEach(ManagedChannel::shutdownNow);
     }
 }

@@ -1,6 +1,7 @@
 package io.lockstep.jepsen.recipe;
 
 import io.lockstep.client.KvClient;
+import io.lockstep.harness.process.Crew;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;

@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** Reads what each member holds at the end of a run: the log of all changes, and a hash of the state. */
@@ -45,15 +46,10 @@ final class FinalStates {
 
     /** Waits, with a timeout, until all members have the same revision. Returns the highest revision. */
     long awaitSameRevision() {
-        long deadline = System.nanoTime() + Nemesis.RECOVERY.toNanos();
-        NavigableSet<Long> revisions = revisions();
-        while (revisions.size() > 1 || revisions.first() == NO_ANSWER) {
-            if (System.nanoTime() - deadline >= 0) {
-                problems.add("nodes stay at different revisions: " + revisions);
-                break;
-            }
-            Pause.millis(RETRY_MILLIS);
-            revisions = revisions();
+        Predicate<NavigableSet<Long>> agree = all -> all.size() == 1 && all.first() != NO_ANSWER;
+        NavigableSet<Long> revisions = Pause.poll(Nemesis.RECOVERY, RETRY_MILLIS, this::revisions, agree);
+        if (!agree.test(revisions)) {
+            problems.add("nodes stay at different revisions: " + revisions);
         }
         return revisions.last();
     }

@@ -2,8 +2,9 @@ package io.lockstep.jepsen.run;
 
 import io.lockstep.harness.cluster.Cluster;
 import io.lockstep.harness.cluster.NodeStatus;
+import io.lockstep.harness.process.Crew;
 import io.lockstep.harness.process.Pause;
-import java.util.ArrayList;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -12,6 +13,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 /** Polls the status of each node, for the charts in the report. Each node has its own thread. */
 public final class NodeStates implements AutoCloseable {
     public static final int EVERY_MILLIS = 250;
+    private static final Duration LAST_POLL = Duration.ofSeconds(30);
 
     /** The role that a node reports, or the reason why it does not answer. */
     public enum State {
@@ -33,8 +35,7 @@ public final class NodeStates implements AutoCloseable {
 
     private final ConcurrentLinkedQueue<Sample> samples =
             new ConcurrentLinkedQueue<>(); // filled by the polling threads, read by the owner
-    private final List<Thread> threads = new ArrayList<>();
-    private volatile boolean closed; // set by the owner, read by the polling threads
+    private final Crew crew = new Crew();
 
     /** Starts polling. The standby's nodes get the numbers after those of the first cluster. */
     NodeStates(Cluster cluster) {
@@ -46,16 +47,13 @@ public final class NodeStates implements AutoCloseable {
 
     private void observe(Cluster cluster, int before) {
         for (int node : cluster.nodes()) {
-            Thread thread = new Thread(() -> observe(cluster, node, before + node), "state-of-n" + (before + node));
-            thread.setDaemon(true);
-            thread.start();
-            threads.add(thread);
+            crew.start("state-of-n" + (before + node), () -> observe(cluster, node, before + node));
         }
     }
 
     private void observe(Cluster cluster, int node, int number) {
         long lastToAnswer = 0;
-        while (!closed) {
+        while (crew.isWorking()) {
             long askedNanos = System.nanoTime();
             boolean cutOff = cluster.isCutOff(node);
             Optional<NodeStatus> status = cluster.health().status(node);
@@ -88,14 +86,6 @@ public final class NodeStates implements AutoCloseable {
 
     @Override
     public void close() {
-        closed = true;
-        for (Thread thread : threads) {
-            try {
-                thread.join();
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                return;
-            }
-        }
+        crew.join(System.nanoTime() + LAST_POLL.toNanos());
     }
 }

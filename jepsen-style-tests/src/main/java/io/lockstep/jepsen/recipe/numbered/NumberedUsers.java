@@ -2,7 +2,7 @@ package io.lockstep.jepsen.recipe.numbered;
 
 import io.lockstep.client.KvClient;
 import io.lockstep.harness.network.Uplink;
-import io.lockstep.jepsen.recipe.Crew;
+import io.lockstep.harness.process.Crew;
 import io.lockstep.jepsen.recipe.Workplace;
 import java.net.InetSocketAddress;
 import java.time.Duration;
