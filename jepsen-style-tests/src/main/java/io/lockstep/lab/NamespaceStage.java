@@ -80,14 +80,7 @@ final class NamespaceStage implements Stage {
 
     @Override
     public void cutOff(int node) {
-        List<int[]> directions = new ArrayList<>();
-        for (int other : cluster.nodes()) {
-            if (other != node) {
-                directions.add(new int[] {node, other});
-                directions.add(new int[] {other, node});
-            }
-        }
-        must(cluster.cut(directions));
+        must(cluster.isolate(node));
     }
 
     @Override

@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -259,10 +260,16 @@ public final class Cluster implements AutoCloseable {
         return behind.isEmpty() ? "" : "standby " + behind;
     }
 
-    /** Drops packets in exactly these directions, each given as {@code {from, to}}. Earlier cuts end. */
-    public String cut(Collection<int[]> directions) {
-        List<Hosts.Link> links = directions.stream()
-                .map(pair -> new Hosts.Link(pair[0], pair[1]))
+    /** Partitions a node from all others, in both directions. Earlier cuts end. */
+    public String isolate(int node) {
+        return cut((from, to) -> from == node || to == node);
+    }
+
+    /** Drops packets in exactly the directions {@code (from, to)} that match. Earlier cuts end. */
+    public String cut(BiPredicate<Integer, Integer> isCut) {
+        List<Hosts.Link> links = nodes().stream()
+                .flatMap(from -> nodes().stream().map(to -> new Hosts.Link(from, to)))
+                .filter(link -> link.from() != link.to() && isCut.test(link.from(), link.to()))
                 .toList();
         cut = Set.copyOf(links);
         hosts.cut(links);

@@ -221,14 +221,7 @@ public final class LoopbackCluster implements AutoCloseable {
 
     /** Sends a signal, such as STOP or CONT, to a member. */
     public void signal(int member, String name) throws IOException, InterruptedException {
-        if (new ProcessBuilder(
-                                "sh",
-                                "-c",
-                                "kill -" + name + " "
-                                        + servers.get(member).handle().pid())
-                        .start()
-                        .waitFor()
-                != 0) {
+        if (!servers.get(member).signal(name)) {
             throw new Failure("member n" + (member + 1) + " of " + system.label() + " did not get SIG" + name);
         }
     }

@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -189,28 +188,17 @@ final class Member {
 
     /** Sends SIGSTOP, and waits until the kernel shows the process as stopped. */
     synchronized boolean pause() {
-        return isAlive() && signal("STOP") && awaitStopped(true);
+        return server != null && server.signal("STOP") && awaitStopped(true);
     }
 
     /** Sends SIGCONT, and waits until the process runs. */
     synchronized boolean resume() {
-        return isAlive() && signal("CONT") && awaitStopped(false);
+        return server != null && server.signal("CONT") && awaitStopped(false);
     }
 
     /** Returns the ids of the process and its descendants. */
     synchronized List<Long> pids() {
-        return Stream.ofNullable(server)
-                .flatMap(started -> Stream.concat(
-                        Stream.of(started.handle()), started.handle().descendants()))
-                .map(ProcessHandle::pid)
-                .toList();
-    }
-
-    private boolean signal(String name) {
-        // Use the shell's built-in kill, because the program of that name is not installed everywhere.
-        List<String> signal = new ArrayList<>(List.of("sh", "-c", "kill -" + name + " \"$@\"", "kill"));
-        pids().forEach(pid -> signal.add(String.valueOf(pid)));
-        return Shell.attempt(signal.toArray(String[]::new)).ok();
+        return server == null ? List.of() : server.pids();
     }
 
     private boolean awaitStopped(boolean stopped) {

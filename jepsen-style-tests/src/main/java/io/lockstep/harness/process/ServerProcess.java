@@ -6,8 +6,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * One server process, from its start to its end. Its output is appended to a log file, which later starts continue. Any
@@ -77,6 +79,21 @@ public final class ServerProcess {
 
     public ProcessHandle handle() {
         return process.toHandle();
+    }
+
+    /** Returns the ids of the process and its descendants. */
+    public List<Long> pids() {
+        return Stream.concat(Stream.of(handle()), process.descendants())
+                .map(ProcessHandle::pid)
+                .toList();
+    }
+
+    /** Sends a signal, such as STOP or CONT, to the process and its descendants. Returns false if that fails. */
+    public boolean signal(String name) {
+        // Use the shell's built-in kill, because the program of that name is not installed everywhere.
+        List<String> command = new ArrayList<>(List.of("sh", "-c", "kill -" + name + " \"$@\"", "kill"));
+        pids().forEach(pid -> command.add(String.valueOf(pid)));
+        return isAlive() && Shell.attempt(command.toArray(String[]::new)).ok();
     }
 
     /** Sends SIGKILL and waits for the process to end. Returns false on timeout. */

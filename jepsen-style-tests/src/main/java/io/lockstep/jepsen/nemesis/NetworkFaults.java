@@ -4,7 +4,6 @@ import io.lockstep.harness.cluster.Cluster;
 import io.lockstep.harness.network.Links;
 import io.lockstep.harness.process.Pause;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiPredicate;
 
@@ -49,15 +48,7 @@ final class NetworkFaults {
     }
 
     private static Fault cut(Cluster cluster, BiPredicate<Integer, Integer> isCut) {
-        List<int[]> directions = new ArrayList<>();
-        for (int from : cluster.nodes()) {
-            for (int to : cluster.nodes()) {
-                if (from != to && isCut.test(from, to)) {
-                    directions.add(new int[] {from, to});
-                }
-            }
-        }
-        return Fault.of(() -> cluster.cut(directions), cluster::healNetwork);
+        return Fault.of(() -> cluster.cut(isCut), cluster::healNetwork);
     }
 
     /** Takes these nodes' links down and up repeatedly, faster than the election timeout. */

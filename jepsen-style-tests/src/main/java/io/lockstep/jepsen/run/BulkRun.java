@@ -13,7 +13,6 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 
 /**
  * Loads many keys, kills all nodes at once, starts them again, and reads every acknowledged key back on every node.
@@ -55,7 +54,7 @@ public final class BulkRun {
         int half = options.keys() / 2;
         if (options.away()) {
             int away = cluster.health().leader().orElse(NODES) % NODES + 1;
-            expectEffect("cut of n" + away, cluster.cut(linksOf(away, cluster.nodes())));
+            expectEffect("cut of n" + away, cluster.isolate(away));
             load(cluster, 0, half, away);
             expectEffect("healing", cluster.healNetwork());
             load(cluster, half, options.keys(), away);
@@ -74,13 +73,6 @@ public final class BulkRun {
         checkAll(cluster, "after all nodes were killed");
         reportMemory(cluster, "after reading all back");
         problems.addAll(cluster.surprises());
-    }
-
-    private static List<int[]> linksOf(int node, List<Integer> nodes) {
-        return nodes.stream()
-                .filter(other -> other != node)
-                .flatMap(other -> Stream.of(new int[] {node, other}, new int[] {other, node}))
-                .toList();
     }
 
     /** Checks that the partitioned node needed a snapshot, which is the purpose of {@code --away}. */

@@ -10,7 +10,6 @@ import io.lockstep.harness.server.LockstepServer;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -36,7 +35,7 @@ final class RelaysTest {
             assertThat(cluster.health().awaitReady(PATIENCE)).isEmpty();
             int leader = cluster.health().leader().orElseThrow();
 
-            assertThat(cluster.cut(directionsOf(leader))).isEmpty();
+            assertThat(cluster.isolate(leader)).isEmpty();
             Optional<Integer> next = Optional.empty();
             for (long end = System.nanoTime() + PATIENCE.toNanos();
                     next.isEmpty() && System.nanoTime() - end < 0;
@@ -51,16 +50,5 @@ final class RelaysTest {
             assertThat(cluster.health().awaitReady(PATIENCE)).isEmpty();
             assertThat(cluster.surprises()).isEmpty();
         }
-    }
-
-    private static List<int[]> directionsOf(int node) {
-        List<int[]> directions = new ArrayList<>();
-        for (int other = 1; other <= 3; other++) {
-            if (other != node) {
-                directions.add(new int[] {node, other});
-                directions.add(new int[] {other, node});
-            }
-        }
-        return directions;
     }
 }
