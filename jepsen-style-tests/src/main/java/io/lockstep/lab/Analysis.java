@@ -29,27 +29,27 @@ final class Analysis {
     /** Latencies have wider bins, because a percentile needs more samples than a count. */
     static final int BINS_PER_LATENCY = 2;
 
-    private final Evidence evidence;
+    private final Observations observed;
     private final List<Sample> samples;
     private final TrueStaleness staleness;
     private final double seconds;
     private final double binSeconds;
 
-    private Analysis(Evidence evidence) {
-        this.evidence = evidence;
-        this.samples = evidence.samples().stream()
+    private Analysis(Observations observed) {
+        this.observed = observed;
+        this.samples = observed.samples().stream()
                 .filter(sample ->
-                        sample.sentNanos() >= evidence.originNanos() && sample.sentNanos() < evidence.endedNanos())
+                        sample.sentNanos() >= observed.originNanos() && sample.sentNanos() < observed.endedNanos())
                 .toList();
-        this.staleness = new TrueStaleness(evidence.samples().stream()
+        this.staleness = new TrueStaleness(observed.samples().stream()
                 .filter(sample -> !sample.setting().isRead() && sample.answered() && sample.revision() > 0)
                 .map(write -> new TrueStaleness.Write(write.revision(), write.endedNanos())));
-        this.seconds = evidence.seconds(evidence.endedNanos());
+        this.seconds = observed.seconds(observed.endedNanos());
         this.binSeconds = seconds / BINS;
     }
 
-    static LabRun of(Evidence evidence, LabRun.Circumstances circumstances, LabRun.ShopFigures shop) {
-        return new Analysis(evidence).run(circumstances, shop);
+    static LabRun of(Observations observed, LabRun.Circumstances circumstances, LabRun.ShopFigures shop) {
+        return new Analysis(observed).run(circumstances, shop);
     }
 
     private LabRun run(LabRun.Circumstances circumstances, LabRun.ShopFigures shop) {
@@ -71,9 +71,9 @@ final class Analysis {
                 circumstances,
                 seconds,
                 binSeconds,
-                evidence.faults().stream().map(this::band).toList(),
-                evidence.faults(),
-                fault(Fault.Kind.PARTITION).map(Fault::node).orElse(0),
+                observed.faults().stream().map(this::band).toList(),
+                observed.faults(),
+                fault(Incident.Kind.PARTITION).map(Incident::node).orElse(0),
                 share(samples.stream().filter(sample -> !hit(sample)).toList()),
                 Setting.reads().stream().map(this::reads).toList(),
                 Setting.writes().stream().map(this::writes).toList(),
@@ -82,7 +82,7 @@ final class Analysis {
                 stale,
                 losses,
                 proof(),
-                new LabRun.Standstill(standstill(Fault.Kind.PARTITION), standstill(Fault.Kind.CRASH)),
+                new LabRun.Standstill(standstill(Incident.Kind.PARTITION), standstill(Incident.Kind.CRASH)),
                 shop);
     }
 
@@ -94,15 +94,15 @@ final class Analysis {
         return trueNanos(read) / 1e6;
     }
 
-    private Band band(Fault fault) {
+    private Band band(Incident fault) {
         return new Band(
                 fault.kind().label() + ": n" + fault.node(),
-                evidence.seconds(fault.beganNanos()),
-                evidence.seconds(fault.endedNanos()));
+                observed.seconds(fault.beganNanos()),
+                observed.seconds(fault.endedNanos()));
     }
 
-    private Optional<Fault> fault(Fault.Kind kind) {
-        return evidence.faults().stream().filter(each -> each.kind() == kind).findFirst();
+    private Optional<Incident> fault(Incident.Kind kind) {
+        return observed.faults().stream().filter(each -> each.kind() == kind).findFirst();
     }
 
     private List<Sample> of(Setting setting) {
@@ -157,8 +157,8 @@ final class Analysis {
     private LabRun.WriteFigures writes(Setting setting) {
         List<Sample> all = of(setting);
         List<Sample> acknowledged = all.stream().filter(Sample::answered).toList();
-        Set<String> found = evidence.found().getOrDefault(setting, Set.of());
-        boolean known = evidence.found().containsKey(setting);
+        Set<String> found = observed.found().getOrDefault(setting, Set.of());
+        boolean known = observed.found().containsKey(setting);
         return new LabRun.WriteFigures(
                 setting,
                 share(all),
@@ -181,7 +181,7 @@ final class Analysis {
 
     /** Returns the calls to the partitioned member whose whole deadline lay within the partition. */
     private List<Sample> inMinority(List<Sample> some) {
-        Optional<Fault> partition = fault(Fault.Kind.PARTITION);
+        Optional<Incident> partition = fault(Incident.Kind.PARTITION);
         return some.stream()
                 .filter(sample -> partition
                         .filter(fault -> sample.node() == fault.node()
@@ -192,7 +192,7 @@ final class Analysis {
     }
 
     private boolean hit(Sample sample) {
-        return evidence.faults().stream()
+        return observed.faults().stream()
                 .anyMatch(fault -> sample.endedNanos() >= fault.beganNanos()
                         && sample.sentNanos() < fault.endedNanos() + AFTERMATH_NANOS);
     }
@@ -219,7 +219,7 @@ final class Analysis {
     private Map<Integer, List<Sample>> bins(List<Sample> some, int perBin) {
         Map<Integer, List<Sample>> bins = new TreeMap<>();
         for (Sample sample : some) {
-            int bin = (int) (evidence.seconds(sample.sentNanos()) / (binSeconds * perBin));
+            int bin = (int) (observed.seconds(sample.sentNanos()) / (binSeconds * perBin));
             bins.computeIfAbsent(bin, none -> new ArrayList<>()).add(sample);
         }
         return bins;
@@ -263,7 +263,7 @@ final class Analysis {
     }
 
     private LabRun.Losses losses(Setting setting) {
-        Set<String> found = evidence.found().get(setting);
+        Set<String> found = observed.found().get(setting);
         if (found == null) {
             return new LabRun.Losses(List.of(), List.of());
         }
@@ -312,7 +312,7 @@ final class Analysis {
     }
 
     /** Returns the longest time in which the members that the fault did not hit acknowledged no quorum write. */
-    private Optional<Double> standstill(Fault.Kind kind) {
+    private Optional<Double> standstill(Incident.Kind kind) {
         return fault(kind).map(fault -> {
             long[] acknowledged = of(Setting.QUORUM).stream()
                     .filter(sample -> sample.answered() && sample.node() != fault.node())

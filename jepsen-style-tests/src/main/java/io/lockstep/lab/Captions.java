@@ -35,7 +35,7 @@ final class Captions {
         return faults.isEmpty() ? "No fault was recorded at n" + node + "." : faults;
     }
 
-    private String effect(Fault.Kind kind) {
+    private String effect(Incident.Kind kind) {
         return switch (kind) {
             case PARTITION -> " was the leader when it was cut off." + minority();
             case SLOW ->

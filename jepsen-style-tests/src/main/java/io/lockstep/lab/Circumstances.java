@@ -47,7 +47,7 @@ final class Circumstances {
         facts.put("cluster ready after", Numbers.millis((System.nanoTime() - beganNanos) / 1e6));
     }
 
-    LabRun.Circumstances of(Evidence evidence, long beganNanos) {
+    LabRun.Circumstances of(Observations observed, long beganNanos) {
         Runtime runtime = Runtime.getRuntime();
         facts.put("machine", processor() + ", " + runtime.availableProcessors() + " processors, " + memory());
         facts.put(
@@ -56,12 +56,12 @@ final class Circumstances {
                         + System.getProperty("java.version"));
         facts.put(
                 "calls",
-                Numbers.count(evidence.samples().size()) + ", of which "
-                        + Numbers.count(evidence.samples().stream()
-                                .filter(sample -> sample.sentNanos() < evidence.originNanos())
+                Numbers.count(observed.samples().size()) + ", of which "
+                        + Numbers.count(observed.samples().stream()
+                                .filter(sample -> sample.sentNanos() < observed.originNanos())
                                 .count())
                         + " before the time line began, to warm the servers up");
-        facts.put("the lab sent late by, at most", Numbers.millis(evidence.latestNanos() / 1e6));
+        facts.put("the lab sent late by, at most", Numbers.millis(observed.latestNanos() / 1e6));
         facts.put("whole run", Numbers.millis((System.nanoTime() - beganNanos) / 1e6));
         return new LabRun.Circumstances(options.command(), inProcess, facts, gaps);
     }

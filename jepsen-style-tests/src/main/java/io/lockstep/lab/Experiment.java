@@ -5,7 +5,6 @@ import io.grpc.StatusRuntimeException;
 import io.lockstep.api.Ack;
 import io.lockstep.api.KVGrpc;
 import io.lockstep.api.PutRequest;
-import io.lockstep.api.PutResponse;
 import io.lockstep.api.RangeRequest;
 import io.lockstep.harness.process.Pause;
 import java.io.IOException;
@@ -29,16 +28,14 @@ final class Experiment {
     private static final Duration LONGEST_WARM_UP = Duration.ofSeconds(30);
 
     private final Stage stage;
-    private final Plan plan;
+    private final Lab.Options options;
     private final Progress progress;
-    private final long seed;
     private final Circumstances circumstances;
 
-    Experiment(Stage stage, Plan plan, Progress progress, long seed, Circumstances circumstances) {
+    Experiment(Stage stage, Lab.Options options, Progress progress, Circumstances circumstances) {
         this.stage = stage;
-        this.plan = plan;
+        this.options = options;
         this.progress = progress;
-        this.seed = seed;
         this.circumstances = circumstances;
     }
 
@@ -50,17 +47,16 @@ final class Experiment {
         }
     }
 
-    Evidence run() throws IOException, InterruptedException {
+    Observations run() throws IOException, InterruptedException {
         everyMemberHas("lab/price");
         progress.phase("warming up");
-        Evidence evidence;
-        try (Traffic traffic = Traffic.start(stage, seed)) {
+        try (Traffic traffic = Traffic.start(stage, options.seed())) {
             warmUp(traffic);
             progress.phase("the workload runs without a fault");
             long originNanos = System.nanoTime();
-            Faults faults = new Faults(stage, plan, progress, originNanos);
+            Faults faults = new Faults(stage, options.seconds(), progress, originNanos);
             try {
-                faults.run(seed);
+                faults.run(options.seed());
             } catch (IOException | RuntimeException e) {
                 circumstances.missing("the rest of the workload", e);
             }
@@ -72,17 +68,13 @@ final class Experiment {
             } catch (IOException e) {
                 circumstances.missing("whether all members caught up in the end", e);
             }
-            evidence = new Evidence(originNanos, endedNanos, faults.done(), samples, found(), traffic.latestNanos());
+            return new Observations(originNanos, endedNanos, faults.done(), samples, found(), traffic.latestNanos());
         }
-        return evidence;
     }
 
     private static void warmUp(Traffic traffic) {
-        long latest = System.nanoTime() + LONGEST_WARM_UP.toNanos();
         Pause.millis(WARM_UP.toMillis());
-        while (!traffic.isFluent() && System.nanoTime() - latest < 0) {
-            Pause.millis(100);
-        }
+        Pause.until(LONGEST_WARM_UP.minus(WARM_UP), 100, traffic::isFluent);
     }
 
     /** Repeats a put until every member has applied it, which proves that all members are up and have caught up. */
@@ -91,22 +83,18 @@ final class Experiment {
                 .setKey(ByteString.copyFromUtf8(key))
                 .setAck(Ack.ACK_ALL)
                 .build();
-        long deadline = System.nanoTime() + READY.toNanos();
-        while (true) {
-            String problem;
-            try {
-                PutResponse answer = kv().put(request);
-                if (answer.getHeader().getAckMissingCount() == 0) {
-                    return;
-                }
-                problem = answer.getHeader().getAckMissingCount() + " members have not applied a write";
-            } catch (StatusRuntimeException e) {
-                problem = String.valueOf(e.getMessage());
-            }
-            if (System.nanoTime() - deadline > 0) {
-                throw new IOException("not all members are up to date: " + problem);
-            }
-            Pause.millis(100);
+        String problem = Pause.poll(READY, 100, () -> problemOf(request), String::isEmpty);
+        if (!problem.isEmpty()) {
+            throw new IOException("not all members are up to date: " + problem);
+        }
+    }
+
+    private String problemOf(PutRequest request) {
+        try {
+            int missing = kv().put(request).getHeader().getAckMissingCount();
+            return missing == 0 ? "" : missing + " members have not applied a write";
+        } catch (StatusRuntimeException e) {
+            return String.valueOf(e.getMessage());
         }
     }
 

@@ -25,7 +25,7 @@ final class Lab {
      * @param stockOfEach the initial stock of each item in the shop
      * @param page the HTML file; logs and samples are written next to it
      */
-    record Options(Plan plan, long seed, Path page, boolean inProcess, int stockOfEach, String command) {}
+    record Options(int seconds, long seed, Path page, boolean inProcess, int stockOfEach, String command) {}
 
     private Lab(Options options, Progress progress) {
         this.options = options;
@@ -52,25 +52,25 @@ final class Lab {
         Optional<String> noHosts = options.inProcess() ? Optional.of("as asked for") : noHosts();
         progress.phase("starting three members"
                 + noHosts.map(why -> " in one process (" + why + ")").orElse(" on hosts of their own"));
-        Evidence evidence;
+        Observations observed;
         LabRun.ShopFigures shop = LabRun.ShopFigures.NONE;
         Circumstances circumstances = new Circumstances(options, noHosts.isPresent());
         try (Stage stage = noHosts.isPresent()
                 ? EmbeddedStage.start(folder.resolve(LOGS))
                 : NamespaceStage.start(folder.resolve(LOGS))) {
-            Experiment experiment = new Experiment(stage, options.plan(), progress, options.seed(), circumstances);
+            Experiment experiment = new Experiment(stage, options, progress, circumstances);
             experiment.awaitReady();
             circumstances.ready(stage, began);
-            evidence = experiment.run();
+            observed = experiment.run();
             try {
                 shop = Shopping.run(stage, progress, options.stockOfEach());
             } catch (RuntimeException e) {
                 circumstances.missing("the shop", e);
             }
         }
-        LabRun run = Analysis.of(evidence, circumstances.of(evidence, began), shop);
+        LabRun run = Analysis.of(observed, circumstances.of(observed, began), shop);
         Files.writeString(options.page(), LabPage.of(run));
-        SampleFile.write(folder.resolve(SAMPLES), evidence);
+        observed.writeCsv(folder.resolve(SAMPLES));
         return run;
     }
 

@@ -35,6 +35,8 @@ import picocli.CommandLine.Spec;
 public final class LabCommand implements Callable<Integer> {
     private static final int DONE = 0;
     private static final int FAILED = 1;
+    private static final int MIN_SECONDS = 10;
+    private static final int MAX_SECONDS = 600;
     private static final int STOCK_OF_EACH = 50;
     private static final String PAGE = "lab.html";
 
@@ -64,30 +66,27 @@ public final class LabCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         CommandLine line = Objects.requireNonNull(spec).commandLine();
-        Plan plan;
-        try {
-            plan = new Plan(seconds);
-        } catch (IllegalArgumentException e) {
-            throw new ParameterException(line, e.getMessage());
+        if (seconds < MIN_SECONDS || seconds > MAX_SECONDS) {
+            throw new ParameterException(
+                    line, "--seconds must be " + MIN_SECONDS + " to " + MAX_SECONDS + ", not " + seconds);
         }
         long chosen = seed != null ? seed : new SplittableRandom().nextInt(1_000_000);
         try {
-            return run(plan, chosen, line);
+            return run(chosen, line);
         } catch (IOException | IllegalStateException | StatusRuntimeException e) {
             line.getErr().println("kv lab: " + String.valueOf(e.getMessage()).replace('\n', ' '));
             return FAILED;
         }
     }
 
-    private int run(Plan plan, long chosen, CommandLine line) throws IOException, InterruptedException {
+    private int run(long chosen, CommandLine line) throws IOException, InterruptedException {
         Path page = out.toString().endsWith(".html") ? out : out.resolve(PAGE);
-        String command =
-                "kv lab --seconds " + plan.seconds() + " --seed " + chosen + (inProcess ? " --in-process" : "");
+        String command = "kv lab --seconds " + seconds + " --seed " + chosen + (inProcess ? " --in-process" : "");
         boolean terminal = Boolean.getBoolean("kv.terminal") && System.getenv("NO_COLOR") == null;
         LabRun run;
-        Duration expected = Duration.ofSeconds(plan.seconds()).plus(Lab.BESIDE);
+        Duration expected = Duration.ofSeconds(seconds).plus(Lab.BESIDE);
         try (Progress progress = new Progress(System.err, terminal, expected)) {
-            run = Lab.run(new Lab.Options(plan, chosen, page, inProcess, STOCK_OF_EACH, command), progress);
+            run = Lab.run(new Lab.Options(seconds, chosen, page, inProcess, STOCK_OF_EACH, command), progress);
         }
         PrintWriter table = line.getOut();
         if (run.circumstances().inProcess() && !inProcess) {
@@ -98,6 +97,6 @@ public final class LabCommand implements Callable<Integer> {
         table.println();
         table.println("page: " + page);
         table.flush();
-        return Findings.of(run).passed() ? DONE : FAILED;
+        return Assessment.of(run).passed() ? DONE : FAILED;
     }
 }

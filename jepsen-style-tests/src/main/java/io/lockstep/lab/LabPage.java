@@ -53,14 +53,14 @@ final class LabPage {
     }
 
     private void notices() {
-        Findings findings = Findings.of(run);
-        if (!findings.violations().isEmpty()) {
-            page.notice("The cluster broke a guarantee: " + String.join("; ", findings.violations()) + ".");
+        Assessment assessment = Assessment.of(run);
+        if (!assessment.violations().isEmpty()) {
+            page.notice("The cluster broke a guarantee: " + String.join("; ", assessment.violations()) + ".");
         }
-        if (!findings.gaps().isEmpty()) {
-            page.notice("This run is incomplete. Not measured: " + String.join("; ", findings.gaps()) + ".");
+        if (!assessment.gaps().isEmpty()) {
+            page.notice("This run is incomplete. Not measured: " + String.join("; ", assessment.gaps()) + ".");
         }
-        findings.doubts().forEach(page::notice);
+        assessment.doubts().forEach(page::notice);
         if (run.circumstances().inProcess()) {
             page.notice("The three members ran in one process, which only simulates faults. As root and without"
                     + " --in-process, each member gets its own process and network namespace.");
@@ -227,7 +227,7 @@ final class LabPage {
         Map<String, String> facts = new LinkedHashMap<>();
         facts.put("command", run.circumstances().command());
         facts.putAll(run.circumstances().facts());
-        for (Fault fault : run.faults()) {
+        for (Incident fault : run.faults()) {
             Optional<Band> band = run.bands().stream()
                     .filter(each -> each.label().startsWith(fault.kind().label()))
                     .findFirst();

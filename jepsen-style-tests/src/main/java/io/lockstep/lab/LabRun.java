@@ -22,7 +22,7 @@ record LabRun(
         double seconds,
         double binSeconds,
         List<Band> bands,
-        List<Fault> faults,
+        List<Incident> faults,
         int cutOffNode,
         Share healthy,
         List<ReadFigures> reads,
@@ -210,7 +210,7 @@ record LabRun(
                 .orElseThrow();
     }
 
-    Optional<Fault> fault(Fault.Kind kind) {
+    Optional<Incident> fault(Incident.Kind kind) {
         return faults.stream().filter(each -> each.kind() == kind).findFirst();
     }
 }

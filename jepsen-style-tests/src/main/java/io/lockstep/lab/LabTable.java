@@ -62,10 +62,10 @@ final class LabTable {
         if (run.hasShop()) {
             lines.add("shop: " + captions.shop());
         }
-        Findings findings = Findings.of(run);
-        findings.doubts().forEach(doubt -> lines.add("warning: " + doubt));
-        findings.violations().forEach(violation -> lines.add("BROKEN GUARANTEE: " + violation));
-        findings.gaps().forEach(gap -> lines.add("not measured: " + gap));
+        Assessment assessment = Assessment.of(run);
+        assessment.doubts().forEach(doubt -> lines.add("warning: " + doubt));
+        assessment.violations().forEach(violation -> lines.add("BROKEN GUARANTEE: " + violation));
+        assessment.gaps().forEach(gap -> lines.add("not measured: " + gap));
         return String.join(System.lineSeparator(), lines);
     }
 

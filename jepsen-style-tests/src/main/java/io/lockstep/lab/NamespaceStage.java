@@ -14,8 +14,6 @@ import java.util.Optional;
 
 /** Three processes, each in its own network namespace, joined by a bridge that can drop packets. Needs root. */
 final class NamespaceStage implements Stage {
-    /** The interval at which the wait for the members checks that their processes are still running. */
-    private static final Duration SLICE = Duration.ofSeconds(1);
 
     private final Cluster cluster;
     private final Path logFolder;
@@ -66,16 +64,9 @@ final class NamespaceStage implements Stage {
 
     @Override
     public String awaitReady(Duration patience) {
-        long deadline = System.nanoTime() + patience.toNanos();
-        String missing = cluster.health().awaitReady(SLICE);
-        while (!missing.isEmpty() && System.nanoTime() - deadline < 0) {
-            List<String> ended = cluster.surprises();
-            if (!ended.isEmpty()) {
-                return String.join(", ", ended) + ": see the logs in " + logFolder;
-            }
-            missing = cluster.health().awaitReady(SLICE);
-        }
-        return missing.isEmpty() ? "" : missing + ", for " + patience.toSeconds() + " s";
+        String missing = cluster.health().awaitReady(patience); // returns early if a member has exited
+        List<String> ended = cluster.surprises();
+        return ended.isEmpty() ? missing : String.join(", ", ended) + ": see the logs in " + logFolder;
     }
 
     @Override

@@ -9,7 +9,6 @@ import io.lockstep.api.PutRequest;
 import io.lockstep.api.PutResponse;
 import io.lockstep.api.RangeRequest;
 import io.lockstep.api.RangeResponse;
-import io.lockstep.api.ReadPath;
 import io.lockstep.api.ResponseHeader;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -130,69 +129,53 @@ final class Traffic implements AutoCloseable {
     private final class Note<A> implements StreamObserver<A> {
         private final Turn turn;
         private final long asked;
-        private final Function<A, ResponseHeader> header;
+        private final Function<A, ResponseHeader> headerOf;
         private final long sentNanos = System.nanoTime();
 
-        Note(Turn turn, long asked, Function<A, ResponseHeader> header) {
+        Note(Turn turn, long asked, Function<A, ResponseHeader> headerOf) {
             this.turn = turn;
             this.asked = asked;
-            this.header = header;
+            this.headerOf = headerOf;
         }
 
         @Override
         public void onNext(A answer) {
-            answered(turn, asked, sentNanos, System.nanoTime(), header.apply(answer));
+            note(System.nanoTime(), Sample.Result.ANSWERED, headerOf.apply(answer));
         }
 
         @Override
         public void onError(Throwable failure) {
-            failed(turn, asked, sentNanos, System.nanoTime(), failure);
+            boolean timedOut = Status.fromThrowable(failure).getCode() == Status.Code.DEADLINE_EXCEEDED;
+            Sample.Result result = timedOut ? Sample.Result.TIMED_OUT : Sample.Result.REFUSED;
+            note(System.nanoTime(), result, ResponseHeader.getDefaultInstance());
         }
 
         @Override
         public void onCompleted() {}
-    }
 
-    private void answered(Turn turn, long asked, long sentNanos, long endedNanos, ResponseHeader header) {
-        boolean known = !header.hasRevisionKnown() || header.getRevisionKnown();
-        if (turn.setting() == Setting.QUORUM) {
-            written.accumulateAndGet(turn.node(), header.getRevision(), Math::max);
+        /** @param header empty if the call has failed */
+        private void note(long endedNanos, Sample.Result result, ResponseHeader header) {
+            boolean known = !header.hasRevisionKnown() || header.getRevisionKnown();
+            if (turn.setting() == Setting.QUORUM) {
+                written.accumulateAndGet(turn.node(), header.getRevision(), Math::max);
+            }
+            Sample sample = new Sample(
+                    turn.setting(),
+                    turn.node(),
+                    turn.sequence(),
+                    asked,
+                    sentNanos,
+                    endedNanos,
+                    result,
+                    known ? header.getRevision() : 0,
+                    header.hasStalenessMillis() ? header.getStalenessMillis() : Sample.UNPROVEN,
+                    header.getServed(),
+                    header.getAckMissingCount());
+            if (!sample.inTime()) {
+                lastFailureNanos = sample.endedNanos();
+            }
+            samples.add(sample);
         }
-        note(new Sample(
-                turn.setting(),
-                turn.node(),
-                turn.sequence(),
-                asked,
-                sentNanos,
-                endedNanos,
-                Sample.Result.ANSWERED,
-                known ? header.getRevision() : 0,
-                header.hasStalenessMillis() ? header.getStalenessMillis() : Sample.UNPROVEN,
-                header.getServed(),
-                header.getAckMissingCount()));
-    }
-
-    private void failed(Turn turn, long asked, long sentNanos, long endedNanos, Throwable failure) {
-        boolean timedOut = Status.fromThrowable(failure).getCode() == Status.Code.DEADLINE_EXCEEDED;
-        note(new Sample(
-                turn.setting(),
-                turn.node(),
-                turn.sequence(),
-                asked,
-                sentNanos,
-                endedNanos,
-                timedOut ? Sample.Result.TIMED_OUT : Sample.Result.REFUSED,
-                0,
-                Sample.UNPROVEN,
-                ReadPath.READ_PATH_UNSET,
-                0));
-    }
-
-    private void note(Sample sample) {
-        if (!sample.inTime()) {
-            lastFailureNanos = sample.endedNanos();
-        }
-        samples.add(sample);
     }
 
     /** Whether every call of the last two seconds was answered in time. */

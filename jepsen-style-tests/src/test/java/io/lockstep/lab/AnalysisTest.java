@@ -13,8 +13,8 @@ import org.junit.jupiter.api.Test;
 /** Checks the analysis of made-up histories. Times are in milliseconds since the start of the time line. */
 final class AnalysisTest {
     private static final long ORIGIN_NANOS = 5_000_000_000L;
-    private static final Fault PARTITION =
-            new Fault(Fault.Kind.PARTITION, 1, at(2_000), at(2_100), at(6_000), at(6_100));
+    private static final Incident PARTITION =
+            new Incident(Incident.Kind.PARTITION, 1, at(2_000), at(2_100), at(6_000), at(6_100));
 
     private final List<Sample> samples = new ArrayList<>();
 
@@ -53,10 +53,10 @@ final class AnalysisTest {
     }
 
     private LabRun run(Map<Setting, Set<String>> found) {
-        Evidence evidence = new Evidence(ORIGIN_NANOS, at(10_000), List.of(PARTITION), samples, found, 0);
+        Observations observed = new Observations(ORIGIN_NANOS, at(10_000), List.of(PARTITION), samples, found, 0);
         LabRun.Sales none = new LabRun.Sales(0, 0, 0, 0, 0);
         return Analysis.of(
-                evidence,
+                observed,
                 new LabRun.Circumstances("kv lab", false, Map.of(), List.of()),
                 new LabRun.ShopFigures(1, 1, none, none));
     }

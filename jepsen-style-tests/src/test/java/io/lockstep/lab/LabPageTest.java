@@ -55,7 +55,7 @@ final class LabPageTest {
     private static LabRun run(Path page, boolean inProcess) throws IOException, InterruptedException {
         ByteArrayOutputStream told = new ByteArrayOutputStream();
         Lab.Options options =
-                new Lab.Options(new Plan(SECONDS), 5, page, inProcess, STOCK_OF_EACH, "kv lab --seconds " + SECONDS);
+                new Lab.Options(SECONDS, 5, page, inProcess, STOCK_OF_EACH, "kv lab --seconds " + SECONDS);
         try (Progress progress =
                 new Progress(new PrintStream(told, true, StandardCharsets.UTF_8), false, Duration.ofSeconds(SECONDS))) {
             LabRun run = Lab.run(options, progress);
@@ -67,7 +67,7 @@ final class LabPageTest {
 
     private static void check(LabRun run, Path page) throws IOException, InterruptedException {
         checkFigures(run);
-        assertThat(Findings.of(run).violations()).isEmpty();
+        assertThat(Assessment.of(run).violations()).isEmpty();
         var browser = Browser.find();
         Assumptions.assumeTrue(browser.isPresent(), "no chromium on the PATH: the page was not opened");
         assertThat(browser.orElseThrow().drawnCharts(page)).hasSize(CHARTS);
@@ -75,8 +75,8 @@ final class LabPageTest {
 
     private static void checkFigures(LabRun run) {
         assertThat(run.faults())
-                .extracting(Fault::kind)
-                .containsExactly(Fault.Kind.PARTITION, Fault.Kind.SLOW, Fault.Kind.CRASH);
+                .extracting(Incident::kind)
+                .containsExactly(Incident.Kind.PARTITION, Incident.Kind.SLOW, Incident.Kind.CRASH);
         assertThat(run.proof().compared()).as("answers with a proven bound").isPositive();
         assertThat(run.proof().violations()).as("answers staler than proven").isZero();
         for (LabRun.ReadFigures read : run.reads()) {

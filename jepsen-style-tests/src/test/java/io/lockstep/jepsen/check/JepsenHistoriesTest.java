@@ -165,7 +165,7 @@ final class JepsenHistoriesTest {
 
     private static List<Line> lines(String file) throws IOException {
         List<Line> lines = new ArrayList<>();
-        for (Map<?, ?> map : Edn.maps(Files.readString(Vectors.find(file)))) {
+        for (Map<?, ?> map : EdnReader.maps(Files.readString(Vectors.find(file)))) {
             lines.add(new Line(
                     String.valueOf(map.get(":process")),
                     ((String) map.get(":type")).substring(1),

@@ -53,7 +53,7 @@ final class PublishedHistoriesTest {
 
     private static void assertKeyValue(Path file, boolean legal) throws IOException {
         Map<String, List<Line>> byKey = new HashMap<>();
-        for (Map<?, ?> map : Edn.maps(Files.readString(file))) {
+        for (Map<?, ?> map : EdnReader.maps(Files.readString(file))) {
             byKey.computeIfAbsent((String) map.get(":key"), key -> new ArrayList<>())
                     .add(line(map));
         }
@@ -92,7 +92,7 @@ final class PublishedHistoriesTest {
             try (Stream<Path> files = Files.list(vectors.resolve("knossos/cas-register/" + verdict))) {
                 for (Path file : files.sorted().toList()) {
                     List<Line> lines = new ArrayList<>();
-                    for (Map<?, ?> map : Edn.maps(Files.readString(file))) {
+                    for (Map<?, ?> map : EdnReader.maps(Files.readString(file))) {
                         lines.add(line(map));
                     }
                     assertVerdict(file, lines, PublishedHistoriesTest::knossosUse, verdict.equals("good"));

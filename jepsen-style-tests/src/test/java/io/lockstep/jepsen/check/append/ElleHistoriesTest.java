@@ -3,7 +3,7 @@ package io.lockstep.jepsen.check.append;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lockstep.jepsen.check.CheckResult;
-import io.lockstep.jepsen.check.Edn;
+import io.lockstep.jepsen.check.EdnReader;
 import io.lockstep.jepsen.check.Vectors;
 import io.lockstep.jepsen.check.Verdict;
 import io.lockstep.jepsen.history.Outcome;
@@ -87,7 +87,7 @@ final class ElleHistoriesTest {
         List<Transaction> transactions = new ArrayList<>();
         long moment = 0;
         Map<Object, Long> began = new HashMap<>();
-        for (Map<?, ?> line : Edn.maps(Files.readString(file))) {
+        for (Map<?, ?> line : EdnReader.maps(Files.readString(file))) {
             moment++;
             Object process = line.get(":process");
             if (line.get(":type").equals(":invoke")) {

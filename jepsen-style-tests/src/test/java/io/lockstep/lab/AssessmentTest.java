@@ -17,16 +17,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What the lab says about made-up runs that went wrong, as they do on an overloaded machine. */
-final class FindingsTest {
+final class AssessmentTest {
     private static final long SECOND = 1_000_000_000L;
 
-    private final List<Fault> faults = new ArrayList<>(
-            List.of(fault(Fault.Kind.PARTITION, 1), fault(Fault.Kind.SLOW, 2), fault(Fault.Kind.CRASH, 3)));
+    private final List<Incident> faults = new ArrayList<>(
+            List.of(fault(Incident.Kind.PARTITION, 1), fault(Incident.Kind.SLOW, 2), fault(Incident.Kind.CRASH, 3)));
     private final List<Sample> samples = new ArrayList<>();
     private final Map<Setting, Set<String>> found = new HashMap<>();
     private final List<String> gaps = new ArrayList<>();
 
-    FindingsTest() {
+    AssessmentTest() {
         for (Setting setting : Setting.values()) {
             samples.add(call(setting, 1, Sample.Result.ANSWERED));
             samples.add(call(setting, 11, Sample.Result.ANSWERED));
@@ -36,7 +36,7 @@ final class FindingsTest {
 
     @Test
     void run_withAllFaultsAndAnswers_passesAndSaysWhatToChoose() {
-        assertThat(Findings.of(run()).passed()).isTrue();
+        assertThat(Assessment.of(run()).passed()).isTrue();
         assertThat(text())
                 .contains("What to choose", "Terms", "was cut off", "was killed")
                 .doesNotContain("Not measured", "overloaded");
@@ -48,14 +48,14 @@ final class FindingsTest {
         assertThat(text())
                 .doesNotContain("three faults", "n0", "was cut off", "killed", "elections:", "Under faults")
                 .contains("No fault was completed", "not measured: the partition");
-        assertThat(Findings.of(run()).passed()).isFalse();
+        assertThat(Assessment.of(run()).passed()).isFalse();
     }
 
     @Test
     void run_thatEndsAfterThePartition_describesOnlyThat() {
         faults.subList(1, 3).clear();
         assertThat(text()).contains("was cut off").doesNotContain("killed", "during the leader crash", "its link");
-        assertThat(Findings.of(run()).gaps()).containsExactly("the slow follower", "the leader crash");
+        assertThat(Assessment.of(run()).gaps()).containsExactly("the slow follower", "the leader crash");
     }
 
     @Test
@@ -64,7 +64,7 @@ final class FindingsTest {
         assertThat(text())
                 .doesNotContain("0.0 ms", "NaN", "0 of 0", "none of them")
                 .contains("Only 0 %", "overloaded");
-        assertThat(Findings.of(run()).passed()).isFalse();
+        assertThat(Assessment.of(run()).passed()).isFalse();
     }
 
     @Test
@@ -74,16 +74,16 @@ final class FindingsTest {
         assertThat(text())
                 .contains("not measured: the shop (DEADLINE_EXCEEDED)", "unknown / unknown / unknown")
                 .doesNotContain("-1", "Items sold", "oversold", "looked for every key");
-        assertThat(Findings.of(run()).passed()).isFalse();
+        assertThat(Assessment.of(run()).passed()).isFalse();
     }
 
     @Test
     void run_thatLosesWrites_failsUnlessTheyWereOnlyAccepted() {
         found.put(Setting.ACCEPTED, Set.of());
-        assertThat(Findings.of(run()).passed()).isTrue();
+        assertThat(Assessment.of(run()).passed()).isTrue();
         found.put(Setting.QUORUM, Set.of());
         assertThat(text()).contains("broke a guarantee: 2 of the writes with ack=quorum were lost");
-        assertThat(Findings.of(run()).passed()).isFalse();
+        assertThat(Assessment.of(run()).passed()).isFalse();
     }
 
     @Test
@@ -95,9 +95,9 @@ final class FindingsTest {
                 .isEmpty();
     }
 
-    private static Fault fault(Fault.Kind kind, int node) {
+    private static Incident fault(Incident.Kind kind, int node) {
         long began = node * SECOND * 10;
-        return new Fault(kind, node, began, began, began + 5 * SECOND, began + 5 * SECOND);
+        return new Incident(kind, node, began, began, began + 5 * SECOND, began + 5 * SECOND);
     }
 
     private static Sample call(Setting setting, int second, Sample.Result result) {
@@ -107,7 +107,7 @@ final class FindingsTest {
 
     private LabRun run() {
         return Analysis.of(
-                new Evidence(0, 40 * SECOND, faults, samples, found, 0),
+                new Observations(0, 40 * SECOND, faults, samples, found, 0),
                 new LabRun.Circumstances("kv lab", false, Map.of(), gaps),
                 LabRun.ShopFigures.NONE);
     }

@@ -6,17 +6,17 @@ import java.util.List;
 import java.util.Map;
 
 /** Reads as much of EDN as histories use. Keywords keep their colon; nil is null; numbers are longs. */
-public final class Edn {
+public final class EdnReader {
     private final String text;
     private int at;
 
-    private Edn(String text) {
+    private EdnReader(String text) {
         this.text = text;
     }
 
     /** Every map of a text that is either one vector or list of maps, or maps one after another. */
     public static List<Map<?, ?>> maps(String text) {
-        Edn edn = new Edn(text);
+        EdnReader edn = new EdnReader(text);
         List<Map<?, ?>> found = new ArrayList<>();
         edn.skip();
         while (edn.at < text.length()) {

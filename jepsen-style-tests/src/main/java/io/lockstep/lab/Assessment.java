@@ -10,12 +10,12 @@ import java.util.List;
  * @param gaps what could not be measured
  * @param doubts why the figures may mislead; these do not fail the run
  */
-record Findings(List<String> violations, List<String> gaps, List<String> doubts) {
+record Assessment(List<String> violations, List<String> gaps, List<String> doubts) {
     /** Some calls fail after a fault while connections come back, so a few failures are no sign of overload. */
     private static final int LEAST_HEALTHY_PERCENT = 90;
 
-    static Findings of(LabRun run) {
-        return new Findings(violationsOf(run), gapsOf(run), doubtsOf(run));
+    static Assessment of(LabRun run) {
+        return new Assessment(violationsOf(run), gapsOf(run), doubtsOf(run));
     }
 
     boolean passed() {
@@ -43,12 +43,12 @@ record Findings(List<String> violations, List<String> gaps, List<String> doubts)
 
     private static List<String> gapsOf(LabRun run) {
         List<String> found = new ArrayList<>(run.circumstances().gaps());
-        for (Fault.Kind kind : Fault.Kind.values()) {
+        for (Incident.Kind kind : Incident.Kind.values()) {
             if (run.fault(kind).isEmpty()) {
                 found.add("the " + kind.label());
             }
         }
-        if (run.fault(Fault.Kind.PARTITION).isPresent() && !run.hasMinority()) {
+        if (run.fault(Incident.Kind.PARTITION).isPresent() && !run.hasMinority()) {
             found.add("the minority (no read was sent to it in time)");
         }
         for (Setting setting : Setting.values()) {
