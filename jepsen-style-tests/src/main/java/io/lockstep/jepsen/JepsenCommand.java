@@ -15,6 +15,7 @@ import io.lockstep.jepsen.run.Outcomes;
 import io.lockstep.jepsen.run.Report;
 import io.lockstep.jepsen.run.TestOptions;
 import io.lockstep.jepsen.run.TestRun;
+import io.lockstep.jepsen.workload.Workload;
 import io.lockstep.jepsen.workload.Workloads;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -224,12 +226,13 @@ public final class JepsenCommand implements Runnable {
                     String named) {
         CommandLine check = subcommand("check");
         try {
-            String workload = named != null
-                    ? named
-                    : HistoryFile.readWorkload(file)
-                            .orElseThrow(() -> new IllegalArgumentException(
-                                    file + " does not name its workload: give it with --workload"));
-            List<CheckResult> results = Judgement.again(file, Workloads.create(workload, 1, false));
+            Function<String, Workload> create = name -> Workloads.create(name, 1, false);
+            Optional<Workload> given = Optional.ofNullable(named).map(create);
+            HistoryFile saved = HistoryFile.read(file);
+            Workload workload = given.or(() -> saved.workload().map(create))
+                    .orElseThrow(() -> new IllegalArgumentException(
+                            file + " does not name its workload: give it with --workload"));
+            List<CheckResult> results = Judgement.again(file, saved, workload);
             print(check.getOut(), Report.verdicts(results));
             return results.stream().allMatch(result -> result.verdict() == Verdict.VALID) ? DONE : FAILED;
         } catch (IllegalArgumentException e) {

@@ -5,9 +5,8 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
-import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
-import com.google.gson.JsonPrimitive;
+import com.google.gson.reflect.TypeToken;
 import io.lockstep.harness.cluster.Life;
 import io.lockstep.jepsen.check.EventLog;
 import io.lockstep.jepsen.check.Promotions;
@@ -38,7 +37,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,9 +57,15 @@ public final class HistoryFile {
     private static final String WORKLOAD = "workload";
     private static final String PROCESS_START = "process-start";
 
-    private HistoryFile() {}
+    private final List<Operation> operations = new ArrayList<>();
+    /** The invocations whose end has not been read, by index. */
+    private final Map<Integer, JsonObject> open = new HashMap<>();
 
-    private record Line(long timeNanos, JsonObject json) {}
+    private final Map<Integer, List<Life>> lives = new HashMap<>();
+    private final Set<String> faultLabels = new HashSet<>();
+    private @Nullable String workload;
+
+    private HistoryFile() {}
 
     static void writePromotions(Path file, Promotions promotions) throws IOException {
         Files.writeString(file, GSON.toJson(promotions.all()));
@@ -92,26 +96,21 @@ public final class HistoryFile {
             List<FaultRecord> faults,
             Map<Integer, List<Life>> lives)
             throws IOException {
-        List<Line> lines = new ArrayList<>();
-        lives.forEach((node, all) ->
-                all.forEach(life -> lines.add(new Line(life.startedNanos(), startLine(node, life)))));
+        List<JsonObject> lines = new ArrayList<>();
+        lives.forEach((node, all) -> all.forEach(life -> lines.add(startLine(node, life))));
         for (Operation operation : history) {
-            lines.add(new Line(operation.invokedNanos(), invocation(operation)));
-            lines.add(new Line(operation.returnedNanos(), end(operation)));
+            lines.add(invocation(operation));
+            lines.add(end(operation));
         }
         for (FaultRecord fault : faults) {
-            lines.add(new Line(fault.beganNanos(), faultLine(fault, "start", fault.beganNanos())));
-            lines.add(new Line(fault.endedNanos(), faultLine(fault, "stop", fault.endedNanos())));
+            lines.add(faultLine(fault, "start", fault.beganNanos()));
+            lines.add(faultLine(fault, "stop", fault.endedNanos()));
         }
-        lines.sort(Comparator.comparingLong(Line::timeNanos));
+        lines.sort(Comparator.comparingLong(line -> line.get("time").getAsLong()));
         try (BufferedWriter out = Files.newBufferedWriter(file)) {
-            JsonObject head = new JsonObject();
-            head.addProperty(WORKLOAD, workload);
-            out.write(head.toString());
-            out.newLine();
-            for (Line line : lines) {
-                out.write(line.json().toString());
-                out.newLine();
+            out.write(GSON.toJson(Map.of(WORKLOAD, workload)) + "\n");
+            for (JsonObject line : lines) {
+                out.write(line + "\n");
             }
         }
     }
@@ -133,12 +132,12 @@ public final class HistoryFile {
         if (operation.action() instanceof Action.Write write) {
             json.addProperty("value", write.value());
         } else if (operation.action() instanceof Action.Transact transact) {
-            json.add("conditions", conditions(transact));
-            JsonObject puts = new JsonObject();
-            transact.puts().forEach(puts::addProperty);
-            json.add("puts", puts);
+            JsonObject conditions = new JsonObject();
+            transact.conditions().forEach((key, value) -> conditions.addProperty(key, value.orElse(null)));
+            json.add("conditions", conditions);
+            json.add("puts", GSON.toJsonTree(transact.puts()));
         } else if (operation.action() instanceof Action.CompareAndSet swap) {
-            json.add("expected", swap.expected() == null ? JsonNull.INSTANCE : new JsonPrimitive(swap.expected()));
+            json.addProperty("expected", swap.expected());
             json.addProperty("value", swap.value());
         } else if (operation.action() instanceof Action.ReadAt read) {
             json.addProperty("at", read.atRevision());
@@ -152,28 +151,12 @@ public final class HistoryFile {
         return json;
     }
 
-    private static JsonObject conditions(Action.Transact transact) {
-        JsonObject json = new JsonObject();
-        transact.conditions()
-                .forEach((key, value) ->
-                        json.add(key, value.<JsonElement>map(JsonPrimitive::new).orElse(JsonNull.INSTANCE)));
-        return json;
-    }
-
     private static Action transact(JsonObject json) {
+        TypeToken<Map<String, String>> texts = new TypeToken<>() {};
         Map<String, Optional<String>> conditions = new HashMap<>();
-        json.getAsJsonObject("conditions")
-                .entrySet()
-                .forEach(entry -> conditions.put(
-                        entry.getKey(),
-                        entry.getValue().isJsonNull()
-                                ? Optional.empty()
-                                : Optional.of(entry.getValue().getAsString())));
-        Map<String, String> puts = new HashMap<>();
-        json.getAsJsonObject("puts")
-                .entrySet()
-                .forEach(entry -> puts.put(entry.getKey(), entry.getValue().getAsString()));
-        return new Action.Transact(conditions, puts);
+        GSON.fromJson(json.get("conditions"), texts)
+                .forEach((key, value) -> conditions.put(key, Optional.ofNullable(value)));
+        return new Action.Transact(conditions, GSON.fromJson(json.get("puts"), texts));
     }
 
     private static JsonObject end(Operation operation) {
@@ -199,9 +182,7 @@ public final class HistoryFile {
             json.addProperty("committed", false);
         }
         if (!answer.acknowledged().missing().isEmpty()) {
-            JsonArray missing = new JsonArray();
-            answer.acknowledged().missing().forEach(missing::add);
-            json.add("missing", missing);
+            json.add("missing", GSON.toJsonTree(answer.acknowledged().missing()));
         }
         return json;
     }
@@ -254,61 +235,15 @@ public final class HistoryFile {
         return json;
     }
 
-    /** Returns the name of the workload, or empty if the file does not name one. */
-    public static Optional<String> readWorkload(Path file) throws IOException {
-        try (BufferedReader in = Files.newBufferedReader(file)) {
-            String first = in.readLine();
-            JsonElement name = first == null
-                    ? null
-                    : JsonParser.parseString(first).getAsJsonObject().get(WORKLOAD);
-            return Optional.ofNullable(name).map(JsonElement::getAsString);
-        } catch (JsonParseException | IllegalStateException e) {
-            throw new IOException("line 1 of " + file + " is not a valid history line: " + e.getMessage(), e);
-        }
-    }
-
-    /** Returns the lifetimes of each node's processes, by node number. */
-    public static Map<Integer, List<Life>> readLives(Path file) throws IOException {
-        Map<Integer, List<Life>> lives = new HashMap<>();
-        try (BufferedReader in = Files.newBufferedReader(file)) {
-            for (String text = in.readLine(); text != null; text = in.readLine()) {
-                JsonObject json = JsonParser.parseString(text).getAsJsonObject();
-                if (json.has("type") && json.get("type").getAsString().equals(PROCESS_START)) {
-                    long removed = json.has("removed") ? json.get("removed").getAsLong() : Life.NEVER;
-                    lives.computeIfAbsent(json.get("node").getAsInt(), node -> new ArrayList<>())
-                            .add(new Life(json.get("time").getAsLong(), removed));
-                }
-            }
-        }
-        return lives;
-    }
-
-    /** Returns the kinds of faults in a history. Unknown kinds are ignored. */
-    public static Set<FaultKind> readFaults(Path file) throws IOException {
-        Set<String> names = new HashSet<>();
-        try (BufferedReader in = Files.newBufferedReader(file)) {
-            for (String text = in.readLine(); text != null; text = in.readLine()) {
-                JsonObject json = JsonParser.parseString(text).getAsJsonObject();
-                if (json.has("recoveryMillis")) {
-                    names.add(json.get("f").getAsString());
-                }
-            }
-        }
-        return Arrays.stream(FaultKind.values())
-                .filter(kind -> names.contains(kind.label()))
-                .collect(Collectors.toSet());
-    }
-
-    /** The operations of a file, in order of invocation. */
-    public static List<Operation> read(Path file) throws IOException {
-        Map<Integer, JsonObject> open = new HashMap<>();
-        List<Operation> history = new ArrayList<>();
+    /** Reads a history in one pass. */
+    public static HistoryFile read(Path file) throws IOException {
+        HistoryFile history = new HistoryFile();
         int number = 0;
         try (BufferedReader in = Files.newBufferedReader(file)) {
             for (String text = in.readLine(); text != null; text = in.readLine()) {
                 number++;
                 try {
-                    readLine(JsonParser.parseString(text).getAsJsonObject(), open, history);
+                    history.readLine(JsonParser.parseString(text).getAsJsonObject());
                 } catch (RuntimeException e) {
                     throw new IOException(
                             "line " + number + " of " + file + " is not a valid history line: " + e.getMessage(), e);
@@ -316,15 +251,48 @@ public final class HistoryFile {
             }
         }
         // These operations have no end in the file, because the run ended first.
-        open.values().forEach(line -> history.add(operation(line, null)));
-        history.sort(Comparator.comparingInt(Operation::index));
+        history.open.values().forEach(line -> history.operations.add(operation(line, null)));
+        history.operations.sort(Comparator.comparingInt(Operation::index));
         return history;
     }
 
-    private static void readLine(JsonObject json, Map<Integer, JsonObject> open, List<Operation> history) {
-        if (!json.has("index")) {
-            return; // this line is the header or a fault
+    /** Returns the name of the workload, or empty if the file does not name one. */
+    public Optional<String> workload() {
+        return Optional.ofNullable(workload);
+    }
+
+    /** Returns the operations in order of invocation. */
+    List<Operation> operations() {
+        return operations;
+    }
+
+    /** Returns the lifetimes of each node's processes, by node number. */
+    Map<Integer, List<Life>> lives() {
+        return lives;
+    }
+
+    /** Returns the kinds of faults in the history. Unknown kinds are ignored. */
+    List<FaultKind> faults() {
+        return Arrays.stream(FaultKind.values())
+                .filter(kind -> faultLabels.contains(kind.label()))
+                .toList();
+    }
+
+    private void readLine(JsonObject json) {
+        if (json.has("index")) {
+            readOperation(json);
+        } else if (json.has(WORKLOAD)) {
+            workload = json.get(WORKLOAD).getAsString();
+        } else if (json.has("recoveryMillis")) {
+            faultLabels.add(json.get("f").getAsString());
+        } else if (json.has("type") && json.get("type").getAsString().equals(PROCESS_START)) {
+            long removed = json.has("removed") ? json.get("removed").getAsLong() : Life.NEVER;
+            lives.computeIfAbsent(json.get("node").getAsInt(), node -> new ArrayList<>())
+                    .add(new Life(json.get("time").getAsLong(), removed));
         }
+    }
+
+    private void readOperation(JsonObject json) {
         int index = json.get("index").getAsInt();
         if (json.get("type").getAsString().equals("invoke")) {
             open.put(index, json);
@@ -334,7 +302,7 @@ public final class HistoryFile {
         if (invocation == null) {
             throw new IllegalArgumentException("operation " + index + " ends without having begun");
         }
-        history.add(operation(invocation, json));
+        operations.add(operation(invocation, json));
     }
 
     private static Operation operation(JsonObject invocation, @Nullable JsonObject end) {
@@ -399,16 +367,13 @@ public final class HistoryFile {
                 json.get("succeeded").getAsBoolean(),
                 versions,
                 json.has("staleness") ? json.get("staleness").getAsLong() : Answer.UNPROVEN,
-                acknowledged(json),
-                json.has("rivals") ? List.of(GSON.fromJson(json.get("rivals"), Rival[].class)) : List.of());
+                new Answer.Acknowledged(!json.has("committed"), listOf(json.get("missing"), Long[].class)),
+                listOf(json.get("rivals"), Rival[].class));
     }
 
-    private static Answer.Acknowledged acknowledged(JsonObject json) {
-        List<Long> missing = new ArrayList<>();
-        if (json.has("missing")) {
-            json.getAsJsonArray("missing").forEach(member -> missing.add(member.getAsLong()));
-        }
-        return new Answer.Acknowledged(!json.has("committed"), missing);
+    /** Reads a list that the file omits if it is empty. */
+    private static <T> List<T> listOf(@Nullable JsonElement json, Class<T[]> type) {
+        return json == null ? List.of() : List.of(GSON.fromJson(json, type));
     }
 
     static void writeLog(Path file, EventLog log) throws IOException {
@@ -418,13 +383,9 @@ public final class HistoryFile {
                 json.addProperty("revision", change.revision());
                 json.addProperty("key", change.key());
                 json.add("after", change.after() == null ? JsonNull.INSTANCE : versionJson(change.after()));
-                out.write(json.toString());
-                out.newLine();
+                out.write(json + "\n");
             }
-            JsonObject end = new JsonObject();
-            end.addProperty(END_OF_LOG, log.lastRevision());
-            out.write(end.toString());
-            out.newLine();
+            out.write(GSON.toJson(Map.of(END_OF_LOG, log.lastRevision())) + "\n");
         }
     }
 

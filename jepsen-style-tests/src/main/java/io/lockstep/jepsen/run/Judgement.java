@@ -44,21 +44,21 @@ public final class Judgement {
         return results;
     }
 
-    /** Checks a saved history again, using the files next to it. */
-    public static List<CheckResult> again(Path file, Workload workload) throws IOException {
-        List<Operation> history = HistoryFile.read(file);
+    /** Checks the history that was read from a file again, using the files next to it. */
+    public static List<CheckResult> again(Path file, HistoryFile saved, Workload workload) throws IOException {
+        List<Operation> history = saved.operations();
         long originNanos =
                 history.stream().mapToLong(Operation::invokedNanos).min().orElse(0);
+        Evidence evidence = new Evidence(history, originNanos, saved.lives());
         if (Workloads.shares(workload.name())) {
             Ending ending = HistoryFile.readEnding(file.resolveSibling(HistoryFile.ENDING));
-            return SharedChecks.of(new Evidence(history, originNanos, HistoryFile.readLives(file)), ending);
+            return SharedChecks.of(evidence, ending);
         }
         Path log = file.resolveSibling(HistoryFile.LOG);
         Path participants = file.resolveSibling(HistoryFile.PARTICIPANTS);
         Optional<EventLog> changes = Files.exists(log) ? Optional.of(HistoryFile.readLog(log)) : Optional.empty();
         Promotions promotions = HistoryFile.readPromotions(file.resolveSibling(HistoryFile.PROMOTIONS));
-        List<CheckResult> results =
-                of(workload, new Evidence(history, originNanos, HistoryFile.readLives(file)), changes, promotions);
+        List<CheckResult> results = of(workload, evidence, changes, promotions);
         if (changes.isPresent() && Files.exists(participants)) {
             results.addAll(Seen.checkFile(participants, changes.get()));
         } else if (Workloads.hasParticipants(workload.name())) {
@@ -68,7 +68,7 @@ public final class Judgement {
                     "watches, leases and locks",
                     List.of(log + " and " + participants + " are needed to judge them")));
         }
-        boolean clockBeyond = HistoryFile.readFaults(file).stream().anyMatch(FaultKind::breaksBounds);
+        boolean clockBeyond = saved.faults().stream().anyMatch(FaultKind::breaksBounds);
         results.add(StalenessChecker.check(promotions.surviving(history), originNanos, clockBeyond));
         return results;
     }

@@ -94,10 +94,11 @@ final class HistoryFileTest {
         Path file = folder.resolve("h.jsonl");
         FaultRecord fault = new FaultRecord(FaultKind.KILL_ONE, List.of(1), 150, 350, 0, true, "", "");
         HistoryFile.write(file, "mix", everyKind(), List.of(fault), LIVES);
-        assertThat(HistoryFile.readWorkload(file)).contains("mix");
-        assertThat(HistoryFile.read(file)).isEqualTo(everyKind());
-        assertThat(HistoryFile.readLives(file)).isEqualTo(LIVES);
-        assertThat(HistoryFile.readFaults(file)).containsExactly(FaultKind.KILL_ONE);
+        HistoryFile saved = HistoryFile.read(file);
+        assertThat(saved.workload()).contains("mix");
+        assertThat(saved.operations()).isEqualTo(everyKind());
+        assertThat(saved.lives()).isEqualTo(LIVES);
+        assertThat(saved.faults()).containsExactly(FaultKind.KILL_ONE);
     }
 
     @Test
@@ -105,7 +106,9 @@ final class HistoryFileTest {
         Path file = folder.resolve("h.jsonl");
         HistoryFile.write(file, "mix", everyKind().subList(0, 1), List.of(), Map.of());
         Files.write(file, Files.readAllLines(file).subList(0, 2));
-        assertThat(HistoryFile.read(file)).singleElement().matches(each -> each.outcome() == Outcome.UNKNOWN);
+        assertThat(HistoryFile.read(file).operations())
+                .singleElement()
+                .matches(each -> each.outcome() == Outcome.UNKNOWN);
     }
 
     @Test
