@@ -7,7 +7,6 @@ import io.lockstep.jepsen.check.CheckResult;
 import io.lockstep.jepsen.check.Verdict;
 import io.lockstep.jepsen.matrix.Matrix;
 import io.lockstep.jepsen.matrix.MatrixRun;
-import io.lockstep.jepsen.run.BulkOptions;
 import io.lockstep.jepsen.run.BulkRun;
 import io.lockstep.jepsen.run.HistoryFile;
 import io.lockstep.jepsen.run.Judgement;
@@ -131,7 +130,7 @@ public final class JepsenCommand implements Runnable {
         CommandLine bulk = subcommand("bulk");
         PrintWriter out = bulk.getOut();
         try {
-            BulkOptions options = new BulkOptions(servers.kind(), keys, valueBytes, away, servers.results);
+            BulkRun.Options options = new BulkRun.Options(servers.kind(), keys, valueBytes, away, servers.results);
             List<String> problems = BulkRun.run(options, line -> print(out, line));
             problems.forEach(problem -> print(out, problem));
             print(out, problems.isEmpty() ? "VALID: no acknowledged write is lost" : "INVALID");

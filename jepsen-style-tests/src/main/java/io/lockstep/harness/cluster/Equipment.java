@@ -3,7 +3,6 @@ package io.lockstep.harness.cluster;
 import io.lockstep.harness.agent.Agent;
 import io.lockstep.harness.agent.SelfStops;
 import io.lockstep.harness.disk.Disk;
-import io.lockstep.harness.disk.FolderDisk;
 import io.lockstep.harness.disk.LoopDisk;
 import io.lockstep.harness.disk.Syncs;
 import io.lockstep.harness.network.Links;
@@ -60,7 +59,7 @@ public final class Equipment {
     Disk disk(String member) throws IOException {
         Disk disk = gear.contains(Gear.DISKS)
                 ? new LoopDisk(run.path(), member)
-                : new FolderDisk(run.path().resolve(member));
+                : new Disk.Folder(run.path().resolve(member));
         disk.create();
         return disk;
     }

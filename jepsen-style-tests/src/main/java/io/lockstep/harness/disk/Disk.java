@@ -2,10 +2,11 @@ package io.lockstep.harness.disk;
 
 import io.lockstep.harness.process.RunFolder;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** Where a node keeps its data. */
-public sealed interface Disk permits FolderDisk, LoopDisk {
+public sealed interface Disk permits Disk.Folder, LoopDisk {
 
     void create() throws IOException;
 
@@ -14,5 +15,19 @@ public sealed interface Disk permits FolderDisk, LoopDisk {
     /** Deletes all data. */
     default void clear() throws IOException {
         RunFolder.deleteTree(dataFolder());
+    }
+
+    /** A plain folder. It keeps all data when a process is killed, and cannot simulate a power cut. */
+    record Folder(Path folder) implements Disk {
+
+        @Override
+        public void create() throws IOException {
+            Files.createDirectories(folder);
+        }
+
+        @Override
+        public Path dataFolder() {
+            return folder.resolve("data");
+        }
     }
 }

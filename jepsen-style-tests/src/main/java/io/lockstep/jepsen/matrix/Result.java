@@ -1,6 +1,7 @@
 package io.lockstep.jepsen.matrix;
 
 import com.google.gson.Gson;
+import io.lockstep.harness.process.Shell;
 import io.lockstep.jepsen.check.Verdict;
 import io.lockstep.jepsen.nemesis.FaultRecord;
 import io.lockstep.jepsen.run.Outcomes;
@@ -32,6 +33,8 @@ public record Result(
         @Nullable String date,
         @Nullable String commit) {
     private static final Gson GSON = new Gson();
+    /** The system property in which the {@code kv} script passes its own path. */
+    private static final String LAUNCHER = "kv.launcher";
 
     static Result of(Cell cell, Outcomes outcomes) {
         return new Result(
@@ -48,7 +51,7 @@ public record Result(
                         .findFirst()
                         .orElse(""),
                 LocalDate.now().toString(),
-                Commit.ofSources());
+                testedCommit());
     }
 
     /** Returns the result of a test that could not run. */
@@ -63,7 +66,15 @@ public record Result(
                 cell.toString(),
                 why,
                 LocalDate.now().toString(),
-                Commit.ofSources());
+                testedCommit());
+    }
+
+    /** Returns the output of {@code git describe}, with a + after local changes. It is empty outside a repository. */
+    private static String testedCommit() {
+        Path launcher = Path.of(System.getProperty(LAUNCHER, "kv")).toAbsolutePath();
+        Shell.Result git =
+                Shell.attempt("git", "-C", String.valueOf(launcher.getParent()), "describe", "--always", "--dirty=+");
+        return git.ok() ? git.output().substring(git.output().lastIndexOf('\n') + 1) : ""; // warnings come first
     }
 
     void addTo(Path file) throws IOException {

@@ -2,8 +2,10 @@ package io.lockstep.jepsen.run;
 
 import io.grpc.StatusRuntimeException;
 import io.lockstep.harness.cluster.Cluster;
+import io.lockstep.harness.server.ServerKind;
 import io.lockstep.jepsen.client.BulkClient;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -28,19 +30,19 @@ public final class BulkRun {
     private static final int ACKNOWLEDGED = 1;
     private static final int UNKNOWN = 2;
 
-    private final BulkOptions options;
+    private final Options options;
     private final Consumer<String> progress;
     private final AtomicIntegerArray outcomes;
     private final List<String> problems = new ArrayList<>();
 
-    private BulkRun(BulkOptions options, Consumer<String> progress) {
+    private BulkRun(Options options, Consumer<String> progress) {
         this.options = options;
         this.progress = progress;
         this.outcomes = new AtomicIntegerArray(options.keys());
     }
 
     /** Runs the test, and returns its problems. There are none if every node has every acknowledged key. */
-    public static List<String> run(BulkOptions options, Consumer<String> progress)
+    public static List<String> run(Options options, Consumer<String> progress)
             throws IOException, InterruptedException {
         BulkRun run = new BulkRun(options, progress);
         try (Cluster cluster = Cluster.start(new Cluster.Spec(options.server(), NODES, options.results()))) {
@@ -189,5 +191,23 @@ public final class BulkRun {
             line.append(String.format("  n%d %,d MiB", node, cluster.residentMiB(node)));
         }
         progress.accept(line.toString());
+    }
+
+    /**
+     * The settings of a {@link BulkRun}.
+     *
+     * @param keys how many keys to write, each once
+     * @param away whether to partition one node for the first half of the writes, so that it needs a snapshot
+     * @param results the folder for the members' logs
+     */
+    public record Options(ServerKind server, int keys, int valueBytes, boolean away, Path results) {
+        public Options {
+            if (keys < 1 || keys > 20_000_000) {
+                throw new IllegalArgumentException("--keys must be 1 to 20000000, not " + keys);
+            }
+            if (valueBytes < 16 || valueBytes > 65_536) {
+                throw new IllegalArgumentException("--value-bytes must be 16 to 65536, not " + valueBytes);
+            }
+        }
     }
 }
