@@ -4,6 +4,9 @@
  * io.lockstep.lab.Analysis} computes figures and series from them, and {@link io.lockstep.lab.LabPage} and {@link
  * io.lockstep.lab.LabTable} show the results. The caller's thread injects the faults and analyses, another thread sends
  * the calls, and gRPC's threads record the responses.
+ *
+ * <p>The lab does not use the runner of the fault tests, which would distort its figures: that runner's clients wait for
+ * each response, and its nemesis prolongs a fault until writes succeed. That runner also needs a process for each member.
  */
 @NullMarked
 package io.lockstep.lab;
