@@ -12,6 +12,7 @@ import io.lockstep.api.mvcc.KeyValue;
 import io.lockstep.bench.load.Connections;
 import io.lockstep.bench.load.LoadFailedException;
 import io.lockstep.bench.load.LoadSpec;
+import io.lockstep.bench.load.Pacer;
 import io.lockstep.harness.process.ProcessUsage;
 import io.lockstep.text.TextTable;
 import java.io.IOException;
@@ -20,9 +21,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAccumulator;
 import java.util.function.Supplier;
 import java.util.zip.CRC32C;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -44,7 +45,7 @@ final class ListCommand extends ClusterCommand {
     /** Heap bytes needed for each byte of the list: gRPC holds a response as frames, as an array and as a message. */
     private static final int HEAP_PER_BYTE = 4;
 
-    private static final long SAMPLE_MILLIS = 20;
+    private static final int SAMPLES_PER_SECOND = 50;
     private static final RangeRequest ALL = RangeRequest.newBuilder()
             .setKey(ByteString.copyFromUtf8("list/"))
             .setRangeEnd(ByteString.copyFromUtf8("list0"))
@@ -105,7 +106,7 @@ final class ListCommand extends ClusterCommand {
         say("%,d keys of %,d bytes written", keys, valueBytes);
     }
 
-    private boolean compare(KVGrpc.KVBlockingStub kv, ProcessHandle member) throws IOException, InterruptedException {
+    private boolean compare(KVGrpc.KVBlockingStub kv, ProcessHandle member) {
         TextTable table = new TextTable("", "first key, ms", "last key, ms", "member before, MiB", "at most, MiB");
         boolean same = true;
         for (RangeRequest request :
@@ -132,51 +133,37 @@ final class ListCommand extends ClusterCommand {
     private record Digest(long keys, long checksum, RangeResponse withoutKeys) {}
 
     private static Digest read(
-            TextTable table, String what, ProcessHandle member, Supplier<Iterator<RangeResponse>> answers)
-            throws IOException, InterruptedException {
+            TextTable table, String what, ProcessHandle member, Supplier<Iterator<RangeResponse>> answers) {
         long before = ProcessUsage.of(member).residentMiB();
-        long most = before;
+        LongAccumulator most = new LongAccumulator(Math::max, before); // the pacer writes it, and this thread reads it
+        Pacer.Tick sample =
+                (number, dueNanos) -> most.accumulate(ProcessUsage.of(member).residentMiB());
         Reading reading = new Reading();
-        Thread reader = new Thread(() -> reading.take(answers), "bench-list");
-        reader.start();
-        while (reader.isAlive()) {
-            most = Math.max(most, ProcessUsage.of(member).residentMiB());
-            reader.join(SAMPLE_MILLIS);
+        try (Pacer sampler = new Pacer("bench-memory", SAMPLES_PER_SECOND, sample)) {
+            sampler.start();
+            answers.get().forEachRemaining(reading::add);
+        } catch (RuntimeException | OutOfMemoryError e) {
+            throw new LoadFailedException("the list could not be read: " + Throwables.getRootCause(e));
         }
-        Digest digest = reading.digest();
-        table.row(what, figure(reading.firstMillis), figure(reading.lastMillis), figure(before), figure(most));
-        return digest;
+        table.row(what, reading.firstMillis, reading.lastMillis, before, most.get());
+        return new Digest(reading.keys, reading.checksum.getValue(), reading.withoutKeys.build());
     }
 
-    /** The progress of one read. The reading thread writes it; the command's thread reads it after that has ended. */
+    /** The progress of one read. */
     private static final class Reading {
         private final CRC32C checksum = new CRC32C();
         private final RangeResponse.Builder withoutKeys = RangeResponse.newBuilder();
+        private final long beginNanos = System.nanoTime();
         private long keys;
         private long firstMillis;
         private long lastMillis;
-        private @Nullable Throwable failure;
 
-        void take(Supplier<Iterator<RangeResponse>> answers) {
-            long beginNanos = System.nanoTime();
-            try {
-                answers.get().forEachRemaining(chunk -> {
-                    lastMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beginNanos);
-                    firstMillis = keys == 0 ? lastMillis : firstMillis;
-                    keys += chunk.getKvsCount();
-                    chunk.getKvsList().stream().map(KeyValue::toByteArray).forEach(checksum::update);
-                    withoutKeys.mergeFrom(chunk.toBuilder().clearKvs().build());
-                });
-            } catch (RuntimeException | OutOfMemoryError e) {
-                failure = e;
-            }
-        }
-
-        Digest digest() {
-            if (failure != null) {
-                throw new LoadFailedException("the list could not be read: " + Throwables.getRootCause(failure));
-            }
-            return new Digest(keys, checksum.getValue(), withoutKeys.build());
+        void add(RangeResponse chunk) {
+            lastMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beginNanos);
+            firstMillis = keys == 0 ? lastMillis : firstMillis;
+            keys += chunk.getKvsCount();
+            chunk.getKvsList().stream().map(KeyValue::toByteArray).forEach(checksum::update);
+            withoutKeys.mergeFrom(chunk.toBuilder().clearKvs().build());
         }
     }
 }

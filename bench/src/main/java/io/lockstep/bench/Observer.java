@@ -1,19 +1,17 @@
 package io.lockstep.bench;
 
-import io.grpc.ManagedChannel;
+import io.grpc.Channel;
 import io.grpc.StatusRuntimeException;
-import io.grpc.netty.NettyChannelBuilder;
 import io.lockstep.api.MaintenanceGrpc;
 import io.lockstep.api.StatusRequest;
 import io.lockstep.api.StatusResponse;
+import io.lockstep.bench.load.Connections;
+import io.lockstep.bench.load.LoadSpec;
+import io.lockstep.bench.load.Pacer;
 import io.lockstep.harness.cluster.LoopbackCluster;
 import io.lockstep.harness.process.ProcessUsage;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /** Samples the Raft term and the memory of each member once a second while a load runs. */
@@ -21,12 +19,8 @@ final class Observer implements AutoCloseable {
     private static final long STATUS_DEADLINE_SECONDS = 5;
 
     private final LoopbackCluster cluster;
-    private final List<ManagedChannel> channels = new ArrayList<>();
-    private final ScheduledExecutorService clock = Executors.newSingleThreadScheduledExecutor(task -> {
-        Thread thread = new Thread(task, "bench-observer");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private final Connections connections;
+    private final Pacer pacer = new Pacer("bench-observer", 1, (number, dueNanos) -> look(dueNanos));
 
     /** Guarded by this, like the fields below: the sampling thread writes them, and the command's thread reads them. */
     private final Set<Long> terms = new TreeSet<>();
@@ -37,21 +31,20 @@ final class Observer implements AutoCloseable {
 
     Observer(LoopbackCluster cluster) {
         this.cluster = cluster;
-        for (String endpoint : cluster.endpoints()) {
-            channels.add(NettyChannelBuilder.forTarget("dns:///" + endpoint)
-                    .usePlaintext()
-                    .build());
-        }
-        var unused = clock.scheduleWithFixedDelay(this::look, 0, 1, TimeUnit.SECONDS);
+        this.connections = new Connections(LoadSpec.Target.of(cluster.endpoints(), 1));
+        pacer.start();
     }
 
-    private void look() {
-        for (int i = 0; i < channels.size(); i++) {
-            look(channels.get(i), cluster.processes().get(i));
+    private void look(long dueNanos) {
+        if (System.nanoTime() - dueNanos > TimeUnit.SECONDS.toNanos(1)) {
+            return; // catching up after a slow answer would inflate the share of answered requests
+        }
+        for (int i = 0; i < cluster.endpoints().size(); i++) {
+            look(connections.channel(i), cluster.processes().get(i));
         }
     }
 
-    private void look(ManagedChannel channel, ProcessHandle process) {
+    private void look(Channel channel, ProcessHandle process) {
         StatusResponse status = null;
         try {
             status = MaintenanceGrpc.newBlockingStub(channel)
@@ -92,7 +85,7 @@ final class Observer implements AutoCloseable {
 
     @Override
     public void close() {
-        clock.shutdownNow();
-        channels.forEach(ManagedChannel::shutdownNow);
+        pacer.close();
+        connections.close();
     }
 }

@@ -180,15 +180,15 @@ final class OverloadCommand extends ClusterCommand {
         long answered = 0;
         for (int i = 0; i < flooded.size(); i++) {
             Flood.Second second = flooded.get(i);
-            answered += second.answered();
+            answered += second.answered().sum();
             if (i % 5 == 0 || i == flooded.size() - 1) {
                 table.row(
                         Integer.toString(i + 1),
-                        figure(second.offered()),
-                        figure(second.answered()),
-                        figure(second.refused()),
-                        figure(second.late()),
-                        figure(second.givenUp()));
+                        figure(second.offered().sum()),
+                        figure(second.answered().sum()),
+                        figure(second.refused().sum()),
+                        figure(second.late().sum()),
+                        figure(second.givenUp().sum()));
             }
         }
         say(table);

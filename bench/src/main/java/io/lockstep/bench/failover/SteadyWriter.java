@@ -1,18 +1,16 @@
 package io.lockstep.bench.failover;
 
 import com.google.protobuf.ByteString;
-import io.grpc.stub.StreamObserver;
 import io.lockstep.api.KVGrpc;
 import io.lockstep.api.PutRequest;
-import io.lockstep.api.PutResponse;
 import io.lockstep.api.RangeRequest;
 import io.lockstep.api.mvcc.KeyValue;
 import io.lockstep.bench.load.Connections;
 import io.lockstep.bench.load.LoadFailedException;
+import io.lockstep.bench.load.Pacer;
+import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -21,19 +19,15 @@ import java.util.concurrent.atomic.AtomicLong;
  * acknowledged. The deadline of each put bounds the number in flight.
  */
 public final class SteadyWriter implements AutoCloseable {
-    private static final long PACE_MILLIS = 20;
-    private static final long DEADLINE_MILLIS = 1_000;
+    private static final int PUTS_PER_SECOND = 50;
+    private static final Duration DEADLINE = Duration.ofSeconds(1);
     private static final long READ_SECONDS = 60;
     private static final ByteString PREFIX = ByteString.copyFromUtf8("failover/");
     private static final ByteString PREFIX_END = ByteString.copyFromUtf8("failover0");
 
     private final Connections connections;
     private final int members;
-    private final ScheduledExecutorService pace = Executors.newSingleThreadScheduledExecutor(task -> {
-        Thread thread = new Thread(task, "bench-writer");
-        thread.setDaemon(true);
-        return thread;
-    });
+    private final Pacer pacer = new Pacer("bench-writer", PUTS_PER_SECOND, (number, dueNanos) -> putToEach());
     private final AtomicLong begun = new AtomicLong();
     private final Set<ByteString> acknowledged = ConcurrentHashMap.newKeySet();
 
@@ -59,28 +53,20 @@ public final class SteadyWriter implements AutoCloseable {
     public SteadyWriter(Connections connections, int members) {
         this.connections = connections;
         this.members = members;
-        var unused = pace.scheduleAtFixedRate(this::putToEach, 0, PACE_MILLIS, TimeUnit.MILLISECONDS);
+        pacer.start();
     }
 
     private void putToEach() {
         for (int member = 0; member < members; member++) {
             ByteString key = PREFIX.concat(ByteString.copyFromUtf8(Long.toString(begun.getAndIncrement())));
             long beginNanos = System.nanoTime();
-            KVGrpc.newStub(connections.channel(member))
-                    .withDeadlineAfter(DEADLINE_MILLIS, TimeUnit.MILLISECONDS)
-                    .put(PutRequest.newBuilder().setKey(key).build(), new StreamObserver<>() {
-                        @Override
-                        public void onNext(PutResponse response) {
-                            acknowledged.add(key);
-                            noteAnswer(beginNanos);
-                        }
-
-                        @Override
-                        public void onError(Throwable unknown) {}
-
-                        @Override
-                        public void onCompleted() {}
-                    });
+            PutRequest put = PutRequest.newBuilder().setKey(key).build();
+            Connections.put(connections.channel(member), put, DEADLINE, (response, status) -> {
+                if (response != null) {
+                    acknowledged.add(key);
+                    noteAnswer(beginNanos);
+                }
+            });
         }
     }
 
@@ -127,9 +113,8 @@ public final class SteadyWriter implements AutoCloseable {
 
     /** Stops sending, waits for the puts in flight, and checks that every acknowledged key exists. */
     public Outcome stop() throws InterruptedException {
-        pace.shutdown();
-        pace.awaitTermination(DEADLINE_MILLIS, TimeUnit.MILLISECONDS);
-        TimeUnit.MILLISECONDS.sleep(DEADLINE_MILLIS);
+        pacer.stop();
+        TimeUnit.MILLISECONDS.sleep(DEADLINE.toMillis());
         Set<ByteString> lost = ConcurrentHashMap.newKeySet();
         lost.addAll(acknowledged);
         KVGrpc.newBlockingStub(connections.channel(0))
@@ -149,6 +134,6 @@ public final class SteadyWriter implements AutoCloseable {
 
     @Override
     public void close() {
-        pace.shutdownNow();
+        pacer.close();
     }
 }

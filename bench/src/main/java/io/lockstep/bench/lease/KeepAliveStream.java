@@ -10,25 +10,31 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 import org.jspecify.annotations.Nullable;
 
-/** The keep-alive stream to one endpoint. The timer thread sends renewals, and gRPC's threads receive the responses. */
+/** The keep-alive stream to one endpoint. The pacer sends renewals, and gRPC's threads receive the responses. */
 final class KeepAliveStream {
     private final LeaseStub stub;
     private final long firstId;
     private final AtomicLongArray aliveSince;
+    private final Renewals renewals;
     /** The send time of each unanswered renewal, by lease number. Guarded by this, like the stream. */
     private final Map<Integer, Long> sent = new HashMap<>();
 
     private @Nullable StreamObserver<LeaseKeepAliveRequest> stream;
     private boolean over;
-    private final AtomicLong answered = new AtomicLong();
-    private final AtomicLong gone = new AtomicLong();
-    private final AtomicLong late = new AtomicLong();
-    private final AtomicLong broken = new AtomicLong();
 
-    KeepAliveStream(LeaseStub stub, long firstId, AtomicLongArray aliveSince) {
+    /** The counts of all streams. The pacer and gRPC's threads write them, and the command's thread reads them. */
+    static final class Renewals {
+        final AtomicLong answered = new AtomicLong();
+        final AtomicLong gone = new AtomicLong();
+        final AtomicLong late = new AtomicLong();
+        final AtomicLong broken = new AtomicLong();
+    }
+
+    KeepAliveStream(LeaseStub stub, long firstId, AtomicLongArray aliveSince, Renewals renewals) {
         this.stub = stub;
         this.firstId = firstId;
         this.aliveSince = aliveSince;
+        this.renewals = renewals;
     }
 
     synchronized void renew(int number) {
@@ -36,7 +42,7 @@ final class KeepAliveStream {
             return;
         }
         if (sent.containsKey(number)) {
-            late.incrementAndGet();
+            renewals.late.incrementAndGet();
             return;
         }
         StreamObserver<LeaseKeepAliveRequest> open = stream;
@@ -66,10 +72,10 @@ final class KeepAliveStream {
                 since = sent.remove(number);
             }
             if (answer.getTTL() <= 0) {
-                gone.incrementAndGet();
+                renewals.gone.incrementAndGet();
             } else if (since != null) {
                 aliveSince.set(number, since);
-                answered.incrementAndGet();
+                renewals.answered.incrementAndGet();
             }
         }
 
@@ -77,7 +83,7 @@ final class KeepAliveStream {
         public void onError(Throwable error) {
             synchronized (KeepAliveStream.this) {
                 if (!over) {
-                    broken.incrementAndGet();
+                    renewals.broken.incrementAndGet();
                     stream = null;
                     sent.clear();
                 }
@@ -88,21 +94,5 @@ final class KeepAliveStream {
         public void onCompleted() {
             onError(new IllegalStateException("the server ended the stream"));
         }
-    }
-
-    long answered() {
-        return answered.get();
-    }
-
-    long gone() {
-        return gone.get();
-    }
-
-    long late() {
-        return late.get();
-    }
-
-    long broken() {
-        return broken.get();
     }
 }

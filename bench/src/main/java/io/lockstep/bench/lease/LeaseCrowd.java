@@ -1,26 +1,24 @@
 package io.lockstep.bench.lease;
 
 import com.google.protobuf.ByteString;
+import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
 import io.grpc.netty.NettyChannelBuilder;
-import io.grpc.stub.StreamObserver;
-import io.lockstep.api.KVGrpc;
 import io.lockstep.api.LeaseGrantRequest;
-import io.lockstep.api.LeaseGrantResponse;
 import io.lockstep.api.LeaseGrpc;
 import io.lockstep.api.PutRequest;
-import io.lockstep.api.PutResponse;
+import io.lockstep.bench.load.Batch;
+import io.lockstep.bench.load.Caller;
+import io.lockstep.bench.load.Connections;
 import io.lockstep.bench.load.LoadFailedException;
+import io.lockstep.bench.load.Pacer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLongArray;
-import java.util.concurrent.atomic.AtomicReference;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Many leases with one key each, kept alive over one stream to each endpoint. Each lease is renewed about three times
@@ -29,8 +27,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LeaseCrowd implements AutoCloseable {
     private static final int GRANTS_AT_A_TIME = 64;
-    private static final long TICK_MILLIS = 50;
-    private static final long CALL_SECONDS = 20;
+    private static final int TICKS_PER_SECOND = 20;
+    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(20);
     private static final int RENEWALS_PER_TTL = 3;
     private static final long NOT_GRANTED = Long.MIN_VALUE;
 
@@ -45,18 +43,8 @@ public final class LeaseCrowd implements AutoCloseable {
 
     private final Expiries expiries;
     private final int slots;
-    private final ScheduledExecutorService clock = Executors.newSingleThreadScheduledExecutor(task -> {
-        Thread thread = new Thread(task, "bench-leases");
-        thread.setDaemon(true);
-        return thread;
-    });
-    /**
-     * The slot that is renewed next: the leases whose number modulo {@link #slots} equals this value. Used by the timer
-     * thread only.
-     */
-    private int slot;
-
-    private volatile boolean keeping = true;
+    private final KeepAliveStream.Renewals renewals = new KeepAliveStream.Renewals();
+    private final Pacer pacer = new Pacer("bench-leases", TICKS_PER_SECOND, (tick, dueNanos) -> renew(tick));
 
     /** Connects to the endpoints. {@link #grant} creates the leases. */
     public LeaseCrowd(List<String> endpoints, int count, int ttlSeconds) {
@@ -66,16 +54,16 @@ public final class LeaseCrowd implements AutoCloseable {
         for (int number = 0; number < count; number++) {
             aliveSince.set(number, NOT_GRANTED);
         }
-        this.slots = (int) (TimeUnit.SECONDS.toMillis(ttlSeconds) / RENEWALS_PER_TTL / TICK_MILLIS);
+        this.slots = ttlSeconds * TICKS_PER_SECOND / RENEWALS_PER_TTL;
         for (String endpoint : endpoints) {
             ManagedChannel channel = NettyChannelBuilder.forTarget("dns:///" + endpoint)
                     .usePlaintext()
                     .build();
             channels.add(channel);
-            streams.add(new KeepAliveStream(LeaseGrpc.newStub(channel), firstId, aliveSince));
+            streams.add(new KeepAliveStream(LeaseGrpc.newStub(channel), firstId, aliveSince, renewals));
         }
         this.expiries = new Expiries(channels.get(0), aliveSince, TimeUnit.SECONDS.toNanos(ttlSeconds));
-        var unused = clock.scheduleAtFixedRate(this::renew, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
+        pacer.start();
     }
 
     /**
@@ -85,26 +73,14 @@ public final class LeaseCrowd implements AutoCloseable {
      */
     public void grant() throws InterruptedException {
         expiries.begin();
-        Semaphore free = new Semaphore(GRANTS_AT_A_TIME);
-        AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
-        for (int number = 0; number < count && failure.get() == null; number++) {
-            take(free, 1);
-            grant(number, free, failure);
+        Batch batch = new Batch("granting the leases", GRANTS_AT_A_TIME);
+        for (int number = 0; number < count; number++) {
+            grant(number, batch.next());
         }
-        take(free, GRANTS_AT_A_TIME);
-        Throwable failed = failure.get();
-        if (failed != null) {
-            throw new LoadFailedException("granting the leases failed: " + failed.getMessage());
-        }
+        batch.await();
     }
 
-    private static void take(Semaphore free, int permits) throws InterruptedException {
-        if (!free.tryAcquire(permits, CALL_SECONDS + 10, TimeUnit.SECONDS)) {
-            throw new LoadFailedException("granting the leases timed out");
-        }
-    }
-
-    private void grant(int number, Semaphore free, AtomicReference<@Nullable Throwable> failure) {
+    private void grant(int number, Caller.Completion completion) {
         ManagedChannel channel = channels.get(number % channels.size());
         long sent = System.nanoTime();
         LeaseGrantRequest request = LeaseGrantRequest.newBuilder()
@@ -116,61 +92,30 @@ public final class LeaseCrowd implements AutoCloseable {
                 .setValue(ByteString.copyFromUtf8("up"))
                 .setLease(firstId + number)
                 .build();
-        LeaseGrpc.newStub(channel)
-                .withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS)
-                .leaseGrant(request, new Answer<LeaseGrantResponse>(free, failure) {
-                    @Override
-                    public void onCompleted() {
-                        aliveSince.set(number, sent);
-                        KVGrpc.newStub(channel)
-                                .withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS)
-                                .put(put, new Answer<PutResponse>(free, failure));
-                    }
-                });
+        var call =
+                channel.newCall(LeaseGrpc.getLeaseGrantMethod(), CallOptions.DEFAULT.withDeadlineAfter(CALL_TIMEOUT));
+        Connections.send(call, new Metadata(), request, (response, status) -> {
+            if (status.isOk()) {
+                aliveSince.set(number, sent);
+                Connections.put(channel, put, CALL_TIMEOUT, completion);
+            } else {
+                completion.done(null, status);
+            }
+        });
     }
 
-    /** Releases a permit when the call ends, and records the first failure. */
-    private static class Answer<A> implements StreamObserver<A> {
-        private final Semaphore free;
-        private final AtomicReference<@Nullable Throwable> failure;
-
-        Answer(Semaphore free, AtomicReference<@Nullable Throwable> failure) {
-            this.free = free;
-            this.failure = failure;
-        }
-
-        @Override
-        public void onNext(A answer) {}
-
-        @Override
-        public void onError(Throwable error) {
-            failure.compareAndSet(null, error);
-            free.release();
-        }
-
-        @Override
-        public void onCompleted() {
-            free.release();
-        }
-    }
-
-    private void renew() {
-        if (!keeping) {
-            return;
-        }
-        for (int number = slot; number < count; number += slots) {
+    /** Renews one slot: the leases whose number equals the tick's, modulo {@link #slots}. */
+    private void renew(long tick) {
+        for (int number = (int) (tick % slots); number < count; number += slots) {
             if (aliveSince.get(number) != NOT_GRANTED) {
                 streams.get(number % streams.size()).renew(number);
             }
         }
-        slot = (slot + 1) % slots;
     }
 
     /** Stops the renewals, so that all leases expire. */
     public void leave() throws InterruptedException {
-        keeping = false;
-        clock.shutdown();
-        clock.awaitTermination(CALL_SECONDS, TimeUnit.SECONDS);
+        pacer.stop();
         streams.forEach(KeepAliveStream::end);
     }
 
@@ -181,27 +126,27 @@ public final class LeaseCrowd implements AutoCloseable {
 
     /** Returns the number of successful renewals. */
     public long renewed() {
-        return streams.stream().mapToLong(KeepAliveStream::answered).sum();
+        return renewals.answered.get();
     }
 
     /** Returns the number of renewals whose lease no longer existed. */
     public long gone() {
-        return streams.stream().mapToLong(KeepAliveStream::gone).sum();
+        return renewals.gone.get();
     }
 
     /** Returns the number of renewals that were skipped because the previous one was still in flight. */
     public long late() {
-        return streams.stream().mapToLong(KeepAliveStream::late).sum();
+        return renewals.late.get();
     }
 
     /** Returns how often a stream failed and had to be reopened. */
     public long broken() {
-        return streams.stream().mapToLong(KeepAliveStream::broken).sum();
+        return renewals.broken.get();
     }
 
     @Override
     public void close() {
-        clock.shutdownNow();
+        pacer.close();
         channels.forEach(ManagedChannel::shutdownNow);
     }
 }

@@ -15,7 +15,7 @@ public abstract class Caller implements AutoCloseable {
      * Receives the outcome of a call: a response and OK, or only an error status. Runs on an I/O thread, or on the
      * thread that started the call.
      */
-    interface Completion {
+    public interface Completion {
         void done(@Nullable Message response, Status status);
     }
 

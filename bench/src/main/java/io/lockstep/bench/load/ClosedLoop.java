@@ -2,7 +2,7 @@ package io.lockstep.bench.load;
 
 import com.google.protobuf.Message;
 import io.grpc.Status;
-import io.lockstep.api.TxnResponse;
+import io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
@@ -22,7 +22,7 @@ final class ClosedLoop implements Loop {
     private final List<Client> clients = new ArrayList<>();
     private final CountDownLatch running;
     private final ScheduledExecutorService pauses =
-            Executors.newSingleThreadScheduledExecutor(task -> daemon("bench-pause", task));
+            Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("bench-pause", true));
 
     /** Written by the caller's thread, read by the event loops. */
     private volatile Window window = new Window();
@@ -60,12 +60,6 @@ final class ClosedLoop implements Loop {
         }
     }
 
-    static Thread daemon(String name, Runnable task) {
-        Thread thread = new Thread(task, name);
-        thread.setDaemon(true);
-        return thread;
-    }
-
     @Override
     public void start() {
         clients.forEach(this::next);
@@ -92,7 +86,7 @@ final class ClosedLoop implements Loop {
 
     private void completed(Client client, Operation operation, @Nullable Message response, Status status) {
         if (status.isOk()) {
-            learn(client.source, operation, response);
+            client.source.learn(operation, response);
             next(client);
         } else if (stopping) {
             running.countDown();
@@ -100,12 +94,6 @@ final class ClosedLoop implements Loop {
             // The next call starts on the timer thread. A call that fails at once completes on this stack, so starting
             // the next one here could recurse without end.
             var unused = pauses.schedule(() -> next(client), PAUSE_AFTER_ERROR_MILLIS, TimeUnit.MILLISECONDS);
-        }
-    }
-
-    static void learn(OperationSource source, Operation operation, @Nullable Message response) {
-        if (operation instanceof Operation.Cas cas && response instanceof TxnResponse txn) {
-            source.known().learn(cas.key(), txn);
         }
     }
 

@@ -10,6 +10,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
 import io.lockstep.api.KVGrpc;
+import io.lockstep.api.PutRequest;
 import io.lockstep.api.TxnRequest;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.IoHandlerFactory;
@@ -122,10 +123,23 @@ public final class Connections extends Caller {
 
     private <Q extends Message, A extends Message> void start(
             int connection, MethodDescriptor<Q, A> method, Q request, Completion completion) {
-        ManagedChannel channel = channels.get(connection);
-        ClientCall<Q, A> call = channel.newCall(method, CallOptions.DEFAULT);
         Metadata headers = new Metadata();
         headers.put(GRPC_TIMEOUT, timeout);
+        send(channels.get(connection).newCall(method, CallOptions.DEFAULT), headers, request, completion);
+    }
+
+    /** Starts a put outside a load. Unlike the calls of a load, it fails at the timeout even if the server hangs. */
+    public static void put(Channel channel, PutRequest request, Duration timeout, Completion completion) {
+        send(
+                channel.newCall(KVGrpc.getPutMethod(), CallOptions.DEFAULT.withDeadlineAfter(timeout)),
+                new Metadata(),
+                request,
+                completion);
+    }
+
+    /** Starts any call that has one request and one response. */
+    public static <Q, A extends Message> void send(
+            ClientCall<Q, A> call, Metadata headers, Q request, Completion completion) {
         call.start(new Unary<>(completion), headers);
         call.request(1);
         call.sendMessage(request);

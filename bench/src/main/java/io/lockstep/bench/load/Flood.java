@@ -2,10 +2,9 @@ package io.lockstep.bench.load;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.concurrent.locks.LockSupport;
 
 /**
  * Offers more calls than the servers can serve. Calls start at a fixed rate, and their outcomes are counted in the
@@ -14,49 +13,28 @@ import java.util.concurrent.locks.LockSupport;
  */
 public final class Flood {
     private static final int MAX_OUTSTANDING = 60_000;
-    private static final long STEP_NANOS = 1_000_000;
+    /** Calls start in bursts, because waking up for each one would take CPU time from the servers. */
+    private static final int BURSTS_PER_SECOND = 1_000;
+    /** If this process falls further behind its schedule, it skips calls. They still count as offered. */
+    private static final long MAX_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
     private static final long DRAIN_SECONDS = 30;
 
     private final Connections connections;
     private final OperationSource source;
     private final int ratePerSecond;
-    private final AtomicInteger outstanding = new AtomicInteger();
+    private final Semaphore free = new Semaphore(MAX_OUTSTANDING);
     private final List<Second> seconds = new ArrayList<>();
 
-    /** What happened in one second. */
-    public static final class Second {
-        final LongAdder offered = new LongAdder();
-        final LongAdder answered = new LongAdder();
-        final LongAdder refused = new LongAdder();
-        final LongAdder late = new LongAdder();
-        final LongAdder givenUp = new LongAdder();
-
-        /** Returns the number of calls that were scheduled. */
-        public long offered() {
-            return offered.sum();
-        }
-
-        public long answered() {
-            return answered.sum();
-        }
-
-        /** Returns the number of calls that the server refused with "too many requests". */
-        public long refused() {
-            return refused.sum();
-        }
-
-        /** Returns the number of calls that timed out or failed in another way. */
-        public long late() {
-            return late.sum();
-        }
-
-        /**
-         * Returns the number of calls that were not sent, because too many were in flight or this process fell behind.
-         */
-        public long givenUp() {
-            return givenUp.sum();
-        }
-    }
+    /**
+     * The calls of one second. The caller's thread and the event loops count them.
+     *
+     * @param offered calls that were scheduled
+     * @param refused calls that the server refused with "too many requests"
+     * @param late calls that timed out or failed in another way
+     * @param givenUp calls that were not sent, because too many were in flight or this process fell behind
+     */
+    public record Second(LongAdder offered, LongAdder answered, LongAdder refused, LongAdder late, LongAdder givenUp) {}
 
     /** @param spec the kind of calls, their rate and the duration */
     public Flood(Connections connections, LoadSpec spec) {
@@ -64,41 +42,32 @@ public final class Flood {
         this.source = OperationSource.of(spec, 1).get(0);
         this.ratePerSecond = spec.ratePerSecond();
         for (int i = 0; i <= spec.seconds(); i++) {
-            seconds.add(new Second());
+            seconds.add(
+                    new Second(new LongAdder(), new LongAdder(), new LongAdder(), new LongAdder(), new LongAdder()));
         }
     }
 
     /** Sends calls for the duration of the load. Does not wait for the last responses. */
-    public List<Second> run() {
+    public List<Second> run() throws InterruptedException {
         long beginNanos = System.nanoTime();
-        long lengthNanos = TimeUnit.SECONDS.toNanos(seconds.size() - 1);
-        long begun = 0;
-        for (long at = 0; at < lengthNanos; at = System.nanoTime() - beginNanos) {
-            long due = (long) (at / 1e9 * ratePerSecond);
-            Second now = second(at);
-            for (; begun < due && System.nanoTime() - beginNanos < at + 100 * STEP_NANOS; begun++) {
-                begin(now, beginNanos);
+        Pacer.run(BURSTS_PER_SECOND, (seconds.size() - 1L) * BURSTS_PER_SECOND, (burst, dueNanos) -> {
+            long calls = (burst + 1) * ratePerSecond / BURSTS_PER_SECOND - burst * ratePerSecond / BURSTS_PER_SECOND;
+            for (long call = 0; call < calls; call++) {
+                offer(dueNanos, beginNanos);
             }
-            if (begun < due) {
-                // This process has fallen behind. The calls that it skips still count as offered.
-                now.offered.add(due - begun);
-                now.givenUp.add(due - begun);
-                begun = due;
-            }
-            LockSupport.parkNanos(STEP_NANOS);
-        }
+        });
         return List.copyOf(seconds.subList(0, seconds.size() - 1));
     }
 
-    private void begin(Second now, long beginNanos) {
+    private void offer(long dueNanos, long beginNanos) {
+        Second now = second(dueNanos - beginNanos);
         now.offered.increment();
-        if (outstanding.incrementAndGet() > MAX_OUTSTANDING) {
-            outstanding.decrementAndGet();
+        if (System.nanoTime() - dueNanos > MAX_DELAY_NANOS || !free.tryAcquire()) {
             now.givenUp.increment();
             return;
         }
         connections.start(source.next(), (response, status) -> {
-            outstanding.decrementAndGet();
+            free.release();
             Second end = second(System.nanoTime() - beginNanos);
             if (status.isOk()) {
                 end.answered.increment();
@@ -115,10 +84,7 @@ public final class Flood {
     }
 
     /** Waits until the calls in flight have ended, which their deadlines ensure. */
-    public void drain() {
-        long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(DRAIN_SECONDS);
-        while (outstanding.get() > 0 && System.nanoTime() < endNanos) {
-            LockSupport.parkNanos(STEP_NANOS);
-        }
+    public void drain() throws InterruptedException {
+        var unused = free.tryAcquire(MAX_OUTSTANDING, DRAIN_SECONDS, TimeUnit.SECONDS);
     }
 }

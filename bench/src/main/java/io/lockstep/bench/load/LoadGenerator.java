@@ -1,19 +1,15 @@
 package io.lockstep.bench.load;
 
 import com.sun.management.OperatingSystemMXBean;
-import io.grpc.Status;
 import io.lockstep.node.error.KvError;
 import java.lang.management.ManagementFactory;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicReference;
 import org.HdrHistogram.Histogram;
-import org.jspecify.annotations.Nullable;
 
 /** Runs loads over the given connections, one load at a time. The calling thread blocks meanwhile. */
 public final class LoadGenerator {
@@ -24,8 +20,6 @@ public final class LoadGenerator {
     private static final int PRELOAD_BYTES = 512 << 10;
     private static final int PRELOAD_RETRIES = 20;
     private static final List<String> BUSY = List.of(KvError.TOO_MANY_REQUESTS.text(), KvError.TIMEOUT.text());
-
-    private static final long PRELOAD_STEP_TIMEOUT_SECONDS = 30;
 
     private final Caller caller;
     /** Incremented by gRPC's threads, and read by the caller's thread. */
@@ -57,27 +51,15 @@ public final class LoadGenerator {
     /** Like {@link #preload(LoadSpec)}, but starts at the key with this number. */
     public void preload(LoadSpec spec, int from) throws InterruptedException {
         OperationSource source = OperationSource.of(spec, 1).get(0);
-        Semaphore free = new Semaphore(PRELOAD_OUTSTANDING);
-        AtomicReference<@Nullable Status> firstFailure = new AtomicReference<>();
+        Batch batch = new Batch("writing the keys before the load", PRELOAD_OUTSTANDING);
         int count = spec.keys().count();
         int step = Math.max(
                 1,
                 Math.min(PRELOAD_KEYS, PRELOAD_BYTES / Math.max(1, spec.keys().valueBytes())));
-        for (int key = from; key < count && firstFailure.get() == null; key += step) {
-            take(free, 1);
-            startPatiently(source.puts(key, Math.min(key + step, count)), PRELOAD_RETRIES, (response, status) -> {
-                if (!status.isOk()) {
-                    firstFailure.compareAndSet(null, status);
-                }
-                free.release();
-            });
+        for (int key = from; key < count; key += step) {
+            startPatiently(source.puts(key, Math.min(key + step, count)), PRELOAD_RETRIES, batch.next());
         }
-        take(free, PRELOAD_OUTSTANDING);
-        Status failure = firstFailure.get();
-        if (failure != null) {
-            throw new LoadFailedException(
-                    "writing the keys before the load failed: " + failure.getCode() + " " + failure.getDescription());
-        }
+        batch.await();
     }
 
     /** Returns how often a preload has repeated a transaction. */
@@ -97,12 +79,6 @@ public final class LoadGenerator {
                 completion.done(response, status);
             }
         });
-    }
-
-    private static void take(Semaphore free, int permits) throws InterruptedException {
-        if (!free.tryAcquire(permits, PRELOAD_STEP_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
-            throw new LoadFailedException("writing the keys before the load timed out");
-        }
     }
 
     /** Something that the caller's thread does while a load is measured. */

@@ -2,7 +2,6 @@ package io.lockstep.bench.load;
 
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 
 /**
  * A load whose calls start at scheduled times, whether or not earlier calls have completed. Latency counts from the
@@ -17,15 +16,11 @@ final class OpenLoop implements Loop {
 
     private final Caller caller;
     private final OperationSource source;
-    private final double intervalNanos;
     private final Semaphore free = new Semaphore(MAX_OUTSTANDING);
-    private final Thread pacer = ClosedLoop.daemon("bench-pacer", this::pace);
+    private final Pacer pacer;
 
     /** Written by the caller's thread, read by the pacer. */
     private volatile Era era = new Era(new Window(), new Window(), System.nanoTime());
-
-    /** The time from which no call starts, or 0. Written by the caller's thread, read by the pacer. */
-    private volatile long endNanos;
 
     /**
      * The moment at which one measurement window ends and the next begins. A call is assigned by its scheduled time, so
@@ -40,7 +35,7 @@ final class OpenLoop implements Loop {
     OpenLoop(Caller caller, OperationSource source, int ratePerSecond) {
         this.caller = caller;
         this.source = source;
-        this.intervalNanos = (double) TimeUnit.SECONDS.toNanos(1) / ratePerSecond;
+        this.pacer = new Pacer("bench-pacer", ratePerSecond, (number, dueNanos) -> send(dueNanos));
     }
 
     @Override
@@ -53,44 +48,20 @@ final class OpenLoop implements Loop {
         era = new Era(era.from(), next, System.nanoTime());
     }
 
-    private void pace() {
-        long begin = System.nanoTime();
-        for (long call = 0; ; call++) {
-            long intended = begin + (long) (call * intervalNanos);
-            for (long now = System.nanoTime(); now < intended && !isOver(intended); now = System.nanoTime()) {
-                LockSupport.parkNanos(intended - now);
-            }
-            if (isOver(intended) || !takePermit()) {
-                return;
-            }
-            Operation operation = source.next();
-            Window window = era.of(intended);
-            caller.start(operation, (response, status) -> {
-                window.record(System.nanoTime() - intended, status);
-                ClosedLoop.learn(source, operation, response);
-                free.release();
-            });
-        }
-    }
-
-    private boolean isOver(long intended) {
-        long end = endNanos;
-        return end != 0 && intended - end >= 0;
-    }
-
-    /** Waits until another call may start. Returns false, which ends the load, if the server answers nothing. */
-    private boolean takePermit() {
-        try {
-            return free.tryAcquire(STOP_TIMEOUT_SECONDS, TimeUnit.SECONDS);
-        } catch (InterruptedException e) {
-            return false;
-        }
+    private void send(long dueNanos) throws InterruptedException {
+        free.acquire();
+        Operation operation = source.next();
+        Window window = era.of(dueNanos);
+        caller.start(operation, (response, status) -> {
+            window.record(System.nanoTime() - dueNanos, status);
+            source.learn(operation, response);
+            free.release();
+        });
     }
 
     @Override
     public void stop() throws InterruptedException {
-        endNanos = System.nanoTime();
-        pacer.join(TimeUnit.SECONDS.toMillis(STOP_TIMEOUT_SECONDS));
+        pacer.stop();
         if (!free.tryAcquire(MAX_OUTSTANDING, STOP_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
             throw LoadFailedException.unanswered(MAX_OUTSTANDING - free.availablePermits(), STOP_TIMEOUT_SECONDS);
         }

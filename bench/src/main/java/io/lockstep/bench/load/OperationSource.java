@@ -1,15 +1,20 @@
 package io.lockstep.bench.load;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
 import io.lockstep.api.Compare;
 import io.lockstep.api.PutRequest;
 import io.lockstep.api.RangeRequest;
+import io.lockstep.api.RangeResponse;
 import io.lockstep.api.RequestOp;
 import io.lockstep.api.TxnRequest;
+import io.lockstep.api.TxnResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** Generates the operations of one client. Not thread-safe: a client has one operation at a time. */
 final class OperationSource {
@@ -26,9 +31,13 @@ final class OperationSource {
     private final String prefix;
     private final ByteString noise;
     private final int valueBytes;
-    private final KnownRevisions known;
+    /**
+     * The last modRevision seen of each key, for compare-and-set. All event loops read and write it. An outdated value
+     * only makes a comparison fail, as it would for any client.
+     */
+    private final AtomicLongArray known;
 
-    private record Tables(KeyPicker.Zipf zipf, KnownRevisions known, ByteString noise) {}
+    private record Tables(KeyPicker.Zipf zipf, AtomicLongArray known, ByteString noise) {}
 
     private OperationSource(LoadSpec spec, SplittableRandom random, Tables shared) {
         this.mix = spec.mix();
@@ -45,8 +54,8 @@ final class OperationSource {
     /** Returns a source for each client. The sources share their large tables. */
     static List<OperationSource> of(LoadSpec spec, int clients) {
         KeyPicker.Zipf zipf = KeyPicker.Zipf.of(spec.keys().zipf() ? spec.keys().count() : 1);
-        KnownRevisions known =
-                new KnownRevisions(spec.mix() == Mix.TXN_CAS ? spec.keys().count() : 0);
+        AtomicLongArray known =
+                new AtomicLongArray(spec.mix() == Mix.TXN_CAS ? spec.keys().count() : 0);
         SplittableRandom random = new SplittableRandom(spec.seed());
         byte[] noise = new byte[NOISE_BYTES];
         random.nextBytes(noise);
@@ -73,8 +82,16 @@ final class OperationSource {
         };
     }
 
-    KnownRevisions known() {
-        return known;
+    /** Records the key's revision from the response to a compare-and-set, whose else branch reads the key. */
+    void learn(Operation operation, @Nullable Message response) {
+        if (operation instanceof Operation.Cas cas && response instanceof TxnResponse txn) {
+            if (txn.getSucceeded()) {
+                known.set(cas.key(), txn.getHeader().getRevision());
+            } else if (txn.getResponsesCount() > 0) {
+                RangeResponse range = txn.getResponses(0).getResponseRange();
+                known.set(cas.key(), range.getKvsCount() > 0 ? range.getKvs(0).getModRevision() : 0);
+            }
+        }
     }
 
     private Operation put(int number) {
@@ -116,7 +133,7 @@ final class OperationSource {
                 .setKey(key)
                 .setTarget(Compare.CompareTarget.MOD)
                 .setResult(Compare.CompareResult.EQUAL)
-                .setModRevision(known.of(number));
+                .setModRevision(known.get(number));
         txn.addSuccess(RequestOp.newBuilder()
                 .setRequestPut(PutRequest.newBuilder().setKey(key).setValue(value())));
         txn.addFailure(RequestOp.newBuilder()

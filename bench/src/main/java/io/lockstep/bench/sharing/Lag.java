@@ -1,11 +1,12 @@
 package io.lockstep.bench.sharing;
 
+import io.lockstep.bench.load.LoadGenerator;
 import io.lockstep.bench.load.LoadResult;
 import io.lockstep.bench.load.LoadSpec;
+import io.lockstep.bench.load.Pacer;
 import io.lockstep.text.TextTable;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.Histogram;
 
 /** Measures how long a put takes to reach the other site, while each site writes its own keys at a fixed rate. */
@@ -18,16 +19,12 @@ public record Lag(Link link) {
         int count = load.seconds() * PROBES_PER_SECOND;
         try (Probes ofA = probes(link.a(), link.b(), "from-a/", count);
                 Probes ofB = probes(link.b(), link.a(), "from-b/", count)) {
+            LoadGenerator.Work probing = () -> Pacer.run(PROBES_PER_SECOND, count, (number, dueNanos) -> {
+                ofA.send((int) number);
+                ofB.send((int) number);
+            });
             List<LoadResult> puts =
-                    link.runBeside(load.below(link.prefix() + "a/"), load.below(link.prefix() + "b/"), () -> {
-                        long startNanos = System.nanoTime();
-                        for (int number = 0; number < count; number++) {
-                            long dueNanos = startNanos + TimeUnit.SECONDS.toNanos(number) / PROBES_PER_SECOND;
-                            TimeUnit.NANOSECONDS.sleep(dueNanos - System.nanoTime());
-                            ofA.send(number);
-                            ofB.send(number);
-                        }
-                    });
+                    link.runBeside(load.below(link.prefix() + "a/"), load.below(link.prefix() + "b/"), probing);
             TextTable table =
                     new TextTable("lag", "puts a second", "p99 of puts, ms", "p50 ms", "p99 ms", "longest ms");
             row(table, "from a to b", puts.get(0), ofA.awaitLags());

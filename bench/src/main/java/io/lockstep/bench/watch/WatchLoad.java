@@ -1,23 +1,18 @@
 package io.lockstep.bench.watch;
 
 import com.google.protobuf.ByteString;
-import io.grpc.CallOptions;
-import io.grpc.Channel;
 import io.grpc.Status;
-import io.grpc.stub.ClientCalls;
-import io.grpc.stub.StreamObserver;
-import io.lockstep.api.KVGrpc;
 import io.lockstep.api.PutRequest;
-import io.lockstep.api.PutResponse;
 import io.lockstep.bench.load.Connections;
 import io.lockstep.bench.load.LoadFailedException;
+import io.lockstep.bench.load.Pacer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class WatchLoad implements AutoCloseable {
     private static final long CREATE_TIMEOUT_SECONDS = 120;
-    private static final long PUT_TIMEOUT_SECONDS = 20;
+    private static final Duration PUT_TIMEOUT = Duration.ofSeconds(20);
     private static final long DRAIN_TIMEOUT_SECONDS = 60;
     private static final long POLL_MILLIS = 20;
 
@@ -76,7 +71,7 @@ public final class WatchLoad implements AutoCloseable {
     }
 
     /** Sends the puts of the warm-up, whose events are not timed. */
-    public void warmUp() {
+    public void warmUp() throws InterruptedException {
         putAtTheRate(0, spec.warmupPuts());
     }
 
@@ -89,16 +84,8 @@ public final class WatchLoad implements AutoCloseable {
         return tally.result();
     }
 
-    private void putAtTheRate(int from, int to) {
-        double intervalNanos = (double) TimeUnit.SECONDS.toNanos(1) / spec.ratePerSecond();
-        long begin = System.nanoTime();
-        for (int put = from; put < to; put++) {
-            long intended = begin + (long) ((put - from) * intervalNanos);
-            for (long now = System.nanoTime(); now < intended; now = System.nanoTime()) {
-                LockSupport.parkNanos(intended - now);
-            }
-            put(put, intended);
-        }
+    private void putAtTheRate(int from, int to) throws InterruptedException {
+        Pacer.run(spec.ratePerSecond(), to - from, (number, dueNanos) -> put(from + (int) number, dueNanos));
     }
 
     private void put(int put, long intended) {
@@ -107,28 +94,13 @@ public final class WatchLoad implements AutoCloseable {
                 .setKey(key(put % spec.keys()))
                 .setValue(Stamp.value(put, spec.valueBytes()))
                 .build();
-        Channel channel = puts.channel(put);
-        ClientCalls.asyncUnaryCall(
-                channel.newCall(
-                        KVGrpc.getPutMethod(),
-                        CallOptions.DEFAULT.withDeadlineAfter(PUT_TIMEOUT_SECONDS, TimeUnit.SECONDS)),
-                request,
-                new StreamObserver<PutResponse>() {
-                    @Override
-                    public void onNext(PutResponse response) {
-                        tally.acknowledged();
-                    }
-
-                    @Override
-                    public void onError(Throwable failure) {
-                        tally.failed(put);
-                    }
-
-                    @Override
-                    public void onCompleted() {
-                        // Nothing to do: onNext has already counted the put.
-                    }
-                });
+        Connections.put(puts.channel(put), request, PUT_TIMEOUT, (response, status) -> {
+            if (status.isOk()) {
+                tally.acknowledged();
+            } else {
+                tally.failed(put);
+            }
+        });
     }
 
     private void drain() throws InterruptedException {
