@@ -2,25 +2,18 @@ package io.lockstep.bench;
 
 import io.lockstep.bench.compare.Comparison;
 import io.lockstep.bench.compare.ServerSystem;
-import io.lockstep.bench.load.LoadFailedException;
 import io.lockstep.bench.load.LoadSpec;
 import io.lockstep.bench.load.Mix;
-import io.lockstep.harness.cluster.LoopbackCluster;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** Starts two systems in turn and compares them. */
 @Command(
@@ -28,12 +21,8 @@ import picocli.CommandLine.Spec;
         description = "Start three nodes each of Lockstep and etcd, load them in turn, and print the ratios.",
         mixinStandardHelpOptions = true,
         sortOptions = false)
-final class CompareCommand implements Callable<Integer> {
+final class CompareCommand extends Measurement {
     private static final int MAX_PAIRS = 100;
-
-    @Spec
-    @SuppressWarnings("NullAway.Init") // set by picocli
-    CommandSpec command;
 
     @Option(
             names = "--pairs",
@@ -113,20 +102,8 @@ final class CompareCommand implements Callable<Integer> {
                     + " possible rate.")
     boolean noCeiling;
 
-    @Option(
-            names = "--java-options",
-            defaultValue = ServerOptions.JAVA_OPTIONS,
-            paramLabel = "OPTIONS",
-            description = "JVM options of each Lockstep node. Default: those of \"kv node\".")
-    String javaOptions = "";
-
-    @Option(
-            names = "--dir",
-            defaultValue = ServerOptions.FOLDER,
-            paramLabel = "FOLDER",
-            description = "Folder (default: ${DEFAULT-VALUE}) for the servers' data, on the disk that you want to"
-                    + " measure.")
-    Path folder = Path.of(ServerOptions.FOLDER);
+    @Mixin
+    ServerOptions servers = new ServerOptions();
 
     @Mixin
     LoadOptions options = new LoadOptions();
@@ -140,7 +117,7 @@ final class CompareCommand implements Callable<Integer> {
     Path html;
 
     /** The content of the JSON file. */
-    record Report(
+    record CompareReport(
             Machine machine,
             LoadSpec.KeySpec keys,
             int warmupSeconds,
@@ -149,90 +126,53 @@ final class CompareCommand implements Callable<Integer> {
             Comparison.@Nullable Run ceiling) {}
 
     @Override
-    public Integer call() throws IOException, InterruptedException {
-        PrintWriter out = command.commandLine().getOut();
-        PrintWriter err = command.commandLine().getErr();
-        List<LoadSpec> loads = loads();
-        ServerSystem subjectSystem = system(subject);
-        ServerSystem peerSystem = system(peer);
+    boolean measure() throws IOException, InterruptedException {
+        within("--pairs", pairs, 1, MAX_PAIRS);
+        within("--first-warmup", firstWarmupSeconds, 0, LoadSpec.MAX_SECONDS);
+        List<LoadSpec> loads = checked(() -> options.loads(mixes, clients, ratePerSecond, warmupSeconds, seconds));
+        ServerSystem subjectSystem = checked(() -> servers.named(subject));
+        ServerSystem peerSystem = checked(() -> servers.named(peer));
         for (ServerSystem system : List.of(subjectSystem, peerSystem)) {
             requireServed(loads, system);
             if (followers && !system.hasFollowers()) {
-                throw new ParameterException(
-                        command.commandLine(), "--followers: " + system.label() + " has none that could be told apart");
+                throw usage("--followers: " + system.label() + " has none that could be told apart");
             }
         }
         int systems = noCeiling ? 2 : 3;
         int runs = 2 * pairs + systems - 2;
-        out.printf(
-                "%d pairs of %d loads: about %d minutes%n",
+        say(
+                "%d pairs of %d loads: about %d minutes",
                 pairs,
                 loads.size(),
                 Math.max(1, (runs * loads.size() * (seconds + warmupSeconds) + systems * firstWarmupSeconds) / 60));
-        out.flush();
-        Comparison comparison = new Comparison(loads, firstWarmupSeconds, followers, folder.toAbsolutePath(), line -> {
-            err.println(line);
-            err.flush();
-        });
-        try {
-            Comparison.Run ceiling = noCeiling ? null : comparison.run(new ServerSystem.Null());
-            List<Comparison.Pair> measured = comparison.pairs(pairs, subjectSystem, peerSystem);
-            for (int pair = 0; pair < pairs; pair++) {
-                out.printf("pair %d of %d%n%s%n", pair + 1, pairs, CompareTable.pair(measured.get(pair)));
-            }
-            List<CompareTable.Ratio> ratios = CompareTable.ratios(measured, ceiling);
-            out.printf("%s / %s%n%s", subjectSystem.label(), peerSystem.label(), CompareTable.of(ratios));
-            out.flush();
-            Machine machine = Machine.now();
-            if (json != null) {
-                JsonFile.write(json, new Report(machine, options.keySpec(), warmupSeconds, ratios, measured, ceiling));
-            }
-            if (html != null) {
-                Files.writeString(html, ComparePage.of(machine, ratios, measured, ceiling));
-            }
-            return 0;
-        } catch (LoadFailedException | LoopbackCluster.Failure e) {
-            err.println(e.getMessage());
-            return 1;
+        Comparison comparison = new Comparison(loads, firstWarmupSeconds, followers, servers.folder(), this::note);
+        Comparison.Run ceiling = noCeiling ? null : comparison.run(new ServerSystem.Null());
+        List<Comparison.Pair> measured = comparison.pairs(pairs, subjectSystem, peerSystem);
+        for (int pair = 0; pair < pairs; pair++) {
+            say("pair %d of %d%n%s", pair + 1, pairs, CompareTable.pair(measured.get(pair)));
         }
-    }
-
-    private List<LoadSpec> loads() {
-        if (pairs < 1 || pairs > MAX_PAIRS) {
-            throw new ParameterException(
-                    command.commandLine(), "--pairs is " + pairs + "; allowed are 1 to " + MAX_PAIRS);
+        List<CompareTable.Ratio> ratios = CompareTable.ratios(measured, ceiling);
+        say("%s / %s", subjectSystem.label(), peerSystem.label());
+        say(CompareTable.of(ratios));
+        Machine machine = Machine.now();
+        if (json != null) {
+            writeJson(json, new CompareReport(machine, options.keySpec(), warmupSeconds, ratios, measured, ceiling));
         }
-        if (firstWarmupSeconds < 0 || firstWarmupSeconds > LoadSpec.MAX_SECONDS) {
-            throw new ParameterException(
-                    command.commandLine(),
-                    "--first-warmup is " + firstWarmupSeconds + "; allowed are 0 to " + LoadSpec.MAX_SECONDS);
+        if (html != null) {
+            Files.writeString(html, ComparePage.of(machine, ratios, measured, ceiling));
         }
-        try {
-            return options.loads(mixes, clients, ratePerSecond, warmupSeconds, seconds);
-        } catch (IllegalArgumentException e) {
-            throw new ParameterException(command.commandLine(), e.getMessage(), e);
-        }
+        return true;
     }
 
     private void requireServed(List<LoadSpec> loads, ServerSystem system) {
         for (LoadSpec load : loads) {
             if (!system.serves(load.mix())) {
-                throw new ParameterException(
-                        command.commandLine(),
-                        "--mix: " + system.label() + " has no " + load.mix() + "; compare it by "
-                                + Arrays.stream(Mix.values())
-                                        .filter(system::serves)
-                                        .map(Mix::label)
-                                        .collect(Collectors.joining(", ")));
+                throw usage("--mix: " + system.label() + " has no " + load.mix() + "; compare it by "
+                        + Arrays.stream(Mix.values())
+                                .filter(system::serves)
+                                .map(Mix::label)
+                                .collect(Collectors.joining(", ")));
             }
-        }
-    }
-
-    private ServerSystem system(String word) {
-        try {
-            return ServerSystem.named(word, List.of(javaOptions.trim().split("\\s+", -1)));
-        } catch (IllegalArgumentException e) {
-            throw new ParameterException(command.commandLine(), e.getMessage(), e);
         }
     }
 }

@@ -1,9 +1,11 @@
 package io.lockstep.bench;
 
+import static io.lockstep.bench.compare.Figures.figure;
+
 import io.lockstep.bench.compare.Comparison;
 import io.lockstep.bench.compare.Comparison.Measured;
 import io.lockstep.bench.compare.Comparison.Pair;
-import io.lockstep.bench.compare.Spread;
+import io.lockstep.bench.compare.Rounds;
 import io.lockstep.bench.load.LoadResult;
 import io.lockstep.bench.load.LoadSpec;
 import io.lockstep.charts.Axis;
@@ -15,7 +17,6 @@ import io.lockstep.charts.PointChart;
 import io.lockstep.charts.Series;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
@@ -115,13 +116,13 @@ final class ComparePage {
                     number(measured, ratio.throughput().median()),
                     number(measured, ratio.throughput().greatest()),
                     number(measured, ratio.p99().median()),
-                    ofCeiling == null ? "-" : String.format(Locale.ROOT, "%.0f %%", ofCeiling * 100)));
+                    ofCeiling == null ? "-" : figure("%.0f %%", ofCeiling * 100)));
         }
         return rows;
     }
 
     private static String number(boolean measured, double value) {
-        return measured ? String.format(Locale.ROOT, "%.2f", value) : "-";
+        return measured ? figure("%.2f", value) : "-";
     }
 
     /** The runs of one system. Each run contains all loads. */
@@ -143,11 +144,8 @@ final class ComparePage {
         }
 
         double median(int load, ToDoubleFunction<LoadResult> figure) {
-            return Spread.of(runs.stream()
-                            .map(run -> figure.applyAsDouble(
-                                    run.measured().get(load).load()))
-                            .toList())
-                    .median();
+            return new Rounds<>(runs)
+                    .median(run -> figure.applyAsDouble(run.measured().get(load).load()));
         }
     }
 

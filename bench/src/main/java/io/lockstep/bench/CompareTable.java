@@ -1,5 +1,7 @@
 package io.lockstep.bench;
 
+import static io.lockstep.bench.compare.Figures.figure;
+
 import io.lockstep.bench.compare.Comparison;
 import io.lockstep.bench.compare.Comparison.Measured;
 import io.lockstep.bench.compare.Comparison.Pair;
@@ -7,7 +9,6 @@ import io.lockstep.bench.compare.Spread;
 import io.lockstep.text.TextTable;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +25,7 @@ final class CompareTable {
             Spread p99,
             @Nullable Double medianOfCeiling) {}
 
-    static String pair(Pair pair) {
+    static TextTable pair(Pair pair) {
         String subject = pair.subject().system();
         String peer = pair.peer().system();
         TextTable table = new TextTable(
@@ -48,20 +49,20 @@ final class CompareTable {
             table.row(
                     ours.load().mix(),
                     LoadTable.clients(ours.load().clients(), ours.load().ratePerSecond()),
-                    number("%.0f", ours.load().perSecond()),
-                    number("%.0f", theirs.load().perSecond()),
-                    number("%.2f", ratio(ours, theirs, CompareTable::perSecond)),
+                    figure("%.0f", ours.load().perSecond()),
+                    figure("%.0f", theirs.load().perSecond()),
+                    figure("%.2f", ratio(ours, theirs, CompareTable::perSecond)),
                     LoadTable.millis(ours.load().latencyMicros().p50()),
                     LoadTable.millis(theirs.load().latencyMicros().p50()),
                     LoadTable.millis(ours.load().latencyMicros().p99()),
                     LoadTable.millis(theirs.load().latencyMicros().p99()),
-                    number("%.1f", ours.serverCpuSeconds()),
-                    number("%.1f", theirs.serverCpuSeconds()),
+                    figure("%.1f", ours.serverCpuSeconds()),
+                    figure("%.1f", theirs.serverCpuSeconds()),
                     "" + ours.serverResidentMiB(),
                     "" + theirs.serverResidentMiB(),
                     ours.load().failed() + "/" + theirs.load().failed());
         }
-        return table.toString();
+        return table;
     }
 
     static List<Ratio> ratios(List<Pair> pairs, Comparison.@Nullable Run ceiling) {
@@ -111,7 +112,7 @@ final class CompareTable {
         return divisor == 0 ? 0 : figure.applyAsDouble(ours) / divisor;
     }
 
-    static String of(List<Ratio> ratios) {
+    static TextTable of(List<Ratio> ratios) {
         TextTable table = new TextTable(
                 "load",
                 "clients",
@@ -127,18 +128,14 @@ final class CompareTable {
             table.row(
                     ratio.mix(),
                     LoadTable.clients(ratio.clients(), ratio.ratePerSecond()),
-                    number("%.2f", ratio.throughput().least()),
-                    number("%.2f", ratio.throughput().median()),
-                    number("%.2f", ratio.throughput().greatest()),
-                    number("%.2f", ratio.p99().least()),
-                    number("%.2f", ratio.p99().median()),
-                    number("%.2f", ratio.p99().greatest()),
-                    ofCeiling == null ? "-" : number("%.0f %%", ofCeiling * 100));
+                    figure("%.2f", ratio.throughput().least()),
+                    figure("%.2f", ratio.throughput().median()),
+                    figure("%.2f", ratio.throughput().greatest()),
+                    figure("%.2f", ratio.p99().least()),
+                    figure("%.2f", ratio.p99().median()),
+                    figure("%.2f", ratio.p99().greatest()),
+                    ofCeiling == null ? "-" : figure("%.0f %%", ofCeiling * 100));
         }
-        return table.toString();
-    }
-
-    private static String number(String format, double value) {
-        return String.format(Locale.ROOT, format, value);
+        return table;
     }
 }

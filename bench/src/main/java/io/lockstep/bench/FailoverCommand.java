@@ -1,14 +1,14 @@
 package io.lockstep.bench;
 
+import static io.lockstep.bench.compare.Figures.figure;
+
+import io.lockstep.bench.compare.Rounds;
 import io.lockstep.bench.compare.Spread;
+import io.lockstep.bench.failover.Fault;
 import io.lockstep.bench.failover.SteadyWriter;
-import io.lockstep.bench.load.Connections;
-import io.lockstep.bench.load.LoadSpec;
 import io.lockstep.harness.cluster.LoopbackCluster;
 import io.lockstep.text.TextTable;
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -42,41 +42,31 @@ final class FailoverCommand extends ClusterCommand {
     int wantedMillis;
 
     @Override
-    public Integer call() throws IOException, InterruptedException {
+    boolean measure() throws IOException, InterruptedException {
         within("--rounds", rounds, 1, 1_000);
-        return measure(this::failOver);
-    }
-
-    private boolean failOver(LoopbackCluster cluster) throws IOException, InterruptedException {
-        int members = cluster.endpoints().size();
-        try (Connections connections = new Connections(new LoadSpec.Target(cluster.endpoints(), members));
-                SteadyWriter writer = new SteadyWriter(connections, members)) {
-            List<Double> gaps = new ArrayList<>();
-            for (int round = 1; round <= rounds; round++) {
-                TimeUnit.MILLISECONDS.sleep(QUIET_MILLIS);
-                int leader = cluster.leader();
-                long killedNanos = System.nanoTime();
-                cluster.kill(leader);
-                double millis = writer.awaitWriteSince(killedNanos, TIMEOUT_SECONDS) / 1e6;
-                gaps.add(millis);
-                say("%2d: n%d led and was killed; written again after %,.0f ms", round, leader + 1, millis);
-                cluster.restart(leader);
-                cluster.awaitReady();
-            }
-            return verdict(Spread.of(gaps), writer.stop());
-        }
+        LoopbackCluster cluster = start(system());
+        SteadyWriter writer =
+                own(new SteadyWriter(connect(cluster, 1), cluster.endpoints().size()));
+        Rounds<Double> gaps = Rounds.of(rounds, Fault.kill(cluster), (kill, round) -> {
+            TimeUnit.MILLISECONDS.sleep(QUIET_MILLIS);
+            int leader = cluster.leader();
+            double millis = kill.hit(leader, since -> writer.awaitWriteSince(since, TIMEOUT_SECONDS) / 1e6);
+            say("%2d: n%d led and was killed; written again after %,.0f ms", round, leader + 1, millis);
+            return millis;
+        });
+        return verdict(Spread.of(gaps.results()), writer.stop());
     }
 
     private boolean verdict(Spread gaps, SteadyWriter.Outcome written) {
         say(new TextTable("killed", "least ms", "median ms", "longest ms", "acknowledged", "unknown", "lost")
                 .row(
-                        figure(rounds),
+                        (long) rounds,
                         figure("%,.0f", gaps.least()),
                         figure("%,.0f", gaps.median()),
                         figure("%,.0f", gaps.greatest()),
-                        figure(written.acknowledged()),
-                        figure(written.unknown()),
-                        figure(written.lost())));
+                        written.acknowledged(),
+                        written.unknown(),
+                        written.lost()));
         return written.lost() == 0 && gaps.median() <= wantedMillis;
     }
 }

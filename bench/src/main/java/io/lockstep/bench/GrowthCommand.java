@@ -1,14 +1,15 @@
 package io.lockstep.bench;
 
+import static io.lockstep.bench.compare.Figures.figure;
+
 import io.lockstep.api.DeleteRangeRequest;
 import io.lockstep.api.KVGrpc;
 import io.lockstep.api.PutRequest;
 import io.lockstep.api.RangeRequest;
 import io.lockstep.bench.compare.Comparison;
 import io.lockstep.bench.compare.Comparison.Measured;
-import io.lockstep.bench.compare.ServerSystem;
+import io.lockstep.bench.compare.Rounds;
 import io.lockstep.bench.compare.Spread;
-import io.lockstep.bench.load.Connections;
 import io.lockstep.bench.load.LoadGenerator;
 import io.lockstep.bench.load.LoadSpec;
 import io.lockstep.bench.load.LoadSpec.KeySpec;
@@ -108,24 +109,23 @@ final class GrowthCommand extends ClusterCommand {
     int warmupSeconds;
 
     @Override
-    public Integer call() throws IOException, InterruptedException {
+    boolean measure() throws IOException, InterruptedException {
         within("--keys", keys, SMALL_RANGE_SHARE, KeySpec.MAX_COUNT);
         within("--pairs", pairs, 1, 100);
         within("--first-warmup", warmupSeconds, 0, LoadSpec.MAX_SECONDS);
         LoadSpec ofFew = load(Mix.PUT, few);
         LoadSpec ofMany = load(Mix.PUT, keys);
-        ServerSystem system = servers.system(command);
-        return measure(system, 0, many -> {
-            fill(many, ofMany);
-            try (LoopbackCluster small = LoopbackCluster.start(system, servers.folder())) {
-                fill(small, ofFew);
-                loads(small, many);
-            }
-            ranges(many);
-            queue(many);
-            startAgain(many);
-            return true;
-        });
+        LoopbackCluster many = start(system());
+        fill(many, ofMany);
+        try (LoopbackCluster small = LoopbackCluster.start(system(), servers.folder())) {
+            fill(small, ofFew);
+            loads(small, many);
+        }
+        KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(connect(many, 1).channel(0));
+        ranges(kv);
+        queue(kv);
+        startAgain(many);
+        return true;
     }
 
     private LoadSpec load(Mix mix, int count) {
@@ -135,67 +135,37 @@ final class GrowthCommand extends ClusterCommand {
 
     /** Writes all keys, warms the cluster up, and waits until it is idle. */
     private void fill(LoopbackCluster cluster, LoadSpec load) throws IOException, InterruptedException {
-        long begin = System.nanoTime();
-        LoadSpec.Target target = LoadSpec.Target.of(cluster.endpoints(), clients);
-        try (Connections connections = new Connections(target)) {
-            LoadGenerator generator = new LoadGenerator(connections);
-            generator.preload(load);
-            say("%,d keys written in %.0f s", load.keys().count(), (System.nanoTime() - begin) / 1e9);
-            if (warmupSeconds > 0) {
-                // Warm up with each kind of load for the same time. A mixed load would make too few gets for the JVM to
-                // compile their code before the measurement.
-                for (Mix mix : LOADS) {
-                    generator.run(new LoadSpec(
-                            mix, clients, 0, 0, Math.max(1, warmupSeconds / LOADS.size()), load.keys(), load.seed()));
-                }
+        LoadGenerator generator = new LoadGenerator(connect(cluster, clients));
+        say("%,d keys written in %.0f s", load.keys().count(), secondsOf(() -> generator.preload(load)));
+        if (warmupSeconds > 0) {
+            // Warm up with each kind of load for the same time. A mixed load would make too few gets for the JVM to
+            // compile their code before the measurement.
+            for (Mix mix : LOADS) {
+                generator.run(load(mix, load.keys().count()).lasting(Math.max(1, warmupSeconds / LOADS.size())));
             }
         }
-        begin = System.nanoTime();
-        cluster.settle();
-        say("at rest after %.0f s more", (System.nanoTime() - begin) / 1e9);
+        say("at rest after %.0f s more", secondsOf(cluster::settle));
     }
 
     private void loads(LoopbackCluster small, LoopbackCluster large) throws IOException, InterruptedException {
         TextTable table = new TextTable(
-                "median of " + pairs, figure(few) + " keys", figure(keys) + " keys", "ratio", "least", "most");
+                "median of " + pairs, figure("%,d keys", few), figure("%,d keys", keys), "ratio", "least", "most");
         List<Measured> allOfFew = new ArrayList<>();
         List<Measured> allOfMany = new ArrayList<>();
         for (Mix mix : LOADS) {
-            List<Measured> ofFew = new ArrayList<>();
-            List<Measured> ofMany = new ArrayList<>();
-            for (int pair = 0; pair < pairs; pair++) {
-                // The two runs are adjacent and their order alternates, so that changes in the machine's speed affect
-                // both clusters alike.
-                if (pair % 2 == 0) {
-                    ofFew.add(Comparison.measure(small, load(mix, few)));
-                }
-                ofMany.add(Comparison.measure(large, load(mix, keys)));
-                if (pair % 2 != 0) {
-                    ofFew.add(Comparison.measure(small, load(mix, few)));
-                }
-            }
-            row(
-                    table,
-                    mix.label() + " per second",
-                    ofFew,
-                    ofMany,
-                    each -> each.load().perSecond());
-            row(
-                    table,
-                    mix.label() + " p99, ms",
-                    ofFew,
-                    ofMany,
-                    each -> each.load().latencyMicros().p99() / 1_000);
-            row(table, mix.label() + ", µs of the members' CPU", ofFew, ofMany, this::cpuMicrosOfCall);
-            allOfFew.addAll(ofFew);
-            allOfMany.addAll(ofMany);
+            List<Rounds<Measured>> both = Rounds.inTurn(
+                    pairs,
+                    List.of(small, large),
+                    (cluster, pair) -> Comparison.measure(cluster, load(mix, cluster == small ? few : keys)));
+            row(table, mix + " per second", both, each -> each.load().perSecond());
+            row(table, mix + " p99, ms", both, each -> each.load().p99Millis());
+            row(table, mix + ", µs of the members' CPU", both, this::cpuMicrosOfCall);
+            allOfFew.addAll(both.get(0).results());
+            allOfMany.addAll(both.get(1).results());
         }
-        row(
-                table,
-                "memory of a member, MiB",
-                allOfFew,
-                allOfMany,
-                each -> (double) each.serverResidentMiB() / small.endpoints().size());
+        List<Rounds<Measured>> all = List.of(new Rounds<>(allOfFew), new Rounds<>(allOfMany));
+        double members = small.endpoints().size();
+        row(table, "memory of a member, MiB", all, each -> each.serverResidentMiB() / members);
         say(table);
     }
 
@@ -208,44 +178,34 @@ final class GrowthCommand extends ClusterCommand {
         return 1e6 * measured.serverCpuSeconds() / calls;
     }
 
+    /** @param both the runs on the small cluster, and those on the large one */
     private static void row(
-            TextTable table, String what, List<Measured> few, List<Measured> many, ToDoubleFunction<Measured> value) {
-        List<Double> ratios = new ArrayList<>();
-        for (int pair = 0; pair < few.size(); pair++) {
-            ratios.add(value.applyAsDouble(many.get(pair)) / value.applyAsDouble(few.get(pair)));
-        }
-        Spread spread = Spread.of(ratios);
+            TextTable table, String what, List<Rounds<Measured>> both, ToDoubleFunction<Measured> value) {
+        Spread spread = both.get(1).ratioTo(both.get(0), value);
         table.row(
                 what,
-                figure("%,.1f", median(few, value)),
-                figure("%,.1f", median(many, value)),
+                figure("%,.1f", both.get(0).median(value)),
+                figure("%,.1f", both.get(1).median(value)),
                 figure("%.2f", spread.median()),
                 figure("%.2f", spread.least()),
                 figure("%.2f", spread.greatest()));
-    }
-
-    private static double median(List<Measured> measured, ToDoubleFunction<Measured> value) {
-        return Spread.of(measured.stream().map(value::applyAsDouble).toList()).median();
     }
 
     /**
      * Measures range reads. They are stale reads, because linearizable reads would add the same time to every range and
      * hide the differences.
      */
-    private void ranges(LoopbackCluster cluster) {
+    private void ranges(KVGrpc.KVBlockingStub kv) throws IOException, InterruptedException {
         int small = keys / SMALL_RANGE_SHARE;
         int large = keys / LARGE_RANGE_SHARE;
-        try (Connections connections = new Connections(LoadSpec.Target.of(cluster.endpoints(), 1))) {
-            KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(connections.channel(0));
-            TextTable table =
-                    new TextTable("in a range of, median ms", figure(small) + " keys", figure(large) + " keys");
-            table.row(
-                    "first " + LISTED + ", and the count",
-                    millis(kv, list(small, LISTED)),
-                    millis(kv, list(large, LISTED)));
-            table.row("count", millis(kv, count(small)), millis(kv, count(large)));
-            say(table);
-        }
+        TextTable table =
+                new TextTable("in a range of, median ms", figure("%,d keys", small), figure("%,d keys", large));
+        table.row(
+                "first " + LISTED + ", and the count",
+                millis(kv, list(small, LISTED)),
+                millis(kv, list(large, LISTED)));
+        table.row("count", millis(kv, count(small)), millis(kv, count(large)));
+        say(table);
     }
 
     /** Returns a request that lists the range of the first {@code count} keys. */
@@ -264,18 +224,15 @@ final class GrowthCommand extends ClusterCommand {
                 .setSerializable(true);
     }
 
-    private static String millis(KVGrpc.KVBlockingStub kv, RangeRequest request) {
-        List<Double> millis = new ArrayList<>();
-        for (int call = 0; call < CALLS; call++) {
-            millis.add(millisOf(() -> kv.range(request)));
-        }
-        return median(millis);
+    private static String millis(KVGrpc.KVBlockingStub kv, RangeRequest request)
+            throws IOException, InterruptedException {
+        return median(
+                Rounds.of(CALLS, request, (same, call) -> millisOf(kv, same)).results());
     }
 
-    private static double millisOf(Runnable call) {
-        long begin = System.nanoTime();
-        call.run();
-        return (System.nanoTime() - begin) / 1e6;
+    private static double millisOf(KVGrpc.KVBlockingStub kv, RangeRequest request)
+            throws IOException, InterruptedException {
+        return 1_000 * secondsOf(() -> kv.range(request));
     }
 
     private static String median(List<Double> millis) {
@@ -287,36 +244,33 @@ final class GrowthCommand extends ClusterCommand {
      * a key back. The deleted keys must not slow down that read. Gets of a single key are measured alongside as the
      * baseline.
      */
-    private void queue(LoopbackCluster cluster) {
+    private void queue(KVGrpc.KVBlockingStub kv) throws IOException, InterruptedException {
         int part = Math.min(keys / TAKEN_SHARE, MOST_TAKEN) / LISTED / QUEUE_PARTS;
         int roundsPerLook = Math.max(1, part / QUEUE_LOOKS);
         TextTable table = new TextTable("from a queue just served, median ms", "its first key", "a get");
-        try (Connections connections = new Connections(LoadSpec.Target.of(cluster.endpoints(), 1))) {
-            KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(connections.channel(0));
-            RangeRequest first = list(keys, 1);
-            RangeRequest last = RangeRequest.newBuilder()
-                    .setKey(KeySpec.key(keys - 1))
-                    .setSerializable(true)
-                    .build();
-            List<Double> firsts = new ArrayList<>();
-            List<Double> gets = new ArrayList<>();
-            for (int round = 1; round <= QUEUE_PARTS * part; round++) {
-                int end = round * LISTED;
-                kv.deleteRange(DeleteRangeRequest.newBuilder()
-                        .setKey(KeySpec.key(0))
-                        .setRangeEnd(KeySpec.key(end))
-                        .build());
-                if (round % (2 * roundsPerLook) == 0) {
-                    firsts.add(millisOf(() -> kv.range(first)));
-                } else if (round % roundsPerLook == 0) {
-                    gets.add(millisOf(() -> kv.range(last)));
-                }
-                kv.put(PutRequest.newBuilder().setKey(KeySpec.key(end - 1)).build());
-                if (round % part == 0) {
-                    table.row("up to " + figure(end) + " taken", median(firsts), median(gets));
-                    firsts.clear();
-                    gets.clear();
-                }
+        RangeRequest first = list(keys, 1);
+        RangeRequest last = RangeRequest.newBuilder()
+                .setKey(KeySpec.key(keys - 1))
+                .setSerializable(true)
+                .build();
+        List<Double> firsts = new ArrayList<>();
+        List<Double> gets = new ArrayList<>();
+        for (int round = 1; round <= QUEUE_PARTS * part; round++) {
+            int end = round * LISTED;
+            kv.deleteRange(DeleteRangeRequest.newBuilder()
+                    .setKey(KeySpec.key(0))
+                    .setRangeEnd(KeySpec.key(end))
+                    .build());
+            if (round % (2 * roundsPerLook) == 0) {
+                firsts.add(millisOf(kv, first));
+            } else if (round % roundsPerLook == 0) {
+                gets.add(millisOf(kv, last));
+            }
+            kv.put(PutRequest.newBuilder().setKey(KeySpec.key(end - 1)).build());
+            if (round % part == 0) {
+                table.row(figure("up to %,d taken", end), median(firsts), median(gets));
+                firsts.clear();
+                gets.clear();
             }
         }
         say(table);

@@ -1,17 +1,15 @@
 package io.lockstep.bench;
 
+import io.lockstep.bench.compare.Rounds;
 import io.lockstep.bench.compare.ServerSystem;
-import io.lockstep.bench.compare.Spread;
 import io.lockstep.bench.failover.AbandonedLease;
+import io.lockstep.bench.failover.Fault;
 import io.lockstep.bench.failover.SteadyWriter;
 import io.lockstep.bench.load.Connections;
-import io.lockstep.bench.load.LoadSpec;
 import io.lockstep.harness.cluster.FreezableDisks;
 import io.lockstep.harness.cluster.LoopbackCluster;
 import io.lockstep.text.TextTable;
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -40,73 +38,49 @@ final class HungDiskCommand extends ClusterCommand {
             description = "Number of times that the leader's disk is frozen. Default: ${DEFAULT-VALUE}.")
     int rounds;
 
-    private final List<Double> untilWrite = new ArrayList<>();
-    private final List<Double> untilLeaseEnd = new ArrayList<>();
+    private record Delays(double writeMillis, double leaseMillis) {}
 
     @Override
-    public Integer call() throws InterruptedException {
+    boolean measure() throws IOException, InterruptedException {
         within("--rounds", rounds, 1, 1_000);
-        ServerSystem system = servers.system(command);
-        try (FreezableDisks disks = FreezableDisks.create(system.members())) {
-            return measure(
-                    system,
-                    () -> LoopbackCluster.startIn(disks.dataFolders(), system, servers.folder()),
-                    cluster -> hang(cluster, disks));
-        } catch (IOException e) {
-            return failed(String.valueOf(e.getMessage()));
-        }
-    }
-
-    private boolean hang(LoopbackCluster cluster, FreezableDisks disks) throws IOException, InterruptedException {
-        int members = cluster.endpoints().size();
-        try (Connections connections = new Connections(new LoadSpec.Target(cluster.endpoints(), members));
-                SteadyWriter writer = new SteadyWriter(connections, members)) {
-            for (int round = 1; round <= rounds; round++) {
-                TimeUnit.MILLISECONDS.sleep(QUIET_MILLIS);
-                int leader = cluster.leader();
-                AbandonedLease lease = new AbandonedLease(connections.channel((leader + 1) % members), TTL_SECONDS);
-                disks.freeze(leader);
-                try {
-                    awaitService(writer, lease);
-                } finally {
-                    disks.thaw(leader);
-                }
-                say(
-                        "%2d: the disk of n%d hung; written again after %,.0f ms, the lease ended after %,.0f ms",
-                        round, leader + 1, untilWrite.get(round - 1), untilLeaseEnd.get(round - 1));
-                cluster.awaitReady();
-            }
-            return verdict(writer.stop());
-        }
+        ServerSystem system = system();
+        FreezableDisks disks = own(FreezableDisks.create(system.members()));
+        LoopbackCluster cluster = own(LoopbackCluster.startIn(disks.dataFolders(), system, servers.folder()));
+        Connections connections = connect(cluster, 1);
+        SteadyWriter writer =
+                own(new SteadyWriter(connections, cluster.endpoints().size()));
+        Rounds<Delays> all = Rounds.of(rounds, new Fault(cluster, disks::freeze, disks::thaw), (hang, round) -> {
+            TimeUnit.MILLISECONDS.sleep(QUIET_MILLIS);
+            int leader = cluster.leader();
+            AbandonedLease lease = new AbandonedLease(connections.channel(leader + 1), TTL_SECONDS);
+            Delays delays = hang.hit(leader, since -> awaitService(writer, lease));
+            say(
+                    "%2d: the disk of n%d hung; written again after %,.0f ms, the lease ended after %,.0f ms",
+                    round, leader + 1, delays.writeMillis(), delays.leaseMillis());
+            return delays;
+        });
+        return verdict(all, writer.stop());
     }
 
     /**
      * Measures how long writes and the lease's expiry are delayed. Writes count as resumed when their longest pause
      * ends, because the followers may still commit the first puts after the freeze.
      */
-    private void awaitService(SteadyWriter writer, AbandonedLease lease) throws InterruptedException {
+    private static Delays awaitService(SteadyWriter writer, AbandonedLease lease) throws InterruptedException {
         long frozenNanos = System.nanoTime();
         writer.forgetPauses();
         lease.awaitEnd(TIMEOUT_SECONDS);
-        untilLeaseEnd.add((System.nanoTime() - frozenNanos) / 1e6);
+        double leaseMillis = (System.nanoTime() - frozenNanos) / 1e6;
         writer.awaitWriteSince(System.nanoTime(), TIMEOUT_SECONDS);
-        untilWrite.add((writer.endOfLongestPause() - frozenNanos) / 1e6);
+        return new Delays((writer.endOfLongestPause() - frozenNanos) / 1e6, leaseMillis);
     }
 
-    private boolean verdict(SteadyWriter.Outcome written) {
+    private boolean verdict(Rounds<Delays> all, SteadyWriter.Outcome written) {
         TextTable table = new TextTable("from the freeze until", "least ms", "median ms", "longest ms");
-        row(table, "writes continue", Spread.of(untilWrite));
-        row(table, "the lease ends", Spread.of(untilLeaseEnd));
+        all.spread(Delays::writeMillis).addTo(table, "writes continue", "%,.0f");
+        all.spread(Delays::leaseMillis).addTo(table, "the lease ends", "%,.0f");
         say(table);
         say("puts: %,d acknowledged, %,d unknown, %,d lost", written.acknowledged(), written.unknown(), written.lost());
         return written.lost() == 0;
-    }
-
-    private static void row(TextTable table, String what, Spread millis) {
-        table.row(
-                what,
-                figure("%,.0f", millis.least()),
-                figure("%,.0f", millis.median()),
-                figure("%,.0f", millis.greatest()));
     }
 }

@@ -1,5 +1,8 @@
 package io.lockstep.bench;
 
+import static io.lockstep.bench.compare.Figures.figure;
+
+import io.lockstep.bench.compare.Rounds;
 import io.lockstep.bench.compare.ServerSystem;
 import io.lockstep.bench.compare.Spread;
 import io.lockstep.bench.load.Caller;
@@ -11,9 +14,7 @@ import io.lockstep.bench.load.Mix;
 import io.lockstep.harness.cluster.LoopbackCluster;
 import io.lockstep.text.TextTable;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.function.ToDoubleFunction;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -63,62 +64,48 @@ final class JavaClientCommand extends ClusterCommand {
     @Mixin
     LoadOptions options = new LoadOptions();
 
-    private record Load(String name, Caller caller, int inFlight, List<LoadResult> results) {
-        Load(String name, Caller caller, int inFlight) {
-            this(name, caller, inFlight, new ArrayList<>());
-        }
-
-        Spread of(ToDoubleFunction<LoadResult> figure) {
-            return Spread.of(results.stream().map(figure::applyAsDouble).toList());
-        }
-
-        long failed() {
-            return results.stream().mapToLong(LoadResult::failed).sum();
-        }
-    }
+    private record Load(String name, Caller caller, int inFlight) {}
 
     @Override
-    public Integer call() throws IOException, InterruptedException {
+    boolean measure() throws IOException, InterruptedException {
         within("--rounds", rounds, 1, 100);
         within("--seconds", seconds, 1, LoadSpec.MAX_SECONDS);
         within("--first-warmup", warmupSeconds, 0, LoadSpec.MAX_SECONDS);
-        ServerSystem other = servers.named(peer, command);
-        return measure(ours -> {
-            try (LoopbackCluster theirs = LoopbackCluster.start(other, servers.folder());
-                    Caller jetcd = JavaClients.jetcd(theirs.endpoints());
-                    Caller numbered = JavaClients.lockstep(ours.endpoints(), true);
-                    Caller plain = JavaClients.lockstep(ours.endpoints(), false);
-                    Caller adders = JavaClients.adding(ours.endpoints(), ADDERS)) {
-                List<Load> loads = List.of(
-                        new Load("put, jetcd on " + other.label(), jetcd, IN_FLIGHT),
-                        new Load("put, numbered", numbered, IN_FLIGHT),
-                        new Load("put, plain", plain, IN_FLIGHT),
-                        new Load("add, " + ADDERS + " clients", adders, ADDERS),
-                        new Load("put, numbered", numbered, 1),
-                        new Load("put, plain", plain, 1));
-                run(loads, List.of(ours, theirs));
-                say(table(loads));
-                return loads.stream().allMatch(each -> each.failed() == 0);
+        ServerSystem other = named(peer);
+        LoopbackCluster ours = start(system());
+        LoopbackCluster theirs = start(other);
+        Caller jetcd = own(JavaClients.jetcd(theirs.endpoints()));
+        Caller numbered = own(JavaClients.lockstep(ours.endpoints(), true));
+        Caller plain = own(JavaClients.lockstep(ours.endpoints(), false));
+        Caller adders = own(JavaClients.adding(ours.endpoints(), ADDERS));
+        List<Load> loads = List.of(
+                new Load("put, jetcd on " + other.label(), jetcd, IN_FLIGHT),
+                new Load("put, numbered", numbered, IN_FLIGHT),
+                new Load("put, plain", plain, IN_FLIGHT),
+                new Load("add, " + ADDERS + " clients", adders, ADDERS),
+                new Load("put, numbered", numbered, 1),
+                new Load("put, plain", plain, 1));
+        if (warmupSeconds > 0) {
+            run(loads, 1, warmupSeconds, List.of(ours, theirs));
+        }
+        List<Rounds<LoadResult>> results = run(loads, rounds, seconds, List.of(ours, theirs));
+        say(table(loads, results));
+        return results.stream().allMatch(each -> each.sum(LoadResult::failed) == 0);
+    }
+
+    private List<Rounds<LoadResult>> run(List<Load> loads, int times, int forSeconds, List<LoopbackCluster> clusters)
+            throws IOException, InterruptedException {
+        return Rounds.inTurn(times, loads, (each, round) -> {
+            LoadResult result =
+                    new LoadGenerator(each.caller()).run(load(Mix.PUT, each.inFlight(), 0, 0, forSeconds, options));
+            for (LoopbackCluster cluster : clusters) {
+                cluster.settle();
             }
+            return result;
         });
     }
 
-    private void run(List<Load> loads, List<LoopbackCluster> clusters) throws IOException, InterruptedException {
-        for (int round = warmupSeconds > 0 ? 0 : 1; round <= rounds; round++) {
-            for (Load each : loads) {
-                LoadResult result = new LoadGenerator(each.caller())
-                        .run(load(Mix.PUT, each.inFlight(), 0, 0, round == 0 ? warmupSeconds : seconds, options));
-                if (round > 0) {
-                    each.results().add(result);
-                }
-                for (LoopbackCluster cluster : clusters) {
-                    cluster.settle();
-                }
-            }
-        }
-    }
-
-    private TextTable table(List<Load> loads) {
+    private TextTable table(List<Load> loads, List<Rounds<LoadResult>> results) {
         TextTable table = new TextTable(
                 "median of " + rounds,
                 "in flight",
@@ -129,23 +116,21 @@ final class JavaClientCommand extends ClusterCommand {
                 "p50 ms",
                 "p99 ms",
                 "failed");
-        double ofJetcd = loads.get(0).of(LoadResult::perSecond).median();
-        for (Load each : loads) {
-            Spread rate = each.of(LoadResult::perSecond);
+        double ofJetcd = results.get(0).median(LoadResult::perSecond);
+        for (int i = 0; i < loads.size(); i++) {
+            Load each = loads.get(i);
+            Rounds<LoadResult> runs = results.get(i);
+            Spread rate = runs.spread(LoadResult::perSecond);
             table.row(
                     each.name(),
-                    figure(each.inFlight()),
+                    (long) each.inFlight(),
                     figure("%,.0f", rate.median()),
                     figure("%,.0f", rate.least()),
                     figure("%,.0f", rate.greatest()),
                     each.inFlight() == IN_FLIGHT ? figure("%.1f", rate.median() / ofJetcd) : "",
-                    figure(
-                            "%,.2f",
-                            each.of(result -> result.latencyMicros().p50()).median() / 1_000),
-                    figure(
-                            "%,.2f",
-                            each.of(result -> result.latencyMicros().p99()).median() / 1_000),
-                    figure(each.failed()));
+                    figure("%,.2f", runs.median(LoadResult::p50Millis)),
+                    figure("%,.2f", runs.median(LoadResult::p99Millis)),
+                    runs.sum(LoadResult::failed));
         }
         return table;
     }

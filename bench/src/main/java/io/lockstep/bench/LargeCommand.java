@@ -1,9 +1,10 @@
 package io.lockstep.bench;
 
+import static io.lockstep.bench.compare.Figures.figure;
+
 import io.lockstep.api.StatusResponse;
 import io.lockstep.bench.compare.Comparison;
 import io.lockstep.bench.compare.ServerSystem;
-import io.lockstep.bench.load.Connections;
 import io.lockstep.bench.load.LoadGenerator;
 import io.lockstep.bench.load.LoadResult;
 import io.lockstep.bench.load.LoadSpec;
@@ -11,12 +12,10 @@ import io.lockstep.bench.load.Mix;
 import io.lockstep.client.Endpoint;
 import io.lockstep.client.KvClient;
 import io.lockstep.harness.cluster.LoopbackCluster;
-import io.lockstep.harness.server.ServerKind;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
 import java.util.List;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -35,6 +34,8 @@ final class LargeCommand extends ClusterCommand {
     private static final int CLIENTS = 64;
     private static final int VALUE_BYTES = 4096;
     private static final Duration TIMEOUT = Duration.ofMinutes(30);
+    /** A quota that the data can't reach. */
+    private static final String QUOTA = "--quota-backend-bytes=" + (100L << 30);
 
     @Option(
             names = "--keys",
@@ -51,50 +52,20 @@ final class LargeCommand extends ClusterCommand {
             description = "Measured time of each load, after as long a warm-up. Default: ${DEFAULT-VALUE}.")
     int seconds;
 
-    private interface Task {
-        void run() throws IOException, InterruptedException;
-    }
-
-    /** The system with a quota that the data can't reach. */
-    private record Roomy(ServerSystem system) implements LoopbackCluster.Servers {
-        @Override
-        public String label() {
-            return system.label();
-        }
-
-        @Override
-        public int members() {
-            return system.members();
-        }
-
-        @Override
-        public boolean answers(String endpoint) throws IOException {
-            return system.answers(endpoint);
-        }
-
-        @Override
-        public List<String> command(ServerKind.Launch launch) {
-            return Stream.concat(system.command(launch).stream(), Stream.of("--quota-backend-bytes=" + (100L << 30)))
-                    .toList();
-        }
-    }
-
     @Override
-    public Integer call() throws IOException, InterruptedException {
+    boolean measure() throws IOException, InterruptedException {
         List<LoadSpec> fills =
                 sizes.stream().sorted().map(keys -> load(Mix.PUT, keys)).toList();
-        ServerSystem system = servers.system(command);
-        return measure(system, () -> LoopbackCluster.start(new Roomy(system), servers.folder()), cluster -> {
-            int filled = 0;
-            long failed = 0;
-            for (LoadSpec fill : fills) {
-                fill(cluster, fill, filled);
-                filled = fill.keys().count();
-                failed += loads(cluster, filled);
-                tasks(cluster);
-            }
-            return failed == 0;
-        });
+        LoopbackCluster cluster = start(new ServerSystem.Wrapped(List.of(), system(), List.of(QUOTA)));
+        int filled = 0;
+        long failed = 0;
+        for (LoadSpec fill : fills) {
+            fill(cluster, fill, filled);
+            filled = fill.keys().count();
+            failed += loads(cluster, filled);
+            tasks(cluster);
+        }
+        return failed == 0;
     }
 
     private LoadSpec load(Mix mix, int keys) {
@@ -104,14 +75,10 @@ final class LargeCommand extends ClusterCommand {
 
     private void fill(LoopbackCluster cluster, LoadSpec load, int from) throws IOException, InterruptedException {
         say("%,d keys", load.keys().count());
-        try (Connections connections = new Connections(LoadSpec.Target.of(cluster.endpoints(), CLIENTS))) {
-            LoadGenerator generator = new LoadGenerator(connections);
-            time(
-                    cluster,
-                    "writing " + figure(load.keys().count() - from) + " new keys in order",
-                    () -> generator.preload(load, from));
-            say("  transactions that were refused or timed out: %,d", generator.repeatedTransactions());
-        }
+        LoadGenerator generator = new LoadGenerator(connect(cluster, CLIENTS));
+        String what = figure("writing %,d new keys in order", load.keys().count() - from);
+        time(cluster, what, () -> generator.preload(load, from));
+        say("  transactions that were refused or timed out: %,d", generator.repeatedTransactions());
     }
 
     /** Returns how many calls failed. */
@@ -125,7 +92,7 @@ final class LargeCommand extends ClusterCommand {
                     "  %s: %,.0f a second, p99 %,.0f ms, %,d failed; a member has %,d MiB",
                     mix,
                     result.perSecond(),
-                    result.latencyMicros().p99() / 1_000,
+                    result.p99Millis(),
                     result.failed(),
                     measured.serverResidentMiB() / cluster.endpoints().size());
         }
@@ -162,14 +129,12 @@ final class LargeCommand extends ClusterCommand {
         }
     }
 
-    private void time(LoopbackCluster cluster, String what, Task task) throws IOException, InterruptedException {
-        long beginNanos = System.nanoTime();
-        task.run();
+    private void time(LoopbackCluster cluster, String what, LoadGenerator.Work task)
+            throws IOException, InterruptedException {
+        double taken = secondsOf(task);
         say(
                 "  %s: %,.1f s; a member has %,d MiB",
-                what,
-                (System.nanoTime() - beginNanos) / 1e9,
-                cluster.usage().residentMiB() / cluster.endpoints().size());
+                what, taken, cluster.usage().residentMiB() / cluster.endpoints().size());
         cluster.settle();
     }
 }

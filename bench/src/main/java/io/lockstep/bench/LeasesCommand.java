@@ -2,7 +2,6 @@ package io.lockstep.bench;
 
 import io.lockstep.bench.lease.Expiries;
 import io.lockstep.bench.lease.LeaseCrowd;
-import io.lockstep.bench.load.Connections;
 import io.lockstep.bench.load.LoadGenerator;
 import io.lockstep.bench.load.LoadResult;
 import io.lockstep.bench.load.LoadSpec;
@@ -78,31 +77,21 @@ final class LeasesCommand extends ClusterCommand {
     LoadOptions options = new LoadOptions();
 
     @Override
-    public Integer call() throws IOException, InterruptedException {
+    boolean measure() throws IOException, InterruptedException {
         within("--leases", leases, 1, 1_000_000);
         within("--ttl", ttlSeconds, 2, 3_600);
-        return measure(this::leases);
+        LoopbackCluster cluster = start(system());
+        Observer observer = own(new Observer(cluster));
+        LeaseCrowd crowd = own(new LeaseCrowd(cluster.endpoints(), leases, ttlSeconds));
+        boolean held = measure(new LoadGenerator(connect(cluster, clients)), crowd);
+        say("%d leader changes; memory of a member up to %,d MiB", observer.leaderChanges(), observer.maxResidentMiB());
+        return held;
     }
 
-    private boolean leases(LoopbackCluster cluster) throws InterruptedException {
-        LoadSpec.Target target = LoadSpec.Target.of(cluster.endpoints(), clients);
-        try (Observer observer = new Observer(cluster);
-                Connections connections = new Connections(target);
-                LeaseCrowd crowd = new LeaseCrowd(cluster.endpoints(), leases, ttlSeconds)) {
-            boolean held = measure(new LoadGenerator(connections), crowd);
-            say(
-                    "%d leader changes; memory of a member up to %,d MiB",
-                    observer.leaderChanges(), observer.maxResidentMiB());
-            return held;
-        }
-    }
-
-    private boolean measure(LoadGenerator puts, LeaseCrowd crowd) throws InterruptedException {
+    private boolean measure(LoadGenerator puts, LeaseCrowd crowd) throws IOException, InterruptedException {
         LoadResult alone = puts.run(spec(warmupSeconds, Math.min(seconds, 20)));
         say("granting %,d leases of %d s ...", leases, ttlSeconds);
-        long begin = System.nanoTime();
-        crowd.grant();
-        say("granted, with a key on each, in %.1f s", (System.nanoTime() - begin) / 1e9);
+        say("granted, with a key on each, in %.1f s", secondsOf(crowd::grant));
 
         long before = crowd.renewed();
         LoadResult beside = puts.run(spec(0, seconds));

@@ -1,5 +1,7 @@
 package io.lockstep.bench;
 
+import static io.lockstep.bench.compare.Figures.figure;
+
 import com.google.common.base.Throwables;
 import com.google.common.collect.Iterators;
 import com.google.protobuf.ByteString;
@@ -9,16 +11,14 @@ import io.lockstep.api.RangeResponse;
 import io.lockstep.api.RangeStreamResponse;
 import io.lockstep.api.TxnRequest;
 import io.lockstep.api.mvcc.KeyValue;
-import io.lockstep.bench.load.Connections;
 import io.lockstep.bench.load.LoadFailedException;
-import io.lockstep.bench.load.LoadSpec;
 import io.lockstep.bench.load.Pacer;
+import io.lockstep.harness.cluster.LoopbackCluster;
 import io.lockstep.harness.process.ProcessUsage;
 import io.lockstep.text.TextTable;
 import java.io.IOException;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAccumulator;
@@ -66,24 +66,20 @@ final class ListCommand extends ClusterCommand {
     int valueBytes;
 
     @Override
-    public Integer call() throws IOException, InterruptedException {
+    boolean measure() throws IOException, InterruptedException {
         within("--megabytes", megabytes, 1, 1_500);
         within("--value-size", valueBytes, 100, 1_000_000);
         if (Runtime.getRuntime().maxMemory() < megabytes * 1_000_000L * HEAP_PER_BYTE) {
             int mebibytes = (HEAP_PER_BYTE + 1) * megabytes;
-            return failed("the heap of this process is too small for one answer of " + megabytes
+            throw new LoadFailedException("the heap of this process is too small for one answer of " + megabytes
                     + " MB: run the command with LOCKSTEP_JVM_OPTIONS='-Xmx" + mebibytes
                     + "m -XX:MaxDirectMemorySize=" + mebibytes + "m', which leaves the members as they are");
         }
-        return measure(cluster -> {
-            try (Connections connections =
-                    new Connections(LoadSpec.Target.of(cluster.endpoints().subList(0, 1), 1))) {
-                KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(connections.channel(0));
-                fill(kv);
-                cluster.settle();
-                return compare(kv, cluster.processes().get(0));
-            }
-        });
+        LoopbackCluster cluster = start(system());
+        KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(connect(cluster, 1).channel(0));
+        fill(kv);
+        cluster.settle();
+        return compare(kv, cluster.processes().get(0));
     }
 
     /** Writes the list. Its values are random, so that the store cannot compress them. */
@@ -98,7 +94,7 @@ final class ListCommand extends ClusterCommand {
                 random.nextBytes(value);
                 txn.addSuccessBuilder()
                         .getRequestPutBuilder()
-                        .setKey(ByteString.copyFromUtf8(String.format(Locale.ROOT, "list/%09d", key)))
+                        .setKey(ByteString.copyFromUtf8(figure("list/%09d", key)))
                         .setValue(ByteString.copyFrom(value));
             }
             var unused = kv.txn(txn.build());

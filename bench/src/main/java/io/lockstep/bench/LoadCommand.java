@@ -1,23 +1,17 @@
 package io.lockstep.bench;
 
 import io.lockstep.bench.load.Connections;
-import io.lockstep.bench.load.LoadFailedException;
 import io.lockstep.bench.load.LoadGenerator;
 import io.lockstep.bench.load.LoadResult;
 import io.lockstep.bench.load.LoadSpec;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** Measures a server that is already running. */
 @Command(
@@ -25,10 +19,7 @@ import picocli.CommandLine.Spec;
         description = "Send a load to a running server of the etcd v3 API, and measure throughput and latency.",
         mixinStandardHelpOptions = true,
         sortOptions = false)
-final class LoadCommand implements Callable<Integer> {
-    @Spec
-    @SuppressWarnings("NullAway.Init") // set by picocli
-    CommandSpec command;
+final class LoadCommand extends Measurement {
 
     @Option(
             names = "--endpoints",
@@ -98,53 +89,32 @@ final class LoadCommand implements Callable<Integer> {
     Path json;
 
     /** The content of the JSON file. */
-    record Report(Machine machine, List<String> endpoints, LoadSpec.KeySpec keys, List<LoadResult> results) {}
+    record LoadReport(Machine machine, List<String> endpoints, LoadSpec.KeySpec keys, List<LoadResult> results) {}
 
     @Override
-    public Integer call() throws InterruptedException, IOException {
-        PrintWriter out = command.commandLine().getOut();
-        List<LoadSpec> specs = specs();
-        LoadSpec.Target target = target(specs);
+    boolean measure() throws IOException, InterruptedException {
+        List<LoadSpec> specs = checked(() -> options.loads(mixes, clients, ratePerSecond, warmupSeconds, seconds));
+        LoadSpec.Target target = checked(() -> target(specs));
+        LoadGenerator generator = new LoadGenerator(own(new Connections(target)));
+        List<LoadSpec> reading =
+                specs.stream().filter(spec -> spec.mix().reads()).toList();
+        if (!noPreload && !reading.isEmpty()) {
+            say("writing %d keys", options.keys);
+            generator.preload(reading);
+        }
         List<LoadResult> results = new ArrayList<>();
-        try (Connections open = new Connections(target)) {
-            LoadGenerator generator = new LoadGenerator(open);
-            if (!noPreload && specs.stream().anyMatch(spec -> spec.mix().reads())) {
-                out.println("writing " + options.keys + " keys");
-                out.flush();
-                generator.preload(
-                        specs.stream().filter(spec -> spec.mix().reads()).toList());
-            }
-            for (LoadSpec spec : specs) {
-                results.add(generator.run(spec));
-            }
-        } catch (LoadFailedException e) {
-            command.commandLine().getErr().println(e.getMessage());
-            return 1;
+        for (LoadSpec spec : specs) {
+            results.add(generator.run(spec));
         }
-        out.print(LoadTable.of(results));
-        out.flush();
+        say(LoadTable.of(results));
         if (json != null) {
-            JsonFile.write(json, new Report(Machine.now(), target.endpoints(), options.keySpec(), results));
+            writeJson(json, new LoadReport(Machine.now(), target.endpoints(), options.keySpec(), results));
         }
-        return results.stream().anyMatch(result -> result.operations() == 0) ? 1 : 0;
-    }
-
-    private List<LoadSpec> specs() {
-        try {
-            return options.loads(mixes, clients, ratePerSecond, warmupSeconds, seconds);
-        } catch (IllegalArgumentException e) {
-            throw new ParameterException(command.commandLine(), e.getMessage(), e);
-        }
+        return results.stream().allMatch(result -> result.operations() > 0);
     }
 
     private LoadSpec.Target target(List<LoadSpec> specs) {
-        try {
-            int most = specs.stream().mapToInt(LoadSpec::mostOutstanding).max().orElse(1);
-            return connections == null
-                    ? LoadSpec.Target.of(endpoints, most)
-                    : new LoadSpec.Target(endpoints, connections);
-        } catch (IllegalArgumentException e) {
-            throw new ParameterException(command.commandLine(), e.getMessage(), e);
-        }
+        int most = specs.stream().mapToInt(LoadSpec::mostOutstanding).max().orElse(1);
+        return connections == null ? LoadSpec.Target.of(endpoints, most) : new LoadSpec.Target(endpoints, connections);
     }
 }

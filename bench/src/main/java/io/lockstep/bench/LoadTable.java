@@ -1,15 +1,16 @@
 package io.lockstep.bench;
 
+import static io.lockstep.bench.compare.Figures.figure;
+
 import io.lockstep.bench.load.LoadResult;
 import io.lockstep.text.TextTable;
 import java.util.List;
-import java.util.Locale;
 
 /** Results of loads as an aligned table, latencies in milliseconds. */
 final class LoadTable {
     private LoadTable() {}
 
-    static String of(List<LoadResult> results) {
+    static TextTable of(List<LoadResult> results) {
         TextTable table = new TextTable(
                 "load", "clients", "calls/s", "p50 ms", "p95 ms", "p99 ms", "max ms", "errors", "client CPU s");
         for (LoadResult result : results) {
@@ -17,15 +18,15 @@ final class LoadTable {
             table.row(
                     result.mix(),
                     clients(result.clients(), result.ratePerSecond()),
-                    String.format(Locale.ROOT, "%.0f", result.perSecond()),
+                    figure("%.0f", result.perSecond()),
                     millis(latency.p50()),
                     millis(latency.p95()),
                     millis(latency.p99()),
                     millis(latency.max()),
                     result.errors().isEmpty() ? "0" : result.errors().toString(),
-                    String.format(Locale.ROOT, "%.1f", result.clientCpuSeconds()));
+                    figure("%.1f", result.clientCpuSeconds()));
         }
-        return table.toString();
+        return table;
     }
 
     /** Returns the cell of the column "clients": their number, or the rate of an open loop. */
@@ -34,6 +35,6 @@ final class LoadTable {
     }
 
     static String millis(double micros) {
-        return String.format(Locale.ROOT, "%.2f", micros / 1_000);
+        return figure("%.2f", micros / 1_000);
     }
 }

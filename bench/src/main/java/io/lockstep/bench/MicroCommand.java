@@ -1,11 +1,10 @@
 package io.lockstep.bench;
 
+import static io.lockstep.bench.compare.Figures.figure;
+
 import io.lockstep.text.TextTable;
-import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.Collection;
-import java.util.Locale;
-import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.openjdk.jmh.annotations.Mode;
@@ -21,11 +20,8 @@ import org.openjdk.jmh.runner.options.OptionsBuilder;
 import org.openjdk.jmh.runner.options.TimeValue;
 import org.openjdk.jmh.runner.options.VerboseMode;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Runs the JMH benchmarks. */
 @Command(
@@ -33,13 +29,9 @@ import picocli.CommandLine.Spec;
         description = "Run the JMH microbenchmarks, and show the time and the allocated memory of each operation.",
         mixinStandardHelpOptions = true,
         sortOptions = false)
-final class MicroCommand implements Callable<Integer> {
+final class MicroCommand extends Measurement {
     private static final String ALLOCATED = "gc.alloc.rate.norm";
     private static final String ALL = "Benchmark\\.";
-
-    @Spec
-    @SuppressWarnings("NullAway.Init") // set by picocli
-    CommandSpec command;
 
     @Parameters(
             paramLabel = "PATTERN",
@@ -59,9 +51,9 @@ final class MicroCommand implements Callable<Integer> {
     Path json;
 
     @Override
-    public Integer call() throws RunnerException {
+    boolean measure() throws RunnerException {
         if (seconds < 1) {
-            throw new ParameterException(command.commandLine(), "--seconds is " + seconds + "; it must be at least 1");
+            throw usage("--seconds is " + seconds + "; it must be at least 1");
         }
         ChainedOptionsBuilder options = new OptionsBuilder()
                 .include(pattern.isEmpty() ? ALL : pattern)
@@ -82,9 +74,8 @@ final class MicroCommand implements Callable<Integer> {
         try {
             results = new Runner(options.build()).run();
         } catch (NoBenchmarksException e) {
-            throw new ParameterException(command.commandLine(), "no benchmark's name matches " + pattern, e);
+            throw usage("no benchmark's name matches " + pattern);
         }
-        PrintWriter out = command.commandLine().getOut();
         TextTable table = new TextTable("piece", "ns", "+-", "allocated bytes");
         for (RunResult result : results) {
             Result<?> time = result.getPrimaryResult();
@@ -95,9 +86,8 @@ final class MicroCommand implements Callable<Integer> {
                     number(time.getScoreError()),
                     allocated == null ? "-" : number(allocated.getScore()));
         }
-        out.print(table);
-        out.flush();
-        return 0;
+        say(table);
+        return true;
     }
 
     /** Shortens a benchmark's name to class and method, without the suffix "Benchmark". */
@@ -107,6 +97,6 @@ final class MicroCommand implements Callable<Integer> {
     }
 
     private static String number(double value) {
-        return Double.isNaN(value) ? "-" : String.format(Locale.ROOT, "%,.0f", value);
+        return Double.isNaN(value) ? "-" : figure("%,.0f", value);
     }
 }

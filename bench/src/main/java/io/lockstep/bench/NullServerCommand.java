@@ -1,23 +1,17 @@
 package io.lockstep.bench;
 
 import io.lockstep.bench.ceiling.NullServer;
+import io.lockstep.bench.load.LoadFailedException;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** Runs the null server until it is interrupted. */
 @Command(
         name = "null-server",
         description = "Run a server that answers puts and reads from memory, as the upper limit for comparisons.",
         mixinStandardHelpOptions = true)
-final class NullServerCommand implements Callable<Integer> {
-    @Spec
-    @SuppressWarnings("NullAway.Init") // set by picocli
-    CommandSpec command;
+final class NullServerCommand extends Measurement {
 
     @Option(
             names = "--port",
@@ -27,16 +21,13 @@ final class NullServerCommand implements Callable<Integer> {
     int port;
 
     @Override
-    public Integer call() throws InterruptedException {
-        PrintWriter out = command.commandLine().getOut();
+    boolean measure() throws InterruptedException {
         try (NullServer server = new NullServer(port)) {
-            out.println("null server at " + server.endpoint());
-            out.flush();
+            say("null server at %s", server.endpoint());
             server.awaitEnd();
-            return 0;
+            return true;
         } catch (IOException e) {
-            command.commandLine().getErr().println("cannot listen on port " + port + ": " + e.getMessage());
-            return 1;
+            throw new LoadFailedException("cannot listen on port " + port + ": " + e.getMessage());
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.lockstep.bench;
 
+import io.lockstep.bench.failover.Fault;
 import io.lockstep.bench.failover.OrderedAdder;
 import io.lockstep.harness.cluster.LoopbackCluster;
 import io.lockstep.text.TextTable;
@@ -26,50 +27,36 @@ final class OutcomesCommand extends ClusterCommand {
     int rounds;
 
     @Override
-    public Integer call() throws IOException, InterruptedException {
+    boolean measure() throws IOException, InterruptedException {
         within("--rounds", rounds, 1, 1_000);
-        return measure(cluster -> {
-            cluster.settle();
-            try (OrderedAdder adder = new OrderedAdder(cluster.endpoints())) {
-                for (int fault = 0; fault < 2 * rounds; fault++) {
-                    hit(cluster, adder, fault % 2 == 0);
-                }
-                OrderedAdder.Counts counts = adder.stop();
-                say(new TextTable("once and in order", "of those retried", "wrong", "failed", "unknown", "stored sum")
-                        .row(
-                                figure(counts.right()),
-                                figure(counts.retried()),
-                                figure(counts.wrong()),
-                                figure(counts.failed()),
-                                figure(counts.unknown()),
-                                figure(counts.stored())));
-                return counts.areExact();
-            }
-        });
+        LoopbackCluster cluster = start(system());
+        cluster.settle();
+        OrderedAdder adder = own(new OrderedAdder(cluster.endpoints()));
+        for (int round = 0; round < rounds; round++) {
+            hit(adder, Fault.kill(cluster), "killed");
+            hit(adder, Fault.freeze(cluster), "frozen");
+        }
+        OrderedAdder.Counts counts = adder.stop();
+        say(new TextTable("once and in order", "of those retried", "wrong", "failed", "unknown", "stored sum")
+                .row(
+                        counts.right(),
+                        counts.retried(),
+                        counts.wrong(),
+                        counts.failed(),
+                        counts.unknown(),
+                        counts.stored()));
+        return counts.areExact();
     }
 
-    private void hit(LoopbackCluster cluster, OrderedAdder adder, boolean kills)
-            throws IOException, InterruptedException {
-        int leader = cluster.leader();
-        int member = cluster.endpoints().indexOf(adder.awaitProgress());
-        long beginNanos = System.nanoTime();
-        if (kills) {
-            cluster.kill(member);
-        } else {
-            cluster.signal(member, "STOP");
-        }
-        adder.awaitProgress();
+    private void hit(OrderedAdder adder, Fault fault, String what) throws IOException, InterruptedException {
+        int leader = fault.cluster().leader();
+        int member = fault.cluster().endpoints().indexOf(adder.awaitProgress());
+        double millis = fault.hit(member, since -> {
+            adder.awaitProgress();
+            return (System.nanoTime() - since) / 1e6;
+        });
         say(
                 "n%d (%s) was %s; writes continued after %,.0f ms",
-                member + 1,
-                member == leader ? "leader" : "follower",
-                kills ? "killed" : "frozen",
-                (System.nanoTime() - beginNanos) / 1e6);
-        if (kills) {
-            cluster.restart(member);
-        } else {
-            cluster.signal(member, "CONT");
-        }
-        cluster.awaitReady();
+                member + 1, member == leader ? "leader" : "follower", what, millis);
     }
 }

@@ -1,5 +1,7 @@
 package io.lockstep.bench;
 
+import static io.lockstep.bench.compare.Figures.figure;
+
 import io.lockstep.bench.compare.ServerSystem;
 import io.lockstep.bench.load.Connections;
 import io.lockstep.bench.load.Flood;
@@ -109,64 +111,50 @@ final class OverloadCommand extends ClusterCommand {
     @Mixin
     LoadOptions options = new LoadOptions(4_096);
 
-    private record Outcome(
-            double normal, double kept, int recoveredSecond, boolean alive, int leaderChanges, long residentMiB) {}
+    private record Criterion(String what, Object seen, String wanted, boolean held) {}
 
     @Override
-    public Integer call() throws IOException, InterruptedException {
+    boolean measure() throws IOException, InterruptedException {
         LoadSpec normal = spec(clients, 0, warmupSeconds, 10);
         within("--link-mbit", linkMbit, 0, 1_000_000);
-        ServerSystem named = servers.system(command);
-        ServerSystem system = serverCpus.isBlank() ? named : new ServerSystem.Pinned(named, serverCpus);
-        return measure(system, linkMbit * 125_000L, cluster -> {
-            try (Observer observer = new Observer(cluster)) {
-                if (!loadCpus.isBlank()) {
-                    pin();
-                }
-                return verdict(measure(cluster, observer, normal));
-            }
-        });
+        List<String> pinning = serverCpus.isBlank() ? List.of() : List.of("taskset", "-c", serverCpus);
+        ServerSystem pinned = new ServerSystem.Wrapped(pinning, system(), List.of());
+        LoopbackCluster cluster = own(LoopbackCluster.start(pinned, servers.folder(), linkMbit * 125_000L));
+        Observer observer = own(new Observer(cluster));
+        if (!loadCpus.isBlank()) {
+            pin();
+        }
+        LoadSpec.Target target = LoadSpec.Target.of(cluster.endpoints(), LoadSpec.MAX_CLIENTS);
+        return overload(own(new Connections(target, Duration.ofSeconds(timeoutSeconds))), observer, normal);
     }
 
-    private Outcome measure(LoopbackCluster cluster, Observer observer, LoadSpec normal) throws InterruptedException {
-        LoadSpec.Target target = LoadSpec.Target.of(cluster.endpoints(), LoadSpec.MAX_CLIENTS);
-        try (Connections connections = new Connections(target, Duration.ofSeconds(timeoutSeconds))) {
-            LoadGenerator generator = new LoadGenerator(connections);
-            if (normal.mix().reads()) {
-                generator.preload(normal);
-            }
-            LoadResult before = generator.run(normal);
-            say(
-                    "normal: %,.0f/s, p99 %,.0f ms",
-                    before.perSecond(), before.latencyMicros().p99() / 1_000);
-
-            int rate = (int) Math.min(LoadSpec.MAX_RATE_PER_SECOND, Math.round(before.perSecond() * factor));
-            say("offering %,d/s for %d s", rate, seconds);
-            Flood flood = new Flood(connections, spec(clients, rate, 0, seconds));
-            List<Flood.Second> flooded = flood.run();
-            double kept = print(flooded) / before.perSecond();
-            say("status answered meanwhile: %s", observer.answered());
-
-            int recovered = recovery(generator, before);
-            flood.drain();
-            return new Outcome(
-                    before.perSecond(),
-                    kept,
-                    recovered,
-                    observer.allAlive(),
-                    observer.leaderChanges(),
-                    observer.maxResidentMiB());
+    private boolean overload(Connections connections, Observer observer, LoadSpec normal)
+            throws IOException, InterruptedException {
+        LoadGenerator generator = new LoadGenerator(connections);
+        if (normal.mix().reads()) {
+            generator.preload(normal);
         }
+        LoadResult before = generator.run(normal);
+        say("normal: %,.0f/s, p99 %,.0f ms", before.perSecond(), before.p99Millis());
+
+        int rate = (int) Math.min(LoadSpec.MAX_RATE_PER_SECOND, Math.round(before.perSecond() * factor));
+        say("offering %,d/s for %d s", rate, seconds);
+        Flood flood = new Flood(connections, spec(clients, rate, 0, seconds));
+        List<Flood.Second> flooded = flood.run();
+        double kept = print(flooded) / before.perSecond();
+        say("status answered meanwhile: %s", observer.answered());
+
+        int recovered = recovery(generator, before);
+        flood.drain();
+        return verdict(observer, kept, recovered);
     }
 
     /** Returns the first second after the overload in which the throughput is normal again, or 0 if there is none. */
-    private int recovery(LoadGenerator generator, LoadResult before) throws InterruptedException {
+    private int recovery(LoadGenerator generator, LoadResult before) throws IOException, InterruptedException {
         int recovered = 0;
         for (int second = 1; second <= RECOVERY_SECONDS; second++) {
             LoadResult now = generator.run(spec(clients, 0, 0, 1));
-            say(
-                    "second %2d after it: %,8.0f/s, p99 %,.0f ms",
-                    second, now.perSecond(), now.latencyMicros().p99() / 1_000);
+            say("second %2d after it: %,8.0f/s, p99 %,.0f ms", second, now.perSecond(), now.p99Millis());
             if (recovered == 0 && now.perSecond() >= KEPT * before.perSecond()) {
                 recovered = second;
             }
@@ -184,45 +172,36 @@ final class OverloadCommand extends ClusterCommand {
             if (i % 5 == 0 || i == flooded.size() - 1) {
                 table.row(
                         Integer.toString(i + 1),
-                        figure(second.offered().sum()),
-                        figure(second.answered().sum()),
-                        figure(second.refused().sum()),
-                        figure(second.late().sum()),
-                        figure(second.givenUp().sum()));
+                        second.offered().sum(),
+                        second.answered().sum(),
+                        second.refused().sum(),
+                        second.late().sum(),
+                        second.givenUp().sum());
             }
         }
         say(table);
         return (double) answered / flooded.size();
     }
 
-    private boolean verdict(Outcome outcome) {
+    private boolean verdict(Observer observer, double kept, int recoveredSecond) {
+        boolean alive = observer.allAlive();
+        int changes = observer.leaderChanges();
+        long memory = observer.maxResidentMiB();
+        List<Criterion> criteria = List.of(
+                new Criterion("members that ended", alive ? "none" : "some", "none", alive),
+                new Criterion("leader changes", changes, "0", changes == 0),
+                new Criterion(
+                        "memory of a member, MiB", memory, figure("<= %,d", maxMemoryMiB), memory <= maxMemoryMiB),
+                new Criterion("throughput kept, %", Math.round(kept * 100), ">= 90", kept >= KEPT),
+                new Criterion(
+                        "normal again in second",
+                        recoveredSecond == 0 ? "none" : recoveredSecond,
+                        "<= " + RECOVERED_WITHIN_SECONDS,
+                        recoveredSecond > 0 && recoveredSecond <= RECOVERED_WITHIN_SECONDS));
         TextTable table = new TextTable("", "seen", "wanted", "");
-        boolean recovered = outcome.recoveredSecond > 0 && outcome.recoveredSecond <= RECOVERED_WITHIN_SECONDS;
-        row(table, "members that ended", outcome.alive ? "none" : "some", "none", outcome.alive);
-        row(table, "leader changes", Integer.toString(outcome.leaderChanges), "0", outcome.leaderChanges == 0);
-        row(
-                table,
-                "memory of a member, MiB",
-                figure(outcome.residentMiB),
-                "<= " + figure(maxMemoryMiB),
-                outcome.residentMiB <= maxMemoryMiB);
-        row(table, "throughput kept, %", figure(Math.round(outcome.kept * 100)), ">= 90", outcome.kept >= KEPT);
-        row(
-                table,
-                "normal again in second",
-                outcome.recoveredSecond == 0 ? "none" : Integer.toString(outcome.recoveredSecond),
-                "<= " + RECOVERED_WITHIN_SECONDS,
-                recovered);
+        criteria.forEach(each -> table.row(each.what(), each.seen(), each.wanted(), each.held() ? "yes" : "NO"));
         say(table);
-        return outcome.alive
-                && outcome.leaderChanges == 0
-                && outcome.residentMiB <= maxMemoryMiB
-                && outcome.kept >= KEPT
-                && recovered;
-    }
-
-    private static void row(TextTable table, String what, String seen, String wanted, boolean held) {
-        table.row(what, seen, wanted, held ? "yes" : "NO");
+        return criteria.stream().allMatch(Criterion::held);
     }
 
     private LoadSpec spec(int outstanding, int rate, int warmup, int length) {

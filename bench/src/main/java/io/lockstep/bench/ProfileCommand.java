@@ -1,8 +1,9 @@
 package io.lockstep.bench;
 
+import static io.lockstep.bench.compare.Figures.figure;
+
 import io.lockstep.bench.compare.Comparison;
 import io.lockstep.bench.compare.ServerSystem;
-import io.lockstep.bench.load.Connections;
 import io.lockstep.bench.load.LoadGenerator;
 import io.lockstep.bench.load.LoadResult;
 import io.lockstep.bench.load.LoadSpec;
@@ -19,7 +20,6 @@ import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 
 /** Profiles the CPU time of the members under a load. */
 @Command(
@@ -74,42 +74,38 @@ final class ProfileCommand extends ClusterCommand {
     LoadOptions options = new LoadOptions();
 
     @Override
-    public Integer call() throws IOException, InterruptedException {
-        ServerSystem system = servers.system(command);
+    boolean measure() throws IOException, InterruptedException {
+        ServerSystem system = system();
         if (!(system instanceof ServerSystem.Lockstep)) {
-            throw new ParameterException(
-                    command.commandLine(), "--system is " + system.label() + "; only lockstep can be profiled");
+            throw usage("--system is " + system.label() + "; only lockstep can be profiled");
         }
         Mix calls = checked(() -> Mix.ofLabel(mix));
         LoadSpec warmUp = load(calls, Comparison.WARM_UP_CLIENTS, 0, 0, warmupSeconds, options);
         LoadSpec load = load(calls, clients, 0, PAUSE_SECONDS, seconds, options);
-        return measure(system, 0, cluster -> profile(cluster, warmUp, load));
+        return profile(start(system), warmUp, load);
     }
 
     private boolean profile(LoopbackCluster cluster, LoadSpec warmUp, LoadSpec load)
             throws IOException, InterruptedException {
-        LoadSpec.Target target = LoadSpec.Target.of(cluster.endpoints(), Comparison.WARM_UP_CLIENTS);
-        try (Connections connections = new Connections(target)) {
-            LoadGenerator generator = new LoadGenerator(connections);
-            generator.preload(load);
-            say("warming up for %d s", warmupSeconds);
-            generator.run(warmUp);
-            long leader = cluster.processes().get(cluster.leader()).pid();
-            CpuProfiler profiler = new CpuProfiler(cluster.folder());
-            CpuProfile profile = new CpuProfile();
-            LoadResult result = generator.runBeside(load, () -> {
-                cluster.processes().forEach(profiler::start);
-                TimeUnit.SECONDS.sleep(seconds);
-                for (ProcessHandle member : cluster.processes()) {
-                    profiler.stop(member, member.pid() == leader ? "leader" : "followers", profile);
-                }
-            });
-            print(result, profile);
-            profile.writeFlameGraph(
-                    figure("%,.1f", profile.seconds()) + " s of CPU time: " + mix + ", " + clients + " clients", html);
-            say("flame graph: %s", html);
-            return true;
-        }
+        LoadGenerator generator = new LoadGenerator(connect(cluster, Comparison.WARM_UP_CLIENTS));
+        generator.preload(load);
+        say("warming up for %d s", warmupSeconds);
+        generator.run(warmUp);
+        long leader = cluster.processes().get(cluster.leader()).pid();
+        CpuProfiler profiler = new CpuProfiler(cluster.folder());
+        CpuProfile profile = new CpuProfile();
+        LoadResult result = generator.runBeside(load, () -> {
+            cluster.processes().forEach(profiler::start);
+            TimeUnit.SECONDS.sleep(seconds);
+            for (ProcessHandle member : cluster.processes()) {
+                profiler.stop(member, member.pid() == leader ? "leader" : "followers", profile);
+            }
+        });
+        print(result, profile);
+        profile.writeFlameGraph(
+                figure("%,.1f", profile.seconds()) + " s of CPU time: " + mix + ", " + clients + " clients", html);
+        say("flame graph: %s", html);
+        return true;
     }
 
     private void print(LoadResult result, CpuProfile profile) {

@@ -1,5 +1,7 @@
 package io.lockstep.bench;
 
+import io.lockstep.bench.compare.Comparison;
+import io.lockstep.bench.failover.Fault;
 import io.lockstep.bench.load.Connections;
 import io.lockstep.bench.load.LoadGenerator;
 import io.lockstep.bench.load.LoadSpec;
@@ -7,7 +9,6 @@ import io.lockstep.bench.load.Mix;
 import io.lockstep.harness.cluster.LoopbackCluster;
 import io.lockstep.text.TextTable;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -26,8 +27,6 @@ import picocli.CommandLine.Option;
         mixinStandardHelpOptions = true,
         sortOptions = false)
 final class RestartsCommand extends ClusterCommand {
-    private static final int CLIENTS_TO_WARM_UP = 64;
-
     @Option(
             names = "--rate",
             defaultValue = "500",
@@ -61,42 +60,32 @@ final class RestartsCommand extends ClusterCommand {
     LoadOptions options = new LoadOptions();
 
     @Override
-    public Integer call() throws IOException, InterruptedException {
+    boolean measure() throws IOException, InterruptedException {
         within("--rate", rate, 1, LoadSpec.MAX_RATE_PER_SECOND);
         within("--first-warmup", firstWarmup, 0, LoadSpec.MAX_SECONDS);
         within("--pause", pause, 0, LoadSpec.MAX_SECONDS);
         LoadSpec puts = load(Mix.PUT, 1, rate, 0, seconds, options);
-        return measure(cluster -> {
-            try (Connections connections = Connections.toMembersThatAreUp(cluster.endpoints())) {
-                LoadGenerator generator = new LoadGenerator(connections);
-                if (firstWarmup > 0) {
-                    generator.run(puts.withAtLeast(CLIENTS_TO_WARM_UP).lasting(firstWarmup));
-                }
-                TextTable table = tableOfPuts();
-                row(table, "alone", generator.run(puts));
-                row(table, "during the restarts", generator.runBeside(puts, () -> restartAll(cluster)));
-                say(table);
-                return true;
-            }
-        });
+        LoopbackCluster cluster = start(system());
+        LoadGenerator generator = new LoadGenerator(own(Connections.toMembersThatAreUp(cluster.endpoints())));
+        if (firstWarmup > 0) {
+            generator.run(puts.withAtLeast(Comparison.WARM_UP_CLIENTS).lasting(firstWarmup));
+        }
+        TextTable table = tableOfPuts();
+        row(table, "alone", generator.run(puts));
+        row(table, "during the restarts", generator.runBeside(puts, () -> restartAll(cluster)));
+        say(table);
+        return true;
     }
 
-    private void restartAll(LoopbackCluster cluster) throws InterruptedException {
+    private void restartAll(LoopbackCluster cluster) throws IOException, InterruptedException {
         List<Integer> members = new ArrayList<>(List.of(0, 1, 2));
         Integer leader = cluster.leader();
         members.remove(leader);
         members.add(leader);
-        try {
-            for (int member : members) {
-                long beginNanos = System.nanoTime();
-                cluster.stop(member);
-                cluster.restart(member);
-                cluster.awaitReady();
-                say("n%d was away for %,.1f s", member + 1, (System.nanoTime() - beginNanos) / 1e9);
-                TimeUnit.SECONDS.sleep(pause);
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+        for (int member : members) {
+            long stoppedNanos = Fault.stop(cluster).hit(member, since -> since);
+            say("n%d was away for %,.1f s", member + 1, (System.nanoTime() - stoppedNanos) / 1e9);
+            TimeUnit.SECONDS.sleep(pause);
         }
     }
 }

@@ -3,27 +3,18 @@ package io.lockstep.bench;
 import io.lockstep.bench.compare.ServerSystem;
 import java.nio.file.Path;
 import java.util.List;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 
-/** The options that select the servers to start and the folder for their data. Several commands share them. */
+/** The JVM options of the servers to start, and the folder for their data. Several commands share them. */
 final class ServerOptions {
     /** The launcher's file of JVM options for a node. Without the launcher, the JVM reads an empty file. */
-    static final String JAVA_OPTIONS = "@${sys:kv.node.jvm:-/dev/null}";
+    private static final String JAVA_OPTIONS = "@${sys:kv.node.jvm:-/dev/null}";
 
     /**
      * The default folder. It differs from the folder of {@code kv up}, because that command refuses a folder with other
      * content.
      */
-    static final String FOLDER = ".lockstep-bench";
-
-    @Option(
-            names = "--system",
-            defaultValue = "lockstep",
-            paramLabel = "SYSTEM",
-            description = "System to measure: lockstep, etcd or etcd=BINARY. Default: ${DEFAULT-VALUE}.")
-    String system = "lockstep";
+    private static final String FOLDER = ".lockstep-bench";
 
     @Option(
             names = "--java-options",
@@ -36,20 +27,13 @@ final class ServerOptions {
             names = "--dir",
             defaultValue = FOLDER,
             paramLabel = "FOLDER",
-            description = "Folder (default: ${DEFAULT-VALUE}) for the servers' data.")
+            description =
+                    "Folder (default: ${DEFAULT-VALUE}) for the servers' data, on the disk that you want to measure.")
     Path folder = Path.of(FOLDER);
 
-    ServerSystem system(CommandSpec command) {
-        return named(system, command);
-    }
-
     /** Returns the system with this name. A Lockstep gets the JVM options of {@code --java-options}. */
-    ServerSystem named(String word, CommandSpec command) {
-        try {
-            return ServerSystem.named(word, List.of(javaOptions.trim().split("\\s+", -1)));
-        } catch (IllegalArgumentException e) {
-            throw new ParameterException(command.commandLine(), e.getMessage(), e);
-        }
+    ServerSystem named(String word) {
+        return ServerSystem.named(word, List.of(javaOptions.trim().split("\\s+", -1)));
     }
 
     Path folder() {

@@ -1,6 +1,5 @@
 package io.lockstep.bench;
 
-import io.lockstep.bench.load.LoadFailedException;
 import io.lockstep.bench.load.LoadSpec;
 import io.lockstep.bench.load.Mix;
 import io.lockstep.bench.sharing.CatchUp;
@@ -8,11 +7,9 @@ import io.lockstep.bench.sharing.Lag;
 import io.lockstep.bench.sharing.Link;
 import io.lockstep.bench.sharing.LoadedSite;
 import io.lockstep.bench.sharing.PutCost;
-import io.lockstep.client.ClientException;
 import io.lockstep.harness.cluster.LoopbackCluster;
 import java.io.IOException;
 import java.util.List;
-import java.util.concurrent.CompletionException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -112,7 +109,7 @@ final class SharingCommand extends ClusterCommand {
     LoadOptions options = new LoadOptions();
 
     @Override
-    public Integer call() throws IOException, InterruptedException {
+    boolean measure() throws IOException, InterruptedException {
         within("--clients", clients, 1, LoadSpec.MAX_CLIENTS);
         within("--rounds", rounds, 1, 100);
         within("--seconds", seconds, 1, LoadSpec.MAX_SECONDS);
@@ -122,20 +119,9 @@ final class SharingCommand extends ClusterCommand {
         within("--first-keys", firstKeys, 1, LoadSpec.KeySpec.MAX_COUNT);
         within("--first-warmup", firstWarmup, 0, LoadSpec.MAX_SECONDS);
         LoadSpec highest = load(Mix.PUT, clients, 0, 0, seconds, options);
-        return measure(first -> {
-            try (LoopbackCluster second = start();
-                    LoadedSite a = new LoadedSite(first, clients);
-                    LoadedSite b = new LoadedSite(second, clients)) {
-                return runParts(a, b, highest);
-            } catch (CompletionException | ClientException failure) {
-                Throwable cause = failure.getCause() instanceof ClientException known ? known : failure;
-                throw new LoadFailedException("a call has failed: " + cause.getMessage());
-            }
-        });
-    }
-
-    private LoopbackCluster start() throws IOException, InterruptedException {
-        return LoopbackCluster.start(servers.system(command), servers.folder());
+        LoadedSite a = own(new LoadedSite(start(system()), clients));
+        LoadedSite b = own(new LoadedSite(start(system()), clients));
+        return runParts(a, b, highest);
     }
 
     private boolean runParts(LoadedSite a, LoadedSite b, LoadSpec highest) throws IOException, InterruptedException {
@@ -168,7 +154,7 @@ final class SharingCommand extends ClusterCommand {
     /** Returns how many puts failed at the cluster that shares nothing. */
     private long cost(Link link, LoadSpec highest) throws IOException, InterruptedException {
         say("%ncost: %,d keys with values of %,d bytes", options.keys, options.valueBytes);
-        try (LoopbackCluster third = start();
+        try (LoopbackCluster third = LoopbackCluster.start(system(), servers.folder());
                 LoadedSite alone = new LoadedSite(third, clients)) {
             PutCost cost = new PutCost(alone, link);
             say(cost.bytes(highest));
@@ -181,12 +167,12 @@ final class SharingCommand extends ClusterCommand {
         }
     }
 
-    private void lag(Link link) throws InterruptedException {
+    private void lag(Link link) throws IOException, InterruptedException {
         say("%nlag: %,d puts a second at each site for %,d s", rate, lagSeconds);
         say(new Lag(link).measure(load(Mix.PUT, 1, rate, WARMUP_SECONDS, lagSeconds, options)));
     }
 
-    private void cut(Link link) throws InterruptedException {
+    private void cut(Link link) throws IOException, InterruptedException {
         say("%ncut: %,d s, with %,d puts a second at each site on %,d keys", cutSeconds, rate, options.keys);
         say(new CatchUp(link).afterCut(load(Mix.PUT, 1, rate, 0, cutSeconds, options)));
     }

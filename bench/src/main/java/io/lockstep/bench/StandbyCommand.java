@@ -1,13 +1,15 @@
 package io.lockstep.bench;
 
+import static io.lockstep.bench.compare.Figures.figure;
+
 import io.lockstep.bench.StandbyTurns.Turn;
+import io.lockstep.bench.compare.Rounds;
 import io.lockstep.bench.compare.Spread;
 import io.lockstep.bench.load.LoadSpec;
 import io.lockstep.bench.load.Mix;
 import io.lockstep.harness.cluster.LoopbackCluster;
 import io.lockstep.text.TextTable;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.ToDoubleFunction;
 import picocli.CommandLine.Command;
@@ -65,39 +67,33 @@ final class StandbyCommand extends ClusterCommand {
     @Mixin
     LoadOptions options = new LoadOptions();
 
-    private record Pair(Turn alone, Turn followed) {}
-
     @Override
-    public Integer call() throws IOException, InterruptedException {
+    boolean measure() throws IOException, InterruptedException {
         within("--rate", rate, 1, LoadSpec.MAX_RATE_PER_SECOND);
         within("--pairs", pairs, 1, 100);
         within("--first-warmup", firstWarmup, 1, LoadSpec.MAX_SECONDS);
         LoadSpec steady = load(Mix.PUT, 1, rate, 0, seconds, options);
         LoadSpec highest = load(Mix.PUT, clients, 0, 0, seconds, options);
-        return measure(single -> {
-            try (LoopbackCluster source = LoopbackCluster.start(servers.system(command), servers.folder());
-                    LoopbackCluster standby =
-                            LoopbackCluster.start(servers.named("lockstep", command), servers.folder());
-                    StandbyTurns alone = new StandbyTurns(single, single, clients);
-                    StandbyTurns followed = new StandbyTurns(source, standby, clients)) {
-                followed.follow();
-                say("warming up for %d s each", firstWarmup);
-                alone.run(highest.lasting(firstWarmup));
-                followed.run(highest.lasting(firstWarmup));
-                long failed = compare(alone, followed, highest) + compare(alone, followed, steady);
-                say("%nfailed puts: %,d", failed);
-                return failed == 0;
-            }
-        });
+        LoopbackCluster single = start(system());
+        StandbyTurns alone = turns(single, single);
+        StandbyTurns followed = turns(start(system()), start(named("lockstep")));
+        followed.follow();
+        say("warming up for %d s each", firstWarmup);
+        alone.run(highest.lasting(firstWarmup));
+        followed.run(highest.lasting(firstWarmup));
+        long failed = compare(alone, followed, highest) + compare(alone, followed, steady);
+        say("%nfailed puts: %,d", failed);
+        return failed == 0;
+    }
+
+    private StandbyTurns turns(LoopbackCluster source, LoopbackCluster standby) {
+        return new StandbyTurns(source, standby, connect(source, clients), connect(standby, 1));
     }
 
     /** Prints the table of one load, and returns how many puts failed. */
     private long compare(StandbyTurns alone, StandbyTurns followed, LoadSpec load)
             throws IOException, InterruptedException {
-        List<Pair> all = new ArrayList<>();
-        for (int i = 0; i < pairs; i++) {
-            all.add(new Pair(alone.run(load), followed.run(load)));
-        }
+        List<Rounds<Turn>> all = Rounds.inTurn(pairs, List.of(alone, followed), (side, pair) -> side.run(load));
         TextTable table = new TextTable(
                 LoadSpec.pace(load.clients(), load.ratePerSecond()),
                 "alone",
@@ -105,42 +101,30 @@ final class StandbyCommand extends ClusterCommand {
                 "ratio",
                 "lowest to highest");
         rowOfBoth(table, "puts a second", all, turn -> turn.puts().perSecond());
-        rowOfBoth(
-                table,
-                "p99 of puts, ms",
-                all,
-                turn -> turn.puts().latencyMicros().p99() / 1_000);
+        rowOfBoth(table, "p99 of puts, ms", all, turn -> turn.puts().p99Millis());
         rowOfBoth(table, "source's CPU, µs a put", all, Turn::sourceCpuMicros);
-        rowOfStandby(table, "standby's CPU, µs a put", all, Turn::standbyCpuMicros);
-        rowOfStandby(table, "p50 of lag, ms", all, turn -> turn.lag().millisAt(50));
-        rowOfStandby(table, "p99 of lag, ms", all, turn -> turn.lag().millisAt(99));
+        rowOfStandby(table, "standby's CPU, µs a put", all.get(1), Turn::standbyCpuMicros);
+        rowOfStandby(table, "p50 of lag, ms", all.get(1), turn -> turn.lag().millisAt(50));
+        rowOfStandby(table, "p99 of lag, ms", all.get(1), turn -> turn.lag().millisAt(99));
         say("");
         say(table);
         return all.stream()
-                .mapToLong(pair ->
-                        pair.alone().puts().failed() + pair.followed().puts().failed())
+                .mapToLong(side -> side.sum(turn -> turn.puts().failed()))
                 .sum();
     }
 
-    private static void rowOfBoth(TextTable table, String what, List<Pair> all, ToDoubleFunction<Turn> value) {
-        Spread ratio = spread(all, pair -> value.applyAsDouble(pair.followed()) / value.applyAsDouble(pair.alone()));
+    /** @param both the runs without a standby, and those with one */
+    private static void rowOfBoth(TextTable table, String what, List<Rounds<Turn>> both, ToDoubleFunction<Turn> value) {
+        Spread ratio = both.get(1).ratioTo(both.get(0), value);
         table.row(
                 what,
-                median(all, pair -> value.applyAsDouble(pair.alone())),
-                median(all, pair -> value.applyAsDouble(pair.followed())),
+                figure("%,.1f", both.get(0).median(value)),
+                figure("%,.1f", both.get(1).median(value)),
                 figure("%.2f", ratio.median()),
-                figure("%.2f", ratio.least()) + " to " + figure("%.2f", ratio.greatest()));
+                ratio.range("%.2f"));
     }
 
-    private static void rowOfStandby(TextTable table, String what, List<Pair> all, ToDoubleFunction<Turn> value) {
-        table.row(what, "", median(all, pair -> value.applyAsDouble(pair.followed())), "", "");
-    }
-
-    private static String median(List<Pair> all, ToDoubleFunction<Pair> value) {
-        return figure("%,.1f", spread(all, value).median());
-    }
-
-    private static Spread spread(List<Pair> all, ToDoubleFunction<Pair> value) {
-        return Spread.of(all.stream().map(value::applyAsDouble).toList());
+    private static void rowOfStandby(TextTable table, String what, Rounds<Turn> runs, ToDoubleFunction<Turn> value) {
+        table.row(what, "", figure("%,.1f", runs.median(value)), "", "");
     }
 }

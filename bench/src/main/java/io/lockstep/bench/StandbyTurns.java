@@ -14,23 +14,11 @@ import java.util.concurrent.TimeUnit;
  * Runs loads on a source, and measures the lag of its standby meanwhile. A cluster without a standby is passed as both
  * source and standby, so that polling costs both sides of the comparison the same.
  */
-final class StandbyTurns implements AutoCloseable {
+record StandbyTurns(LoopbackCluster source, LoopbackCluster standby, Connections toSource, Connections toStandby) {
     private static final long FOLLOW_SECONDS = 30;
 
     /** The result of one run. CPU times are in microseconds for each put, summed over the members of a site. */
     record Turn(LoadResult puts, double sourceCpuMicros, double standbyCpuMicros, StandbyLag lag) {}
-
-    private final LoopbackCluster source;
-    private final LoopbackCluster standby;
-    private final Connections toSource;
-    private final Connections toStandby;
-
-    StandbyTurns(LoopbackCluster source, LoopbackCluster standby, int clients) {
-        this.source = source;
-        this.standby = standby;
-        this.toSource = new Connections(LoadSpec.Target.of(source.endpoints(), clients));
-        this.toStandby = new Connections(LoadSpec.Target.of(standby.endpoints(), 1));
-    }
 
     /** Makes the standby follow the source. */
     void follow() {
@@ -55,11 +43,5 @@ final class StandbyTurns implements AutoCloseable {
 
     private static double cpuMicros(LoopbackCluster site, double secondsBefore, LoadResult puts) throws IOException {
         return 1e6 * (site.usage().cpuSeconds() - secondsBefore) / Math.max(1, puts.operations());
-    }
-
-    @Override
-    public void close() {
-        toSource.close();
-        toStandby.close();
     }
 }

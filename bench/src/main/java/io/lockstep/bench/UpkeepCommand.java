@@ -60,19 +60,11 @@ final class UpkeepCommand extends ClusterCommand {
     LoadOptions options = new LoadOptions();
 
     @Override
-    public Integer call() throws IOException, InterruptedException {
+    boolean measure() throws IOException, InterruptedException {
         within("--revisions", revisions, 1, 100_000_000);
         LoadSpec puts = load(Mix.PUT, clients, 0, PAUSE_SECONDS, seconds, options);
-        return measure(cluster -> {
-            LoadSpec.Target target = LoadSpec.Target.of(cluster.endpoints(), WRITERS_OF_HISTORY);
-            try (Connections connections = new Connections(target)) {
-                return upkeep(new LoadGenerator(connections), connections, puts);
-            }
-        });
-    }
-
-    private boolean upkeep(LoadGenerator generator, Connections connections, LoadSpec puts)
-            throws InterruptedException {
+        Connections connections = connect(start(system()), WRITERS_OF_HISTORY);
+        LoadGenerator generator = new LoadGenerator(connections);
         KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(connections.channel(0));
         LoadSpec history = load(Mix.PUT, WRITERS_OF_HISTORY, 0, 0, STEP_SECONDS, options);
         while (revision(kv) < revisions) {

@@ -1,9 +1,14 @@
 package io.lockstep.bench;
 
+import static io.lockstep.bench.compare.Figures.figure;
+
+import io.lockstep.bench.WatchPairs.WatchRun;
 import io.lockstep.bench.compare.Comparison;
+import io.lockstep.bench.compare.Rounds;
 import io.lockstep.bench.compare.ServerMemory;
 import io.lockstep.bench.compare.ServerSystem;
 import io.lockstep.bench.load.Connections;
+import io.lockstep.bench.load.LoadGenerator;
 import io.lockstep.bench.load.LoadSpec;
 import io.lockstep.bench.load.Mix;
 import io.lockstep.bench.watch.WatchLoad;
@@ -13,7 +18,7 @@ import io.lockstep.harness.cluster.LoopbackCluster;
 import io.lockstep.text.TextTable;
 import java.io.IOException;
 import java.util.List;
-import java.util.Locale;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -126,11 +131,11 @@ final class WatchCommand extends ClusterCommand {
     int pairs;
 
     @Override
-    public Integer call() throws IOException, InterruptedException {
+    boolean measure() throws IOException, InterruptedException {
         WatchSpec spec = checked(() ->
                 new WatchSpec(watchers, keys, watchersPerStream, ratePerSecond, warmupSeconds, seconds, valueBytes));
         within("--first-warmup", firstWarmupSeconds, 0, LoadSpec.MAX_SECONDS);
-        ServerSystem system = servers.system(command);
+        ServerSystem system = system();
         say(
                 "%s, %d members: %,d watchers of %,d keys on %,d streams of %d connections, %,d puts/s for %d s",
                 peer == null ? system.label() : system.label() + " and " + peer + " in turn",
@@ -142,25 +147,22 @@ final class WatchCommand extends ClusterCommand {
                 ratePerSecond,
                 warmupSeconds + seconds);
         if (peer == null) {
-            return measure(system, 0, cluster -> {
-                warmUp(cluster, firstWarmupSeconds);
-                return measure(cluster, spec);
-            });
+            LoopbackCluster cluster = start(system);
+            warmUp(cluster, firstWarmupSeconds);
+            return measure(cluster, spec);
         }
         within("--pairs", pairs, 1, MAX_PAIRS);
-        ServerSystem other = servers.named(peer, command);
-        return measure(system, 0, cluster -> {
-            try (LoopbackCluster theirs = LoopbackCluster.start(other, servers.folder())) {
-                int half = (firstWarmupSeconds + 1) / 2;
-                // The load generator is cold at first too, so the cluster that is warmed up first gets fewer puts. The
-                // order A, B, B, A evens that out.
-                for (LoopbackCluster each : List.of(cluster, theirs, theirs, cluster)) {
-                    warmUp(each, half);
-                    watchedWarmUp(each, spec, half);
-                }
-                return compare(cluster, theirs, spec);
-            }
-        });
+        ServerSystem other = named(peer);
+        LoopbackCluster cluster = start(system);
+        LoopbackCluster theirs = start(other);
+        int half = (firstWarmupSeconds + 1) / 2;
+        // The load generator is cold at first too, so the cluster that is warmed up first gets fewer puts. The
+        // order A, B, B, A evens that out.
+        for (LoopbackCluster each : List.of(cluster, theirs, theirs, cluster)) {
+            warmUp(each, half);
+            watchedWarmUp(each, spec, half);
+        }
+        return compare(cluster, theirs, spec);
     }
 
     /** Warms up with puts at full speed. At the measured rate, the JVM would need far longer to compile its code. */
@@ -182,58 +184,38 @@ final class WatchCommand extends ClusterCommand {
 
     private boolean measure(LoopbackCluster cluster, WatchSpec spec) throws IOException, InterruptedException {
         ServerMemory without = ServerMemory.of(cluster);
-        WatchPairs.Run run = run(cluster, spec, () -> memory(without, ServerMemory.of(cluster)));
+        WatchRun run = run(cluster, spec, () -> memory(without, ServerMemory.of(cluster)));
         say("CPU time of all members: %.2f ms for each put, with its events", run.cpuMillis());
         return print(run.result());
     }
 
-    /** A measurement that is taken after all watchers are created and before the first put. */
-    private interface WithWatchers {
-        void look() throws IOException, InterruptedException;
-    }
-
-    private WatchPairs.Run run(LoopbackCluster cluster, WatchSpec spec, WithWatchers look)
+    /** @param look runs after all watchers are created and before the first put */
+    private WatchRun run(LoopbackCluster cluster, WatchSpec spec, LoadGenerator.Work look)
             throws IOException, InterruptedException {
-        LoadSpec.Target target = target(cluster);
+        LoadSpec.Target target = checked(() -> new LoadSpec.Target(cluster.endpoints(), connections));
         try (Connections forPuts = new Connections(target);
                 Connections forWatchers = new Connections(target);
                 WatchLoad load = new WatchLoad(spec, forPuts)) {
             load.watch(forWatchers);
-            look.look();
+            look.run();
             load.warmUp();
             double cpuBefore = cluster.usage().cpuSeconds();
             WatchResult result = load.run();
             double cpuSeconds = cluster.usage().cpuSeconds() - cpuBefore;
-            return new WatchPairs.Run(result, 1_000 * cpuSeconds / (spec.ratePerSecond() * spec.seconds()));
+            return new WatchRun(result, 1_000 * cpuSeconds / (spec.ratePerSecond() * spec.seconds()));
         }
     }
 
-    /** The runs of a pair are adjacent and their order alternates, so that the machine's speed affects both alike. */
     private boolean compare(LoopbackCluster ours, LoopbackCluster theirs, WatchSpec spec)
             throws IOException, InterruptedException {
-        WatchPairs measured = new WatchPairs(ours.label(), theirs.label());
-        for (int pair = 1; pair <= pairs; pair++) {
-            if (pair % 2 == 0) {
-                measured.subject(settled(ours, spec));
-                measured.peer(settled(theirs, spec));
-            } else {
-                measured.peer(settled(theirs, spec));
-                measured.subject(settled(ours, spec));
-            }
-            command.commandLine().getErr().printf("pair %d of %d%n", pair, pairs);
-            command.commandLine().getErr().flush();
-        }
+        IntConsumer progress = pair -> note("pair " + pair + " of " + pairs);
+        List<Rounds<WatchRun>> both = Rounds.inTurn(pairs, List.of(theirs, ours), progress, (cluster, pair) -> {
+            cluster.settle();
+            return run(cluster, spec, () -> {});
+        });
+        WatchPairs measured = new WatchPairs(ours.label(), theirs.label(), both.get(1), both.get(0));
         say("%s", measured);
         return measured.areWhole();
-    }
-
-    private WatchPairs.Run settled(LoopbackCluster cluster, WatchSpec spec) throws IOException, InterruptedException {
-        cluster.settle();
-        return run(cluster, spec, () -> {});
-    }
-
-    private LoadSpec.Target target(LoopbackCluster cluster) {
-        return checked(() -> new LoadSpec.Target(cluster.endpoints(), connections));
     }
 
     private void memory(ServerMemory without, ServerMemory with) {
@@ -254,19 +236,15 @@ final class WatchCommand extends ClusterCommand {
         boolean fast = result.p99Millis() < maxP99Millis;
         say(new TextTable("puts", "failed", "events", "missing", "astray", "p50 ms", "p99 ms", "max ms", "")
                 .row(
-                        figure(result.puts()),
-                        figure(result.failedPuts()),
-                        figure(result.arrived()),
-                        figure(result.missing()),
-                        figure(result.astray()),
-                        millis(result.p50Millis()),
-                        millis(result.p99Millis()),
-                        millis(result.maxMillis()),
+                        (long) result.puts(),
+                        (long) result.failedPuts(),
+                        result.arrived(),
+                        result.missing(),
+                        result.astray(),
+                        figure("%,.1f", result.p50Millis()),
+                        figure("%,.1f", result.p99Millis()),
+                        figure("%,.1f", result.maxMillis()),
                         whole && fast ? "yes" : "NO"));
         return whole && fast;
-    }
-
-    private static String millis(double value) {
-        return String.format(Locale.ROOT, "%,.1f", value);
     }
 }

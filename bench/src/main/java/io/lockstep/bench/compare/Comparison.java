@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Runs the same loads on two systems in pairs. The two runs of a pair are adjacent, so that the machine's speed is the
@@ -63,28 +64,24 @@ public final class Comparison {
     /** Starts both systems, runs each load {@code count} times on each, and kills them. */
     public List<Pair> pairs(int count, ServerSystem subject, ServerSystem peer)
             throws IOException, InterruptedException {
-        try (LoopbackCluster ours = started(subject)) {
-            try (LoopbackCluster theirs = started(peer)) {
-                List<Pair> pairs = new ArrayList<>();
-                for (int pair = 0; pair < count; pair++) {
-                    pairs.add(new Pair(
-                            new Run(subject.label(), new ArrayList<>()), new Run(peer.label(), new ArrayList<>())));
+        try (LoopbackCluster ours = started(subject);
+                LoopbackCluster theirs = started(peer)) {
+            List<Pair> pairs = Stream.generate(() -> new Pair(
+                            new Run(subject.label(), new ArrayList<>()), new Run(peer.label(), new ArrayList<>())))
+                    .limit(count)
+                    .toList();
+            for (LoadSpec load : loads) {
+                List<Rounds<Measured>> both = Rounds.inTurn(
+                        count,
+                        List.of(theirs, ours),
+                        pair -> progress.accept(described(load) + ", pair " + pair),
+                        (cluster, pair) -> measure(cluster == ours ? subject : peer, cluster, load));
+                for (int i = 0; i < count; i++) {
+                    pairs.get(i).peer().measured().add(both.get(0).results().get(i));
+                    pairs.get(i).subject().measured().add(both.get(1).results().get(i));
                 }
-                for (LoadSpec load : loads) {
-                    for (int number = 0; number < count; number++) {
-                        progress.accept(described(load) + ", pair " + (number + 1));
-                        Pair pair = pairs.get(number);
-                        if (number % 2 == 0) {
-                            pair.peer().measured().add(measure(peer, theirs, load));
-                            pair.subject().measured().add(measure(subject, ours, load));
-                        } else {
-                            pair.subject().measured().add(measure(subject, ours, load));
-                            pair.peer().measured().add(measure(peer, theirs, load));
-                        }
-                    }
-                }
-                return pairs;
             }
+            return pairs;
         }
     }
 

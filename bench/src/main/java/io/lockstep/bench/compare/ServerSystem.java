@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.apache.zookeeper.Version;
 
 /** A system that can be measured, and how its members are started. */
@@ -225,8 +226,8 @@ public sealed interface ServerSystem extends LoopbackCluster.Servers {
         }
     }
 
-    /** A system whose members run only on the given CPUs, in the syntax of taskset. */
-    record Pinned(ServerSystem system, String cpus) implements ServerSystem {
+    /** A system whose command has more words before it, such as {@code taskset}, or more flags after it. */
+    record Wrapped(List<String> before, ServerSystem system, List<String> after) implements ServerSystem {
         @Override
         public String label() {
             return system.label();
@@ -239,9 +240,9 @@ public sealed interface ServerSystem extends LoopbackCluster.Servers {
 
         @Override
         public List<String> command(ServerKind.Launch launch) {
-            List<String> command = new ArrayList<>(List.of("taskset", "-c", cpus));
-            command.addAll(system.command(launch));
-            return command;
+            return Stream.of(before, system.command(launch), after)
+                    .flatMap(List::stream)
+                    .toList();
         }
 
         @Override

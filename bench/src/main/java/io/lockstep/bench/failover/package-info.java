@@ -1,6 +1,6 @@
 /**
- * Measures how long writes and the expiry of leases are delayed when a leader fails. The commands {@code failover} and
- * {@code hung-disk} call it; a timer thread sends the puts.
+ * Faults of a member, and the loads that show how long they delay writes and the expiry of leases. A command's thread
+ * causes the faults and waits; the writers have their own threads.
  */
 @NullMarked
 package io.lockstep.bench.failover;

@@ -54,7 +54,7 @@ public final class Expiries {
                 .addFilters(WatchCreateRequest.FilterType.NOPUT)
                 .build();
         WatchGrpc.newStub(channel)
-                .watch(new Seen())
+                .watch(new Deletions())
                 .onNext(WatchRequest.newBuilder().setCreateRequest(create).build());
         if (!begun.await(BEGIN_SECONDS, TimeUnit.SECONDS)) {
             throw new LoadFailedException(
@@ -62,7 +62,7 @@ public final class Expiries {
         }
     }
 
-    private final class Seen implements StreamObserver<WatchResponse> {
+    private final class Deletions implements StreamObserver<WatchResponse> {
         @Override
         public void onNext(WatchResponse answer) {
             if (answer.getCanceled()) {

@@ -2,6 +2,7 @@ package io.lockstep.bench.load;
 
 import com.sun.management.OperatingSystemMXBean;
 import io.lockstep.node.error.KvError;
+import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.util.HashSet;
 import java.util.List;
@@ -81,18 +82,18 @@ public final class LoadGenerator {
         });
     }
 
-    /** Something that the caller's thread does while a load is measured. */
+    /** Something that the caller's thread does, for example while a load is measured. */
     public interface Work {
-        void run() throws InterruptedException;
+        void run() throws IOException, InterruptedException;
     }
 
     /** Warms up, measures, waits for the calls in flight, and returns the result. */
-    public LoadResult run(LoadSpec spec) throws InterruptedException {
+    public LoadResult run(LoadSpec spec) throws IOException, InterruptedException {
         return runBeside(spec, () -> TimeUnit.SECONDS.sleep(spec.seconds()));
     }
 
     /** Like {@link #run}, but measures for as long as {@code work} takes. */
-    public LoadResult runBeside(LoadSpec spec, Work work) throws InterruptedException {
+    public LoadResult runBeside(LoadSpec spec, Work work) throws IOException, InterruptedException {
         Loop loop = spec.ratePerSecond() == 0
                 ? new ClosedLoop(caller, OperationSource.of(spec, spec.clients()))
                 : new OpenLoop(caller, OperationSource.of(spec, 1).get(0), spec.ratePerSecond());

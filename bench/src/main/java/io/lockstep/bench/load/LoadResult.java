@@ -36,6 +36,14 @@ public record LoadResult(
         }
     }
 
+    public double p50Millis() {
+        return latencyMicros.p50() / 1_000;
+    }
+
+    public double p99Millis() {
+        return latencyMicros.p99() / 1_000;
+    }
+
     /** How many calls failed, for whatever reason. */
     public long failed() {
         return errors.values().stream().mapToLong(Long::longValue).sum();

@@ -124,9 +124,11 @@ public record LoadSpec(
         }
     }
 
-    private static void within(String what, int value, int least, int most) {
+    /** Returns the value, or throws an {@link IllegalArgumentException} that names the allowed range. */
+    public static long within(String what, long value, long least, long most) {
         if (value < least || value > most) {
             throw new IllegalArgumentException(what + " is " + value + "; allowed are " + least + " to " + most);
         }
+        return value;
     }
 }

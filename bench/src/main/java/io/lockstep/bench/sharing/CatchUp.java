@@ -1,11 +1,12 @@
 package io.lockstep.bench.sharing;
 
+import static io.lockstep.bench.compare.Figures.figure;
+
 import io.lockstep.bench.load.LoadResult;
 import io.lockstep.bench.load.LoadSpec;
 import io.lockstep.text.TextTable;
 import java.io.IOException;
 import java.util.List;
-import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 
 /** Measures one run in which sites that are far apart converge, while puts continue. */
@@ -40,7 +41,7 @@ public final class CatchUp {
     }
 
     /** Runs the load on the same keys at both sites, first with a cut link and then until they have converged. */
-    public TextTable afterCut(LoadSpec load) throws InterruptedException {
+    public TextTable afterCut(LoadSpec load) throws IOException, InterruptedException {
         LoadSpec atA = load.below(link.prefix());
         link.share();
         link.cut();
@@ -67,21 +68,17 @@ public final class CatchUp {
     /** @param puts the results of the loads at site a and, if it had one, at site b */
     private TextTable table(List<LoadResult> puts) {
         TextTable table = new TextTable("catching up", "measured")
-                .row("seconds until the lag is below 1 s", format("%,.1f", seconds))
-                .row("bytes on the link", format("%,d", bytes))
-                .row("memory of a member of a, MiB", format("%,d, then up to %,d", ofA.firstMiB, ofA.peakMiB))
-                .row("memory of a member of b, MiB", format("%,d, then up to %,d", ofB.firstMiB, ofB.peakMiB));
+                .row("seconds until the lag is below 1 s", figure("%,.1f", seconds))
+                .row("bytes on the link", figure("%,d", bytes))
+                .row("memory of a member of a, MiB", figure("%,d, then up to %,d", ofA.firstMiB, ofA.peakMiB))
+                .row("memory of a member of b, MiB", figure("%,d, then up to %,d", ofB.firstMiB, ofB.peakMiB));
         for (int i = 0; i < puts.size(); i++) {
             String site = i == 0 ? "a" : "b";
             LoadResult.Latency latency = puts.get(i).latencyMicros();
-            table.row("puts a second at " + site, format("%,.0f", puts.get(i).perSecond()))
-                    .row("p99 of puts at " + site + ", ms", format("%,.1f", latency.p99() / 1_000))
-                    .row("longest put at " + site + ", ms", format("%,.1f", latency.max() / 1_000));
+            table.row("puts a second at " + site, figure("%,.0f", puts.get(i).perSecond()))
+                    .row("p99 of puts at " + site + ", ms", figure("%,.1f", latency.p99() / 1_000))
+                    .row("longest put at " + site + ", ms", figure("%,.1f", latency.max() / 1_000));
         }
         return table;
-    }
-
-    private static String format(String format, Object... values) {
-        return String.format(Locale.ROOT, format, values);
     }
 }

@@ -1,12 +1,14 @@
 package io.lockstep.bench.sharing;
 
+import static io.lockstep.bench.compare.Figures.figure;
+
 import io.lockstep.bench.load.LoadGenerator;
 import io.lockstep.bench.load.LoadResult;
 import io.lockstep.bench.load.LoadSpec;
 import io.lockstep.bench.load.Pacer;
 import io.lockstep.text.TextTable;
+import java.io.IOException;
 import java.util.List;
-import java.util.Locale;
 import org.HdrHistogram.Histogram;
 
 /** Measures how long a put takes to reach the other site, while each site writes its own keys at a fixed rate. */
@@ -14,7 +16,7 @@ public record Lag(Link link) {
     private static final int PROBES_PER_SECOND = 50;
 
     /** Shares the prefix and runs the load at both sites. */
-    public TextTable measure(LoadSpec load) throws InterruptedException {
+    public TextTable measure(LoadSpec load) throws IOException, InterruptedException {
         link.share();
         int count = load.seconds() * PROBES_PER_SECOND;
         try (Probes ofA = probes(link.a(), link.b(), "from-a/", count);
@@ -50,6 +52,6 @@ public record Lag(Link link) {
     }
 
     private static String millis(double nanos) {
-        return String.format(Locale.ROOT, "%,.1f", nanos / 1e6);
+        return figure("%,.1f", nanos / 1e6);
     }
 }

@@ -1,5 +1,7 @@
 package io.lockstep.bench.sharing;
 
+import static io.lockstep.bench.compare.Figures.figure;
+
 import io.lockstep.bench.load.LoadFailedException;
 import io.lockstep.bench.load.LoadGenerator;
 import io.lockstep.bench.load.LoadResult;
@@ -9,7 +11,6 @@ import io.lockstep.client.SharedPrefix;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 
 /** One prefix between the sites a and b. Each part of the benchmark has a prefix of its own. */
@@ -42,7 +43,8 @@ public record Link(LoadedSite a, LoadedSite b, String prefix) {
     }
 
     /** Runs one load at each site for as long as the work takes, and returns their results. */
-    List<LoadResult> runBeside(LoadSpec atA, LoadSpec atB, LoadGenerator.Work work) throws InterruptedException {
+    List<LoadResult> runBeside(LoadSpec atA, LoadSpec atB, LoadGenerator.Work work)
+            throws IOException, InterruptedException {
         List<LoadResult> results = new ArrayList<>();
         results.add(0, a.runBeside(atA, () -> results.add(b.runBeside(atB, work))));
         return results;
@@ -114,7 +116,6 @@ public record Link(LoadedSite a, LoadedSite b, String prefix) {
         if (!atA.equals(atB)) {
             throw new LoadFailedException("the sites differ below " + prefix + ": a has " + atA + ", b has " + atB);
         }
-        return String.format(
-                Locale.ROOT, "both sites have the same %,d keys and %,d conflicts", atA.keys(), atA.conflicts());
+        return figure("both sites have the same %,d keys and %,d conflicts", atA.keys(), atA.conflicts());
     }
 }

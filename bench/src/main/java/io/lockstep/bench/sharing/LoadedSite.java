@@ -56,11 +56,11 @@ public final class LoadedSite implements AutoCloseable {
         new LoadGenerator(connections).preload(load);
     }
 
-    LoadResult run(LoadSpec load) throws InterruptedException {
+    LoadResult run(LoadSpec load) throws IOException, InterruptedException {
         return runBeside(load, () -> TimeUnit.SECONDS.sleep(load.seconds()));
     }
 
-    LoadResult runBeside(LoadSpec load, LoadGenerator.Work work) throws InterruptedException {
+    LoadResult runBeside(LoadSpec load, LoadGenerator.Work work) throws IOException, InterruptedException {
         LoadResult result = new LoadGenerator(connections).runBeside(load, work);
         result.errors().forEach((code, count) -> failedPuts.merge(code, count, Long::sum));
         return result;

@@ -1,16 +1,14 @@
 package io.lockstep.bench.sharing;
 
+import static io.lockstep.bench.compare.Figures.figure;
+
+import io.lockstep.bench.compare.Rounds;
 import io.lockstep.bench.compare.Spread;
 import io.lockstep.bench.load.LoadSpec;
 import io.lockstep.text.TextTable;
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
-import java.util.function.ToDoubleFunction;
 
 /**
  * Measures what sharing costs a put. All sites run on one machine, so the peer's merging takes CPU time from the site
@@ -53,7 +51,7 @@ public record PutCost(LoadedSite alone, Link link) {
     }
 
     /** Warms up the writes outside a shared prefix. Site a has had one warm-up already, so the other cluster gets two. */
-    public void warmUp(LoadSpec load) throws InterruptedException {
+    public void warmUp(LoadSpec load) throws IOException, InterruptedException {
         alone.run(load.below(outside()));
         alone.run(load.below(outside()));
         link.a().run(load.below(outside()));
@@ -61,34 +59,28 @@ public record PutCost(LoadedSite alone, Link link) {
 
     /** Runs the load in each place in turn. Each round starts with another place, so that none is always first. */
     public TextTable rates(LoadSpec load, int rounds) throws IOException, InterruptedException {
-        List<Map<Place, Double>> all = new ArrayList<>();
-        List<Place> order = new ArrayList<>(List.of(Place.values()));
-        for (int round = 0; round < rounds; round++) {
-            Map<Place, Double> rates = new EnumMap<>(Place.class);
-            for (Place place : order) {
-                alone.settle();
-                link.settle();
-                rates.put(place, rate(place, load));
-            }
-            all.add(rates);
-            Collections.rotate(order, -1);
-        }
+        List<Rounds<Double>> all = Rounds.inTurn(rounds, List.of(Place.values()), (place, round) -> {
+            alone.settle();
+            link.settle();
+            return rate(place, load);
+        });
         TextTable table = new TextTable(
                 LoadSpec.pace(load.clients(), 0), "puts a second", "lowest to highest", "ratio", "lowest to highest");
         for (Place place : Place.values()) {
-            Spread rate = spread(all, round -> round.getOrDefault(place, 0.0));
-            Spread ratio = spread(all, round -> round.getOrDefault(place, 0.0) / round.getOrDefault(Place.ALONE, 0.0));
+            Rounds<Double> rates = all.get(place.ordinal());
+            Spread rate = Spread.of(rates.results());
+            Spread ratio = rates.ratioTo(all.get(Place.ALONE.ordinal()), each -> each);
             table.row(
                     place.label,
-                    String.format(Locale.ROOT, "%,.0f", rate.median()),
-                    String.format(Locale.ROOT, "%,.0f to %,.0f", rate.least(), rate.greatest()),
-                    String.format(Locale.ROOT, "%.2f", ratio.median()),
-                    String.format(Locale.ROOT, "%.2f to %.2f", ratio.least(), ratio.greatest()));
+                    figure("%,.0f", rate.median()),
+                    rate.range("%,.0f"),
+                    figure("%.2f", ratio.median()),
+                    ratio.range("%.2f"));
         }
         return table;
     }
 
-    private double rate(Place place, LoadSpec load) throws InterruptedException {
+    private double rate(Place place, LoadSpec load) throws IOException, InterruptedException {
         return switch (place) {
             case ALONE -> alone.run(load.below(outside())).perSecond();
             case OUTSIDE -> link.a().run(load.below(outside())).perSecond();
@@ -105,9 +97,5 @@ public record PutCost(LoadedSite alone, Link link) {
     /** Returns a prefix that is not shared, and as long as the shared one. */
     private String outside() {
         return link.prefix().toUpperCase(Locale.ROOT);
-    }
-
-    private static Spread spread(List<Map<Place, Double>> all, ToDoubleFunction<Map<Place, Double>> value) {
-        return Spread.of(all.stream().map(value::applyAsDouble).toList());
     }
 }

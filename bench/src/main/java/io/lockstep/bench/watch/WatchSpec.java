@@ -1,5 +1,7 @@
 package io.lockstep.bench.watch;
 
+import static io.lockstep.bench.load.LoadSpec.within;
+
 /**
  * The description of a watch load. Watchers and puts are both spread over the keys in round-robin order.
  *
@@ -47,11 +49,5 @@ public record WatchSpec(
 
     int watchersOf(int key) {
         return watchers / keys + (key < watchers % keys ? 1 : 0);
-    }
-
-    private static void within(String what, long value, long least, long most) {
-        if (value < least || value > most) {
-            throw new IllegalArgumentException(what + " is " + value + "; allowed are " + least + " to " + most);
-        }
     }
 }

@@ -39,7 +39,7 @@ class LoadGeneratorTest {
         }
     }
 
-    private static LoadResult run(String endpoint, LoadSpec spec) throws InterruptedException {
+    private static LoadResult run(String endpoint, LoadSpec spec) throws Exception {
         LoadSpec.Target target = new LoadSpec.Target(List.of(endpoint), 2);
         try (Connections connections = new Connections(target)) {
             LoadGenerator generator = new LoadGenerator(connections);
