@@ -18,9 +18,8 @@ import picocli.CommandLine.Option;
 abstract class ClusterCommand extends Measurement {
     @Option(
             names = "--system",
-            defaultValue = "lockstep",
             paramLabel = "SYSTEM",
-            description = "System to measure: lockstep, etcd or etcd=BINARY. Default: ${DEFAULT-VALUE}.")
+            description = "System to measure: lockstep, etcd or etcd=BINARY.")
     String systemName = "lockstep";
 
     @Mixin

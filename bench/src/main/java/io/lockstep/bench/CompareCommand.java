@@ -12,85 +12,66 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Help.Visibility;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Starts two systems in turn and compares them. */
 @Command(
         name = "compare",
-        description = "Start three nodes each of Lockstep and etcd, load them in turn, and print the ratios.",
-        mixinStandardHelpOptions = true,
-        sortOptions = false)
+        description = "Start three nodes each of Lockstep and etcd, load them in turn, and print the ratios.")
 final class CompareCommand extends Measurement {
     private static final int MAX_PAIRS = 100;
 
-    @Option(
-            names = "--pairs",
-            defaultValue = "3",
-            paramLabel = "N",
-            description = "Number of runs of each load on each system. Default: ${DEFAULT-VALUE}.")
-    int pairs;
+    @Option(names = "--pairs", paramLabel = "N", description = "Number of runs of each load on each system.")
+    int pairs = 3;
 
-    @Option(
-            names = "--seconds",
-            defaultValue = "10",
-            paramLabel = "S",
-            description = "Measured time of each run. Default: ${DEFAULT-VALUE}.")
-    int seconds;
+    @Option(names = "--seconds", paramLabel = "S", description = "Measured time of each run.")
+    int seconds = 10;
 
-    @Option(
-            names = "--warmup",
-            defaultValue = "5",
-            paramLabel = "S",
-            description = "Unmeasured time before each run. Default: ${DEFAULT-VALUE}.")
-    int warmupSeconds;
+    @Option(names = "--warmup", paramLabel = "S", description = "Unmeasured time before each run.")
+    int warmupSeconds = 5;
 
     @Option(
             names = "--first-warmup",
-            defaultValue = "90",
             paramLabel = "S",
-            description = "Time for which each system is warmed up under load before the first run."
-                    + " Default: ${DEFAULT-VALUE}.")
-    int firstWarmupSeconds;
+            description = "Time for which each system is warmed up under load before the first run.")
+    int firstWarmupSeconds = 90;
 
     @Option(
             names = "--clients",
             split = ",",
             defaultValue = "1,64,256",
             paramLabel = "N",
-            description = "Numbers of calls in flight; each number is a separate load. Default: ${DEFAULT-VALUE}.")
+            description = "Numbers of calls in flight; each number is a separate load.")
     List<Integer> clients = List.of();
 
     @Option(
             names = "--rate",
-            defaultValue = "0",
             paramLabel = "N",
             description = "Start this many calls a second, as in \"kv bench load\". --clients is then ignored.")
-    int ratePerSecond;
+    int ratePerSecond = 0;
 
     @Option(
             names = "--mix",
             split = ",",
             defaultValue = "put,get,stale-get",
             paramLabel = "MIX",
-            description = "Loads to run, as in \"kv bench load\". Default: ${DEFAULT-VALUE}.")
+            description = "Loads to run, as in \"kv bench load\".")
     List<String> mixes = List.of();
 
     @Option(
             names = "--subject",
-            defaultValue = "lockstep",
             paramLabel = "SYSTEM",
             description = "System to measure: lockstep, lockstep=OPTIONS (with more JVM options; -cp selects another"
                     + " build), patched=FILE (Lockstep with a patch of its sources), etcd, etcd=BINARY, zookeeper or"
-                    + " null. Default: ${DEFAULT-VALUE}.")
+                    + " null.")
     String subject = "lockstep";
 
     @Option(
             names = "--peer",
-            defaultValue = "etcd",
             paramLabel = "SYSTEM",
-            description = "System to compare with, named as for --subject. etcd is found through ETCD_BIN or the PATH."
-                    + " Default: ${DEFAULT-VALUE}.")
+            description = "System to compare with, named as for --subject. etcd is found through ETCD_BIN or the PATH.")
     String peer = "etcd";
 
     @Option(names = "--followers", description = "Send calls only to the followers.")
@@ -108,11 +89,19 @@ final class CompareCommand extends Measurement {
     @Mixin
     LoadOptions options = new LoadOptions();
 
-    @Option(names = "--json", paramLabel = "FILE", description = "Also write all results to this file as JSON.")
+    @Option(
+            names = "--json",
+            paramLabel = "FILE",
+            showDefaultValue = Visibility.NEVER,
+            description = "Also write all results to this file as JSON.")
     @Nullable
     Path json;
 
-    @Option(names = "--html", paramLabel = "FILE", description = "Also write a page with charts to this file.")
+    @Option(
+            names = "--html",
+            paramLabel = "FILE",
+            showDefaultValue = Visibility.NEVER,
+            description = "Also write a page with charts to this file.")
     @Nullable
     Path html;
 

@@ -20,26 +20,16 @@ import picocli.CommandLine.Option;
             "Kill the leader repeatedly (SIGKILL), and measure how long writes fail.",
             "",
             "Exits with 1 if an acknowledged write is lost, or the median time is above --wanted."
-        },
-        mixinStandardHelpOptions = true,
-        sortOptions = false)
+        })
 final class FailoverCommand extends ClusterCommand {
     private static final long TIMEOUT_SECONDS = 60;
     private static final long QUIET_MILLIS = 2_000;
 
-    @Option(
-            names = "--rounds",
-            defaultValue = "20",
-            paramLabel = "N",
-            description = "Number of times that the leader is killed. Default: ${DEFAULT-VALUE}.")
-    int rounds;
+    @Option(names = "--rounds", paramLabel = "N", description = "Number of times that the leader is killed.")
+    int rounds = 20;
 
-    @Option(
-            names = "--wanted",
-            defaultValue = "2000",
-            paramLabel = "MILLIS",
-            description = "Highest acceptable median time without writes. Default: ${DEFAULT-VALUE}.")
-    int wantedMillis;
+    @Option(names = "--wanted", paramLabel = "MILLIS", description = "Highest acceptable median time without writes.")
+    int wantedMillis = 2_000;
 
     @Override
     boolean measure() throws IOException, InterruptedException {

@@ -32,9 +32,7 @@ import picocli.CommandLine.Option;
             "Both clusters take turns under puts and gets. On the large one, the command also measures"
                     + " lists and counts of ranges, reading the head of a queue while it is consumed, and the"
                     + " restart of all members after SIGKILL."
-        },
-        mixinStandardHelpOptions = true,
-        sortOptions = false)
+        })
 final class GrowthCommand extends ClusterCommand {
     private static final int LISTED = 100;
     /** The small range holds 1/5,000 of the keys. The large range, and the consumed part of the queue, hold 1/5. */
@@ -58,55 +56,29 @@ final class GrowthCommand extends ClusterCommand {
     /** Puts come last, because RocksDB continues to merge files after them. */
     private static final List<Mix> LOADS = List.of(Mix.GET, Mix.STALE_GET, Mix.PUT);
 
-    @Option(
-            names = "--keys",
-            defaultValue = "5000000",
-            paramLabel = "N",
-            description = "Number of keys in the large cluster. Default: ${DEFAULT-VALUE}.")
-    int keys;
+    @Option(names = "--keys", paramLabel = "N", description = "Number of keys in the large cluster.")
+    int keys = 5_000_000;
 
-    @Option(
-            names = "--few",
-            defaultValue = "10000",
-            paramLabel = "N",
-            description = "Number of keys in the small cluster. Default: ${DEFAULT-VALUE}.")
-    int few;
+    @Option(names = "--few", paramLabel = "N", description = "Number of keys in the small cluster.")
+    int few = 10_000;
 
-    @Option(
-            names = "--value-size",
-            defaultValue = "256",
-            paramLabel = "BYTES",
-            description = "Size of each value. Default: ${DEFAULT-VALUE}.")
-    int valueBytes;
+    @Option(names = "--value-size", paramLabel = "BYTES", description = "Size of each value.")
+    int valueBytes = 256;
 
-    @Option(
-            names = "--clients",
-            defaultValue = "64",
-            paramLabel = "N",
-            description = "Number of calls in flight. Default: ${DEFAULT-VALUE}.")
-    int clients;
+    @Option(names = "--clients", paramLabel = "N", description = "Number of calls in flight.")
+    int clients = 64;
 
-    @Option(
-            names = "--pairs",
-            defaultValue = "5",
-            paramLabel = "N",
-            description = "Number of runs of each load on each cluster. Default: ${DEFAULT-VALUE}.")
-    int pairs;
+    @Option(names = "--pairs", paramLabel = "N", description = "Number of runs of each load on each cluster.")
+    int pairs = 5;
 
-    @Option(
-            names = "--seconds",
-            defaultValue = "10",
-            paramLabel = "S",
-            description = "Measured time of each run. Default: ${DEFAULT-VALUE}.")
-    int seconds;
+    @Option(names = "--seconds", paramLabel = "S", description = "Measured time of each run.")
+    int seconds = 10;
 
     @Option(
             names = "--first-warmup",
-            defaultValue = "60",
             paramLabel = "S",
-            description = "Time for which each cluster is warmed up under load before the first run."
-                    + " Default: ${DEFAULT-VALUE}.")
-    int warmupSeconds;
+            description = "Time for which each cluster is warmed up under load before the first run.")
+    int warmupSeconds = 60;
 
     @Override
     boolean measure() throws IOException, InterruptedException {

@@ -22,21 +22,15 @@ import picocli.CommandLine.Option;
             "",
             "Needs root. Exits with 1 if an acknowledged write is lost, or the cluster does not recover"
                     + " within a minute."
-        },
-        mixinStandardHelpOptions = true,
-        sortOptions = false)
+        })
 final class HungDiskCommand extends ClusterCommand {
     private static final long TIMEOUT_SECONDS = 60;
     private static final long TTL_SECONDS = 5;
     /** The pause between rounds, in which the member that was frozen recovers. */
     private static final long QUIET_MILLIS = 5_000;
 
-    @Option(
-            names = "--rounds",
-            defaultValue = "5",
-            paramLabel = "N",
-            description = "Number of times that the leader's disk is frozen. Default: ${DEFAULT-VALUE}.")
-    int rounds;
+    @Option(names = "--rounds", paramLabel = "N", description = "Number of times that the leader's disk is frozen.")
+    int rounds = 5;
 
     private record Delays(double writeMillis, double leaseMillis) {}
 

@@ -26,40 +26,25 @@ import picocli.CommandLine.Option;
             "Measure the Java client next to jetcd on etcd.",
             "",
             "The loads take turns: puts with 1,000 in flight and with one, as numbered writes and as plain calls, and additions to one key by 50 clients. Exits with 1 if a call fails."
-        },
-        mixinStandardHelpOptions = true,
-        sortOptions = false)
+        })
 final class JavaClientCommand extends ClusterCommand {
     private static final int IN_FLIGHT = 1_000;
     private static final int ADDERS = 50;
 
-    @Option(
-            names = "--peer",
-            defaultValue = "etcd",
-            paramLabel = "SYSTEM",
-            description = "System that jetcd uses. Default: ${DEFAULT-VALUE}.")
+    @Option(names = "--peer", paramLabel = "SYSTEM", description = "System that jetcd uses.")
     String peer = "etcd";
 
-    @Option(
-            names = "--rounds",
-            defaultValue = "5",
-            paramLabel = "N",
-            description = "Number of runs of each load. Default: ${DEFAULT-VALUE}.")
-    int rounds;
+    @Option(names = "--rounds", paramLabel = "N", description = "Number of runs of each load.")
+    int rounds = 5;
 
-    @Option(
-            names = "--seconds",
-            defaultValue = "3",
-            paramLabel = "S",
-            description = "Measured time of each run. Default: ${DEFAULT-VALUE}.")
-    int seconds;
+    @Option(names = "--seconds", paramLabel = "S", description = "Measured time of each run.")
+    int seconds = 3;
 
     @Option(
             names = "--first-warmup",
-            defaultValue = "20",
             paramLabel = "S",
-            description = "Unmeasured time of each load before the first round. Default: ${DEFAULT-VALUE}.")
-    int warmupSeconds;
+            description = "Unmeasured time of each load before the first round.")
+    int warmupSeconds = 20;
 
     @Mixin
     LoadOptions options = new LoadOptions();

@@ -27,9 +27,7 @@ import picocli.CommandLine.Option;
             "",
             "At each size: gets, lists, puts, a restart, a backup, a compaction and a new member. The defaults need 60 GB of disk.",
             "Exits with 1 if a measured call fails."
-        },
-        mixinStandardHelpOptions = true,
-        sortOptions = false)
+        })
 final class LargeCommand extends ClusterCommand {
     private static final int CLIENTS = 64;
     private static final int VALUE_BYTES = 4096;
@@ -42,15 +40,11 @@ final class LargeCommand extends ClusterCommand {
             split = ",",
             defaultValue = "250000,2500000",
             paramLabel = "N",
-            description = "Numbers of keys of 4 KiB at which to measure. Default: ${DEFAULT-VALUE}.")
+            description = "Numbers of keys of 4 KiB at which to measure.")
     List<Integer> sizes = List.of();
 
-    @Option(
-            names = "--seconds",
-            defaultValue = "15",
-            paramLabel = "S",
-            description = "Measured time of each load, after as long a warm-up. Default: ${DEFAULT-VALUE}.")
-    int seconds;
+    @Option(names = "--seconds", paramLabel = "S", description = "Measured time of each load, after as long a warm-up.")
+    int seconds = 15;
 
     @Override
     boolean measure() throws IOException, InterruptedException {

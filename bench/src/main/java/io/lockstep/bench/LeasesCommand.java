@@ -21,57 +21,34 @@ import picocli.CommandLine.Option;
             "",
             "Exits with 1 if a put or a renewal fails, or a lease expires early. The TTL counts from the"
                     + " time when the last acknowledged renewal was sent."
-        },
-        mixinStandardHelpOptions = true,
-        sortOptions = false)
+        })
 final class LeasesCommand extends ClusterCommand {
     /** The highest rate at which etcd and Lockstep revoke expired leases. It determines how long the expiry takes. */
     private static final int ENDS_PER_SECOND = 1_000;
 
     private static final long TIMEOUT_SECONDS = 120;
 
-    @Option(
-            names = "--leases",
-            defaultValue = "100000",
-            paramLabel = "N",
-            description = "Number of leases, each with one key. Default: ${DEFAULT-VALUE}.")
-    int leases;
+    @Option(names = "--leases", paramLabel = "N", description = "Number of leases, each with one key.")
+    int leases = 100_000;
 
-    @Option(
-            names = "--ttl",
-            defaultValue = "30",
-            paramLabel = "S",
-            description = "TTL of each lease. Default: ${DEFAULT-VALUE}.")
-    int ttlSeconds;
+    @Option(names = "--ttl", paramLabel = "S", description = "TTL of each lease.")
+    int ttlSeconds = 30;
 
-    @Option(
-            names = "--seconds",
-            defaultValue = "60",
-            paramLabel = "S",
-            description = "Time for which the leases are kept alive. Default: ${DEFAULT-VALUE}.")
-    int seconds;
+    @Option(names = "--seconds", paramLabel = "S", description = "Time for which the leases are kept alive.")
+    int seconds = 60;
 
-    @Option(
-            names = "--clients",
-            defaultValue = "16",
-            paramLabel = "N",
-            description = "Number of puts in flight. Default: ${DEFAULT-VALUE}.")
-    int clients;
+    @Option(names = "--clients", paramLabel = "N", description = "Number of puts in flight.")
+    int clients = 16;
 
     @Option(
             names = "--rate",
-            defaultValue = "0",
             paramLabel = "N",
             description = "Start this many puts a second, without waiting for responses. With 0, --clients sets the"
-                    + " load. Default: ${DEFAULT-VALUE}.")
-    int rate;
+                    + " load.")
+    int rate = 0;
 
-    @Option(
-            names = "--warmup",
-            defaultValue = "15",
-            paramLabel = "S",
-            description = "Time of unmeasured puts at the start. Default: ${DEFAULT-VALUE}.")
-    int warmupSeconds;
+    @Option(names = "--warmup", paramLabel = "S", description = "Time of unmeasured puts at the start.")
+    int warmupSeconds = 15;
 
     @Mixin
     LoadOptions options = new LoadOptions();

@@ -36,9 +36,7 @@ import picocli.CommandLine.Option;
             "Shows the time to the first and the last key, and the member's memory. Exits with 1 if the"
                     + " two results differ. For the single response, this process needs a heap of four times the"
                     + " list's size: set it with LOCKSTEP_JVM_OPTIONS."
-        },
-        mixinStandardHelpOptions = true,
-        sortOptions = false)
+        })
 final class ListCommand extends ClusterCommand {
     private static final int KEYS_A_TXN = 100;
     private static final int TXN_BYTES = 1 << 20;
@@ -51,19 +49,11 @@ final class ListCommand extends ClusterCommand {
             .setRangeEnd(ByteString.copyFromUtf8("list0"))
             .build();
 
-    @Option(
-            names = "--megabytes",
-            defaultValue = "500",
-            paramLabel = "N",
-            description = "Total size of the list's values. Default: ${DEFAULT-VALUE}.")
-    int megabytes;
+    @Option(names = "--megabytes", paramLabel = "N", description = "Total size of the list's values.")
+    int megabytes = 500;
 
-    @Option(
-            names = "--value-size",
-            defaultValue = "10000",
-            paramLabel = "BYTES",
-            description = "Size of each value. Default: ${DEFAULT-VALUE}.")
-    int valueBytes;
+    @Option(names = "--value-size", paramLabel = "BYTES", description = "Size of each value.")
+    int valueBytes = 10_000;
 
     @Override
     boolean measure() throws IOException, InterruptedException {

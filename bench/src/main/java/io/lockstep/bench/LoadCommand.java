@@ -10,15 +10,14 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Help.Visibility;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Measures a server that is already running. */
 @Command(
         name = "load",
-        description = "Send a load to a running server of the etcd v3 API, and measure throughput and latency.",
-        mixinStandardHelpOptions = true,
-        sortOptions = false)
+        description = "Send a load to a running server of the etcd v3 API, and measure throughput and latency.")
 final class LoadCommand extends Measurement {
 
     @Option(
@@ -26,8 +25,7 @@ final class LoadCommand extends Measurement {
             split = ",",
             defaultValue = "127.0.0.1:2379",
             paramLabel = "HOST:PORT",
-            description = "Client addresses of the servers; the load is spread over all of them."
-                    + " Default: ${DEFAULT-VALUE}.")
+            description = "Client addresses of the servers; the load is spread over all of them.")
     List<String> endpoints = List.of();
 
     @Option(
@@ -36,8 +34,7 @@ final class LoadCommand extends Measurement {
             defaultValue = "put",
             paramLabel = "MIX",
             description =
-                    "Loads to run: put, get, stale-get, txn-cas, range-100, stale-range-100, mixed, txn-100, put-4k, put-100k or list-500."
-                            + " Default: ${DEFAULT-VALUE}.")
+                    "Loads to run: put, get, stale-get, txn-cas, range-100, stale-range-100, mixed, txn-100, put-4k, put-100k or list-500.")
     List<String> mixes = List.of();
 
     @Option(
@@ -45,34 +42,26 @@ final class LoadCommand extends Measurement {
             split = ",",
             defaultValue = "64",
             paramLabel = "N",
-            description = "Numbers of calls in flight; each number is a separate load. Default: ${DEFAULT-VALUE}.")
+            description = "Numbers of calls in flight; each number is a separate load.")
     List<Integer> clients = List.of();
 
     @Option(
             names = "--rate",
-            defaultValue = "0",
             paramLabel = "N",
             description = "Start this many calls a second without waiting for responses (open loop). Latency counts"
                     + " from a call's scheduled start. --clients is then ignored.")
-    int ratePerSecond;
+    int ratePerSecond = 0;
 
-    @Option(
-            names = "--seconds",
-            defaultValue = "10",
-            paramLabel = "S",
-            description = "Measured time of each load. Default: ${DEFAULT-VALUE}.")
-    int seconds;
+    @Option(names = "--seconds", paramLabel = "S", description = "Measured time of each load.")
+    int seconds = 10;
 
-    @Option(
-            names = "--warmup",
-            defaultValue = "3",
-            paramLabel = "S",
-            description = "Unmeasured time before each load. Default: ${DEFAULT-VALUE}.")
-    int warmupSeconds;
+    @Option(names = "--warmup", paramLabel = "S", description = "Unmeasured time before each load.")
+    int warmupSeconds = 3;
 
     @Option(
             names = "--connections",
             paramLabel = "N",
+            showDefaultValue = Visibility.NEVER,
             description = "Total number of connections. Default: one for each client, with at least 1 and at most 4"
                     + " for each endpoint.")
     @Nullable
@@ -84,7 +73,11 @@ final class LoadCommand extends Measurement {
     @Option(names = "--no-preload", description = "Do not write the keys before a load that reads them.")
     boolean noPreload;
 
-    @Option(names = "--json", paramLabel = "FILE", description = "Also write the results to this file as JSON.")
+    @Option(
+            names = "--json",
+            paramLabel = "FILE",
+            showDefaultValue = Visibility.NEVER,
+            description = "Also write the results to this file as JSON.")
     @Nullable
     Path json;
 

@@ -8,17 +8,10 @@ import picocli.CommandLine.Option;
 
 /** The options that describe the keys and values of a load. Several commands share them. */
 final class LoadOptions {
-    @Option(
-            names = "--keys",
-            defaultValue = "10000",
-            paramLabel = "N",
-            description = "Number of keys. Default: ${DEFAULT-VALUE}.")
-    int keys;
+    @Option(names = "--keys", paramLabel = "N", description = "Number of keys.")
+    int keys = 10_000;
 
-    @Option(
-            names = "--value-size",
-            paramLabel = "BYTES",
-            description = "Size of each value. Default: ${DEFAULT-VALUE}.")
+    @Option(names = "--value-size", paramLabel = "BYTES", description = "Size of each value.")
     int valueBytes;
 
     LoadOptions() {
@@ -31,18 +24,12 @@ final class LoadOptions {
 
     @Option(
             names = "--distribution",
-            defaultValue = "uniform",
             paramLabel = "uniform|zipf",
-            description = "How keys are chosen: all equally often (uniform), or some much more often (zipf)."
-                    + " Default: ${DEFAULT-VALUE}.")
+            description = "How keys are chosen: all equally often (uniform), or some much more often (zipf).")
     String distribution = "uniform";
 
-    @Option(
-            names = "--seed",
-            defaultValue = "1",
-            paramLabel = "N",
-            description = "Seed for the random keys and values. Default: ${DEFAULT-VALUE}.")
-    long seed;
+    @Option(names = "--seed", paramLabel = "N", description = "Seed for the random keys and values.")
+    long seed = 1;
 
     /**
      * Returns a load for each mix and each number of clients, or one for each mix if a rate is given.

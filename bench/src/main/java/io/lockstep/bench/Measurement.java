@@ -17,6 +17,7 @@ import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
+import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
@@ -25,6 +26,7 @@ import picocli.CommandLine.Spec;
  * The base of the commands. A command checks its options, starts what it needs, measures, and prints. This class then
  * closes what was started, prints a failure as one line, and chooses the exit code.
  */
+@Command(mixinStandardHelpOptions = true, sortOptions = false, showDefaultValues = true)
 abstract class Measurement implements Callable<Integer> {
     @Spec
     @SuppressWarnings("NullAway.Init") // set by picocli

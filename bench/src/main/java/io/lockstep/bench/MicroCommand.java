@@ -20,15 +20,14 @@ import org.openjdk.jmh.runner.options.OptionsBuilder;
 import org.openjdk.jmh.runner.options.TimeValue;
 import org.openjdk.jmh.runner.options.VerboseMode;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Help.Visibility;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Runs the JMH benchmarks. */
 @Command(
         name = "micro",
-        description = "Run the JMH microbenchmarks, and show the time and the allocated memory of each operation.",
-        mixinStandardHelpOptions = true,
-        sortOptions = false)
+        description = "Run the JMH microbenchmarks, and show the time and the allocated memory of each operation.")
 final class MicroCommand extends Measurement {
     private static final String ALLOCATED = "gc.alloc.rate.norm";
     private static final String ALL = "Benchmark\\.";
@@ -36,17 +35,21 @@ final class MicroCommand extends Measurement {
     @Parameters(
             paramLabel = "PATTERN",
             arity = "0..1",
+            showDefaultValue = Visibility.NEVER,
             description = "Run only the benchmarks whose name matches this regular expression, such as Read.")
     String pattern = "";
 
     @Option(
             names = "--seconds",
-            defaultValue = "5",
             paramLabel = "S",
-            description = "Measured time of each benchmark, after 3 s of warm-up. Default: ${DEFAULT-VALUE}.")
-    int seconds;
+            description = "Measured time of each benchmark, after 3 s of warm-up.")
+    int seconds = 5;
 
-    @Option(names = "--json", paramLabel = "FILE", description = "Also write JMH's results to this file as JSON.")
+    @Option(
+            names = "--json",
+            paramLabel = "FILE",
+            showDefaultValue = Visibility.NEVER,
+            description = "Also write JMH's results to this file as JSON.")
     @Nullable
     Path json;
 

@@ -9,15 +9,10 @@ import picocli.CommandLine.Option;
 /** Runs the null server until it is interrupted. */
 @Command(
         name = "null-server",
-        description = "Run a server that answers puts and reads from memory, as the upper limit for comparisons.",
-        mixinStandardHelpOptions = true)
+        description = "Run a server that answers puts and reads from memory, as the upper limit for comparisons.")
 final class NullServerCommand extends Measurement {
 
-    @Option(
-            names = "--port",
-            defaultValue = "0",
-            paramLabel = "PORT",
-            description = "Port on the loopback interface. Default: a free port.")
+    @Option(names = "--port", paramLabel = "PORT", description = "Port on the loopback interface; 0 takes a free one.")
     int port;
 
     @Override

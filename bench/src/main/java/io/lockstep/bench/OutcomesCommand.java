@@ -15,16 +15,10 @@ import picocli.CommandLine.Option;
             "Kill and freeze the member that the Java client writes to.",
             "",
             "Exits with 1 unless every write succeeds, exactly once and in its order."
-        },
-        mixinStandardHelpOptions = true,
-        sortOptions = false)
+        })
 final class OutcomesCommand extends ClusterCommand {
-    @Option(
-            names = "--rounds",
-            defaultValue = "20",
-            paramLabel = "N",
-            description = "Number of kills (SIGKILL), and of freezes (SIGSTOP). Default: ${DEFAULT-VALUE}.")
-    int rounds;
+    @Option(names = "--rounds", paramLabel = "N", description = "Number of kills (SIGKILL), and of freezes (SIGSTOP).")
+    int rounds = 20;
 
     @Override
     boolean measure() throws IOException, InterruptedException {

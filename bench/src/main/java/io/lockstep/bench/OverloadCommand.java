@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Help.Visibility;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
@@ -29,84 +30,53 @@ import picocli.CommandLine.Option;
             "By default, slow links between the members limit the cluster's throughput, so that one"
                     + " machine has enough CPU to offer ten times as much. To make the servers' CPU the limit"
                     + " instead, give servers and load separate CPUs: --link-mbit 0 --server-cpus 0 --load-cpus 1."
-        },
-        mixinStandardHelpOptions = true,
-        sortOptions = false)
+        })
 final class OverloadCommand extends ClusterCommand {
     private static final int RECOVERY_SECONDS = 10;
     private static final int RECOVERED_WITHIN_SECONDS = 5;
     private static final double KEPT = 0.9;
 
-    @Option(
-            names = "--mix",
-            defaultValue = "put",
-            paramLabel = "MIX",
-            description = "Load to run, as in \"kv bench load\". Default: ${DEFAULT-VALUE}.")
+    @Option(names = "--mix", paramLabel = "MIX", description = "Load to run, as in \"kv bench load\".")
     String mix = "put";
 
-    @Option(
-            names = "--factor",
-            defaultValue = "10",
-            paramLabel = "N",
-            description = "Offered load, as a multiple of the normal throughput. Default: ${DEFAULT-VALUE}.")
-    int factor;
+    @Option(names = "--factor", paramLabel = "N", description = "Offered load, as a multiple of the normal throughput.")
+    int factor = 10;
 
-    @Option(
-            names = "--seconds",
-            defaultValue = "60",
-            paramLabel = "S",
-            description = "Duration of the overload. Default: ${DEFAULT-VALUE}.")
-    int seconds;
+    @Option(names = "--seconds", paramLabel = "S", description = "Duration of the overload.")
+    int seconds = 60;
 
-    @Option(
-            names = "--clients",
-            defaultValue = "64",
-            paramLabel = "N",
-            description = "Number of calls in flight under the normal load. Default: ${DEFAULT-VALUE}.")
-    int clients;
+    @Option(names = "--clients", paramLabel = "N", description = "Number of calls in flight under the normal load.")
+    int clients = 64;
 
-    @Option(
-            names = "--warmup",
-            defaultValue = "30",
-            paramLabel = "S",
-            description = "Unmeasured time under the normal load at the start. Default: ${DEFAULT-VALUE}.")
-    int warmupSeconds;
+    @Option(names = "--warmup", paramLabel = "S", description = "Unmeasured time under the normal load at the start.")
+    int warmupSeconds = 30;
 
-    @Option(
-            names = "--timeout",
-            defaultValue = "5",
-            paramLabel = "S",
-            description = "Deadline of each call. Default: ${DEFAULT-VALUE}.")
-    int timeoutSeconds;
+    @Option(names = "--timeout", paramLabel = "S", description = "Deadline of each call.")
+    int timeoutSeconds = 5;
 
     @Option(
             names = "--link-mbit",
-            defaultValue = "8",
             paramLabel = "N",
             description = "Bandwidth of each member's link to the others, in Mbit/s for each direction; 0 means no"
-                    + " limit. Default: ${DEFAULT-VALUE}.")
-    int linkMbit;
+                    + " limit.")
+    int linkMbit = 8;
 
     @Option(
             names = "--server-cpus",
-            defaultValue = "",
             paramLabel = "LIST",
+            showDefaultValue = Visibility.NEVER,
             description = "CPUs on which the servers run, in the syntax of taskset. Default: all.")
     String serverCpus = "";
 
     @Option(
             names = "--load-cpus",
-            defaultValue = "",
             paramLabel = "LIST",
+            showDefaultValue = Visibility.NEVER,
             description = "CPUs on which the load generator runs. Default: all.")
     String loadCpus = "";
 
-    @Option(
-            names = "--max-memory",
-            defaultValue = "1024",
-            paramLabel = "MIB",
-            description = "Highest acceptable resident memory of a member. Default: ${DEFAULT-VALUE}.")
-    long maxMemoryMiB;
+    @Option(names = "--max-memory", paramLabel = "MIB", description = "Highest acceptable resident memory of a member.")
+    long maxMemoryMiB = 1_024;
 
     @Mixin
     LoadOptions options = new LoadOptions(4_096);

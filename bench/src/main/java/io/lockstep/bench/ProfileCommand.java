@@ -28,46 +28,26 @@ import picocli.CommandLine.Option;
             "Profile three members under load, and show their CPU time as a table and a flame graph.",
             "",
             "Kernel functions appear only if you are root, or if kernel.perf_event_paranoid is at most 1."
-        },
-        mixinStandardHelpOptions = true,
-        sortOptions = false)
+        })
 final class ProfileCommand extends ClusterCommand {
     private static final int PAUSE_SECONDS = 1;
 
-    @Option(
-            names = "--mix",
-            defaultValue = "put",
-            paramLabel = "MIX",
-            description = "Load to run, as in \"kv bench load\". Default: ${DEFAULT-VALUE}.")
+    @Option(names = "--mix", paramLabel = "MIX", description = "Load to run, as in \"kv bench load\".")
     String mix = "put";
 
-    @Option(
-            names = "--clients",
-            defaultValue = "64",
-            paramLabel = "N",
-            description = "Number of calls in flight. Default: ${DEFAULT-VALUE}.")
-    int clients;
+    @Option(names = "--clients", paramLabel = "N", description = "Number of calls in flight.")
+    int clients = 64;
 
-    @Option(
-            names = "--seconds",
-            defaultValue = "10",
-            paramLabel = "S",
-            description = "Duration of the profile. Default: ${DEFAULT-VALUE}.")
-    int seconds;
+    @Option(names = "--seconds", paramLabel = "S", description = "Duration of the profile.")
+    int seconds = 10;
 
     @Option(
             names = "--warmup",
-            defaultValue = "90",
             paramLabel = "S",
-            description = "Time for which the same load runs with 64 clients before the profile."
-                    + " Default: ${DEFAULT-VALUE}.")
-    int warmupSeconds;
+            description = "Time for which the same load runs with 64 clients before the profile.")
+    int warmupSeconds = 90;
 
-    @Option(
-            names = "--html",
-            defaultValue = "profile.html",
-            paramLabel = "FILE",
-            description = "File for the flame graph. Default: ${DEFAULT-VALUE}.")
+    @Option(names = "--html", paramLabel = "FILE", description = "File for the flame graph.")
     Path html = Path.of("profile.html");
 
     @Mixin

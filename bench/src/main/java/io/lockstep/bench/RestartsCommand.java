@@ -23,38 +23,28 @@ import picocli.CommandLine.Option;
             "Restart the members one by one, the leader last, and measure the effect on puts.",
             "",
             "Like etcd's client, the load generator connects to all members and sends each call to one" + " that is up."
-        },
-        mixinStandardHelpOptions = true,
-        sortOptions = false)
+        })
 final class RestartsCommand extends ClusterCommand {
     @Option(
             names = "--rate",
-            defaultValue = "500",
             paramLabel = "N",
-            description = "Number of puts started each second, without waiting for responses."
-                    + " Default: ${DEFAULT-VALUE}.")
-    int rate;
+            description = "Number of puts started each second, without waiting for responses.")
+    int rate = 500;
 
     @Option(
             names = "--first-warmup",
-            defaultValue = "60",
             paramLabel = "S",
-            description = "Time for which the cluster is warmed up with puts at full speed. Default: ${DEFAULT-VALUE}.")
-    int firstWarmup;
+            description = "Time for which the cluster is warmed up with puts at full speed.")
+    int firstWarmup = 60;
 
     @Option(
             names = "--pause",
-            defaultValue = "5",
             paramLabel = "S",
-            description = "Time between a member's return and the stop of the next member. Default: ${DEFAULT-VALUE}.")
-    int pause;
+            description = "Time between a member's return and the stop of the next member.")
+    int pause = 5;
 
-    @Option(
-            names = "--seconds",
-            defaultValue = "20",
-            paramLabel = "S",
-            description = "Duration of the baseline: puts without restarts. Default: ${DEFAULT-VALUE}.")
-    int seconds;
+    @Option(names = "--seconds", paramLabel = "S", description = "Duration of the baseline: puts without restarts.")
+    int seconds = 20;
 
     @Mixin
     LoadOptions options = new LoadOptions();

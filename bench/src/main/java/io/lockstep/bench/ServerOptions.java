@@ -3,6 +3,7 @@ package io.lockstep.bench;
 import io.lockstep.bench.compare.ServerSystem;
 import java.nio.file.Path;
 import java.util.List;
+import picocli.CommandLine.Help.Visibility;
 import picocli.CommandLine.Option;
 
 /** The JVM options of the servers to start, and the folder for their data. Several commands share them. */
@@ -20,15 +21,14 @@ final class ServerOptions {
             names = "--java-options",
             defaultValue = JAVA_OPTIONS,
             paramLabel = "OPTIONS",
+            showDefaultValue = Visibility.NEVER,
             description = "JVM options of each Lockstep node. Default: those of \"kv node\".")
     String javaOptions = "";
 
     @Option(
             names = "--dir",
-            defaultValue = FOLDER,
             paramLabel = "FOLDER",
-            description =
-                    "Folder (default: ${DEFAULT-VALUE}) for the servers' data, on the disk that you want to measure.")
+            description = "Folder for the servers' data, on the disk that you want to measure.")
     Path folder = Path.of(FOLDER);
 
     /** Returns the system with this name. A Lockstep gets the JVM options of {@code --java-options}. */

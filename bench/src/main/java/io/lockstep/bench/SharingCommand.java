@@ -26,9 +26,7 @@ import picocli.CommandLine.Option;
             "first: how long a first connection takes, while the site that has the keys writes them.",
             "",
             "Each part ends by checking that both sites have the same keys, values and conflicts."
-        },
-        mixinStandardHelpOptions = true,
-        sortOptions = false)
+        })
 final class SharingCommand extends ClusterCommand {
     private static final int WARMUP_SECONDS = 2;
 
@@ -45,65 +43,38 @@ final class SharingCommand extends ClusterCommand {
             defaultValue = "cost,lag,cut,first",
             split = ",",
             paramLabel = "PART",
-            description = "Parts to run. Default: ${DEFAULT-VALUE}.")
+            description = "Parts to run.")
     List<Part> parts = List.of();
 
-    @Option(
-            names = "--clients",
-            defaultValue = "64",
-            paramLabel = "N",
-            description = "cost: number of puts in flight." + " Default: ${DEFAULT-VALUE}.")
-    int clients;
+    @Option(names = "--clients", paramLabel = "N", description = "cost: number of puts in flight.")
+    int clients = 64;
 
-    @Option(
-            names = "--rounds",
-            defaultValue = "8",
-            paramLabel = "N",
-            description = "cost: number of runs of each kind of put." + " Default: ${DEFAULT-VALUE}.")
-    int rounds;
+    @Option(names = "--rounds", paramLabel = "N", description = "cost: number of runs of each kind of put.")
+    int rounds = 8;
 
-    @Option(
-            names = "--seconds",
-            defaultValue = "5",
-            paramLabel = "S",
-            description = "cost: duration of each run." + " Default: ${DEFAULT-VALUE}.")
-    int seconds;
+    @Option(names = "--seconds", paramLabel = "S", description = "cost: duration of each run.")
+    int seconds = 5;
 
     @Option(
             names = "--rate",
-            defaultValue = "1000",
             paramLabel = "N",
-            description = "lag, cut and first: puts a second at each site that writes." + " Default: ${DEFAULT-VALUE}.")
-    int rate;
+            description = "lag, cut and first: puts a second at each site that writes.")
+    int rate = 1_000;
 
-    @Option(
-            names = "--lag-seconds",
-            defaultValue = "60",
-            paramLabel = "S",
-            description = "lag: duration of the run." + " Default: ${DEFAULT-VALUE}.")
-    int lagSeconds;
+    @Option(names = "--lag-seconds", paramLabel = "S", description = "lag: duration of the run.")
+    int lagSeconds = 60;
 
-    @Option(
-            names = "--cut-seconds",
-            defaultValue = "60",
-            paramLabel = "S",
-            description = "cut: time for which the link is cut." + " Default: ${DEFAULT-VALUE}.")
-    int cutSeconds;
+    @Option(names = "--cut-seconds", paramLabel = "S", description = "cut: time for which the link is cut.")
+    int cutSeconds = 60;
 
-    @Option(
-            names = "--first-keys",
-            defaultValue = "1000000",
-            paramLabel = "N",
-            description = "first: number of keys, instead of --keys." + " Default: ${DEFAULT-VALUE}.")
-    int firstKeys;
+    @Option(names = "--first-keys", paramLabel = "N", description = "first: number of keys, instead of --keys.")
+    int firstKeys = 1_000_000;
 
     @Option(
             names = "--first-warmup",
-            defaultValue = "45",
             paramLabel = "S",
-            description = "Duration of each warm-up with puts before the first run; 0 for none."
-                    + " Default: ${DEFAULT-VALUE}.")
-    int firstWarmup;
+            description = "Duration of each warm-up with puts before the first run; 0 for none.")
+    int firstWarmup = 45;
 
     @Mixin
     LoadOptions options = new LoadOptions();

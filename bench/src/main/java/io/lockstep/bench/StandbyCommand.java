@@ -24,45 +24,25 @@ import picocli.CommandLine.Option;
             "",
             "Two clusters of --system take turns, and a Lockstep standby follows one of them. All nine"
                     + " members run on this machine."
-        },
-        mixinStandardHelpOptions = true,
-        sortOptions = false)
+        })
 final class StandbyCommand extends ClusterCommand {
-    @Option(
-            names = "--rate",
-            defaultValue = "1000",
-            paramLabel = "N",
-            description = "Puts a second of the fixed-rate load. Default: ${DEFAULT-VALUE}.")
-    int rate;
+    @Option(names = "--rate", paramLabel = "N", description = "Puts a second of the fixed-rate load.")
+    int rate = 1_000;
 
-    @Option(
-            names = "--clients",
-            defaultValue = "64",
-            paramLabel = "N",
-            description = "Number of puts in flight at full speed. Default: ${DEFAULT-VALUE}.")
-    int clients;
+    @Option(names = "--clients", paramLabel = "N", description = "Number of puts in flight at full speed.")
+    int clients = 64;
 
-    @Option(
-            names = "--pairs",
-            defaultValue = "5",
-            paramLabel = "N",
-            description = "Number of runs of each load on each cluster. Default: ${DEFAULT-VALUE}.")
-    int pairs;
+    @Option(names = "--pairs", paramLabel = "N", description = "Number of runs of each load on each cluster.")
+    int pairs = 5;
 
-    @Option(
-            names = "--seconds",
-            defaultValue = "5",
-            paramLabel = "S",
-            description = "Duration of each run. Default: ${DEFAULT-VALUE}.")
-    int seconds;
+    @Option(names = "--seconds", paramLabel = "S", description = "Duration of each run.")
+    int seconds = 5;
 
     @Option(
             names = "--first-warmup",
-            defaultValue = "90",
             paramLabel = "S",
-            description = "Time for which each cluster is warmed up with puts before the first run."
-                    + " Default: ${DEFAULT-VALUE}.")
-    int firstWarmup;
+            description = "Time for which each cluster is warmed up with puts before the first run.")
+    int firstWarmup = 90;
 
     @Mixin
     LoadOptions options = new LoadOptions();

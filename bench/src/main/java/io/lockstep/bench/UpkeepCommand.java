@@ -26,35 +26,23 @@ import picocli.CommandLine.Option;
             "Measure how a compaction and backups (snapshots) slow down puts.",
             "",
             "The command first writes the history, one put for each revision, which takes minutes."
-        },
-        mixinStandardHelpOptions = true,
-        sortOptions = false)
+        })
 final class UpkeepCommand extends ClusterCommand {
     private static final int WRITERS_OF_HISTORY = 256;
     private static final int STEP_SECONDS = 5;
     private static final int PAUSE_SECONDS = 2;
 
-    @Option(
-            names = "--revisions",
-            defaultValue = "1000000",
-            paramLabel = "N",
-            description = "Number of revisions to write and then compact. Default: ${DEFAULT-VALUE}.")
-    int revisions;
+    @Option(names = "--revisions", paramLabel = "N", description = "Number of revisions to write and then compact.")
+    int revisions = 1_000_000;
 
-    @Option(
-            names = "--clients",
-            defaultValue = "64",
-            paramLabel = "N",
-            description = "Number of puts in flight. Default: ${DEFAULT-VALUE}.")
-    int clients;
+    @Option(names = "--clients", paramLabel = "N", description = "Number of puts in flight.")
+    int clients = 64;
 
     @Option(
             names = "--seconds",
-            defaultValue = "20",
             paramLabel = "S",
-            description = "Duration of the baseline (puts alone), and of the series of backups."
-                    + " Default: ${DEFAULT-VALUE}.")
-    int seconds;
+            description = "Duration of the baseline (puts alone), and of the series of backups.")
+    int seconds = 20;
 
     @Mixin
     LoadOptions options = new LoadOptions();

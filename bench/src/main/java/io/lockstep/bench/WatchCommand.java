@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Help.Visibility;
 import picocli.CommandLine.Option;
 
 /** Measures the delivery of events to many watchers. */
@@ -32,103 +33,75 @@ import picocli.CommandLine.Option;
             "Starts a cluster of three. Exits with 1 if an event is missing, repeated or out of order, or"
                     + " if p99 is too high. With --peer, two systems take turns, and the command prints their ratios"
                     + " instead of checking p99."
-        },
-        mixinStandardHelpOptions = true,
-        sortOptions = false)
+        })
 final class WatchCommand extends ClusterCommand {
     private static final int MAX_PAIRS = 100;
 
     @Option(
             names = "--watchers",
-            defaultValue = "10000",
             paramLabel = "N",
-            description = "Number of watchers. Each watches one key, and they are spread evenly over the keys."
-                    + " Default: ${DEFAULT-VALUE}.")
-    int watchers;
+            description = "Number of watchers. Each watches one key, and they are spread evenly over the keys.")
+    int watchers = 10_000;
 
-    @Option(
-            names = "--keys",
-            defaultValue = "10000",
-            paramLabel = "N",
-            description = "Number of keys, which are written in turn. Default: ${DEFAULT-VALUE}.")
-    int keys;
+    @Option(names = "--keys", paramLabel = "N", description = "Number of keys, which are written in turn.")
+    int keys = 10_000;
 
     @Option(
             names = "--rate",
-            defaultValue = "1000",
             paramLabel = "N",
-            description = "Number of puts started each second, without waiting for responses."
-                    + " Default: ${DEFAULT-VALUE}.")
-    int ratePerSecond;
+            description = "Number of puts started each second, without waiting for responses.")
+    int ratePerSecond = 1_000;
 
     @Option(
             names = "--watchers-per-stream",
-            defaultValue = "100",
             paramLabel = "N",
             description = "Number of watchers on one gRPC stream. jetcd opens a stream for each watcher; Go's client"
-                    + " shares one among all. Default: ${DEFAULT-VALUE}.")
-    int watchersPerStream;
+                    + " shares one among all.")
+    int watchersPerStream = 100;
 
     @Option(
             names = "--connections",
-            defaultValue = "12",
             paramLabel = "N",
             description = "Number of connections for the watch streams. The puts use the same number of separate"
-                    + " connections. Default: ${DEFAULT-VALUE}.")
-    int connections;
+                    + " connections.")
+    int connections = 12;
 
-    @Option(
-            names = "--seconds",
-            defaultValue = "30",
-            paramLabel = "S",
-            description = "Measured time. Default: ${DEFAULT-VALUE}.")
-    int seconds;
+    @Option(names = "--seconds", paramLabel = "S", description = "Measured time.")
+    int seconds = 30;
 
     @Option(
             names = "--warmup",
-            defaultValue = "20",
             paramLabel = "S",
-            description = "Time before the measurement in which events are checked but not timed."
-                    + " Default: ${DEFAULT-VALUE}.")
-    int warmupSeconds;
+            description = "Time before the measurement in which events are checked but not timed.")
+    int warmupSeconds = 20;
 
     @Option(
             names = "--first-warmup",
-            defaultValue = "60",
             paramLabel = "S",
             description = "Time for which 64 clients warm the cluster up with puts before there are watchers. With"
-                    + " --peer, an equally long warm-up with watchers is added. Default: ${DEFAULT-VALUE}.")
-    int firstWarmupSeconds;
+                    + " --peer, an equally long warm-up with watchers is added.")
+    int firstWarmupSeconds = 60;
 
-    @Option(
-            names = "--value-size",
-            defaultValue = "256",
-            paramLabel = "BYTES",
-            description = "Size of each value. Default: ${DEFAULT-VALUE}.")
-    int valueBytes;
+    @Option(names = "--value-size", paramLabel = "BYTES", description = "Size of each value.")
+    int valueBytes = 256;
 
     @Option(
             names = "--max-p99",
-            defaultValue = "200",
             paramLabel = "MILLIS",
-            description = "Limit for the 99th percentile of the time from a put to its event."
-                    + " Default: ${DEFAULT-VALUE}.")
-    int maxP99Millis;
+            description = "Limit for the 99th percentile of the time from a put to its event.")
+    int maxP99Millis = 200;
 
     @Option(
             names = "--peer",
             paramLabel = "SYSTEM",
+            showDefaultValue = Visibility.NEVER,
             description = "System to compare with. This option and --system take the same names as in \"kv bench"
                     + " compare\".")
     @Nullable
     String peer;
 
-    @Option(
-            names = "--pairs",
-            defaultValue = "5",
-            paramLabel = "N",
-            description = "With --peer: number of runs on each system. Default: ${DEFAULT-VALUE}.")
-    int pairs;
+    @Option(names = "--pairs", paramLabel = "N", description = "With --peer: number of runs on each system.")
+    int pairs = 5;
 
     @Override
     boolean measure() throws IOException, InterruptedException {
