@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -29,6 +30,7 @@ class CompareCommandTest {
     }
 
     @Test
+    @Tag("full")
     void compare_withAPage_drawsBothSystemsAndTheCeiling() throws Exception {
         Path page = folder.resolve("page.html");
         compareTwoNullServers(page, "--clients=1,4");
@@ -42,6 +44,7 @@ class CompareCommandTest {
     }
 
     @Test
+    @Tag("full")
     void compare_atARate_hasBothServeAsManyCalls() throws Exception {
         Path page = folder.resolve("page.html");
         compareTwoNullServers(page, "--rate=200", "--no-ceiling");
@@ -59,6 +62,7 @@ class CompareCommandTest {
     }
 
     @Test
+    @Tag("full")
     void micro_ofOnePiece_tellsItsTimeAndMemory() {
         assertThat(execute("micro", "CommandCodecBenchmark.encode", "--seconds", "1"))
                 .as(err.toString())

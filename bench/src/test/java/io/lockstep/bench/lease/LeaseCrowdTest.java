@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Tag("cluster")
+@Tag("full")
 @Timeout(120)
 final class LeaseCrowdTest {
     private static final int LEASES = 200;

@@ -12,6 +12,7 @@ import io.lockstep.api.PutRequest;
 import io.lockstep.api.PutResponse;
 import io.lockstep.bench.ceiling.NullServer;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
@@ -107,8 +108,11 @@ class LoadGeneratorTest {
 
     @Test
     void closedLoop_withoutAServer_countsErrorsAndEnds() throws Exception {
-        LoadSpec.Target target = new LoadSpec.Target(List.of("127.0.0.1:1"), 1);
-        try (Connections connections = new Connections(target)) {
+        Socket notListening = new Socket();
+        notListening.bind(new InetSocketAddress("127.0.0.1", 0));
+        LoadSpec.Target target = new LoadSpec.Target(List.of("127.0.0.1:" + notListening.getLocalPort()), 1);
+        try (notListening;
+                Connections connections = new Connections(target)) {
             LoadGenerator generator = new LoadGenerator(connections);
             LoadResult result = generator.run(new LoadSpec(Mix.PUT, 2, 0, 0, 1, FEW_KEYS, 1));
             assertThat(result.operations()).isZero();

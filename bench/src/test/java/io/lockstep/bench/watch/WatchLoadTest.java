@@ -19,6 +19,7 @@ class WatchLoadTest {
     Path directory;
 
     @Test
+    @Tag("full")
     void everyEvent_isCountedAtEveryWatcherOfItsKey() throws InterruptedException {
         WatchSpec spec = new WatchSpec(20, 5, 6, 200, 1, 1, 32);
         try (KvNode node = KvNode.start(NodeConfig.embedded(directory.resolve("data"))
