@@ -40,9 +40,11 @@ final class FailoverCommand extends ClusterCommand {
         Rounds<Double> gaps = Rounds.of(rounds, Fault.kill(cluster), (kill, round) -> {
             TimeUnit.MILLISECONDS.sleep(QUIET_MILLIS);
             int leader = cluster.leader();
-            double millis = kill.hit(leader, since -> writer.awaitWriteSince(since, TIMEOUT_SECONDS) / 1e6);
-            say("%2d: n%d led and was killed; written again after %,.0f ms", round, leader + 1, millis);
-            return millis;
+            return kill.hit(leader, since -> {
+                double millis = writer.awaitWriteSince(since, TIMEOUT_SECONDS) / 1e6;
+                say("%2d: n%d led and was killed; written again after %,.0f ms", round, leader + 1, millis);
+                return millis;
+            });
         });
         return verdict(Spread.of(gaps.results()), writer.stop());
     }

@@ -47,11 +47,13 @@ final class HungDiskCommand extends ClusterCommand {
             TimeUnit.MILLISECONDS.sleep(QUIET_MILLIS);
             int leader = cluster.leader();
             AbandonedLease lease = new AbandonedLease(connections.channel(leader + 1), TTL_SECONDS);
-            Delays delays = hang.hit(leader, since -> awaitService(writer, lease));
-            say(
-                    "%2d: the disk of n%d hung; written again after %,.0f ms, the lease ended after %,.0f ms",
-                    round, leader + 1, delays.writeMillis(), delays.leaseMillis());
-            return delays;
+            return hang.hit(leader, since -> {
+                Delays delays = awaitService(writer, lease);
+                say(
+                        "%2d: the disk of n%d hung; written again after %,.0f ms, the lease ended after %,.0f ms",
+                        round, leader + 1, delays.writeMillis(), delays.leaseMillis());
+                return delays;
+            });
         });
         return verdict(all, writer.stop());
     }

@@ -45,12 +45,13 @@ final class OutcomesCommand extends ClusterCommand {
     private void hit(OrderedAdder adder, Fault fault, String what) throws IOException, InterruptedException {
         int leader = fault.cluster().leader();
         int member = fault.cluster().endpoints().indexOf(adder.awaitProgress());
-        double millis = fault.hit(member, since -> {
+        fault.hit(member, since -> {
             adder.awaitProgress();
-            return (System.nanoTime() - since) / 1e6;
+            double millis = (System.nanoTime() - since) / 1e6;
+            say(
+                    "n%d (%s) was %s; writes continued after %,.0f ms",
+                    member + 1, member == leader ? "leader" : "follower", what, millis);
+            return millis;
         });
-        say(
-                "n%d (%s) was %s; writes continued after %,.0f ms",
-                member + 1, member == leader ? "leader" : "follower", what, millis);
     }
 }
