@@ -156,6 +156,10 @@ record DiskActions(World world, Operator operator, Oracles oracles) {
 
     Outcome restoreAsStandby(Place at) {
         Place source = world.leadingSiteFor(at);
+        if (at.seen().filter(last -> last.leads() && last.status().epoch() > 0).isPresent()) {
+            // sites.md: "If the promoted site loses all its disks before the former one has heard of it".
+            world.leaveOrder();
+        }
         world.destroyDisk(at);
         restore(List.of(at), source.backup, " --follow " + source.address());
         at.history = new Object();

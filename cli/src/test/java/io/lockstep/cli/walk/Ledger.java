@@ -141,13 +141,18 @@ final class Ledger {
                         key + " at " + place));
     }
 
+    /** Whether a machine has restarted, and has yet to apply its log as far as before. */
+    boolean isBehindItself(Place place, Look look) {
+        Look before = served.get(place);
+        return before != null && look.status().revision() < before.status().revision();
+    }
+
     /** Notes what a machine serves once a step has settled. */
     void settled(Place place, Look look) {
-        Look before = served.get(place);
-        if (before != null && look.status().revision() < before.status().revision()) {
-            return; // It has restarted, and is still applying its log.
+        if (isBehindItself(place, look)) {
+            return;
         }
-        served.put(place, look);
+        Look before = served.put(place, look);
         if (before != null) {
             Set<String> now = new HashSet<>(look.data().values());
             before.data().values().stream()

@@ -131,7 +131,10 @@ final class Oracles {
     }
 
     private void judge(Place place, Look look) {
-        world.ledger.findReturned(place, look).ifPresent(found::add);
+        // consistency.md: after a crash, stale reads "can show an older state than before, until it has a leader".
+        if (place.node().leaderId() != 0 || !world.ledger.isBehindItself(place, look)) {
+            world.ledger.findReturned(place, look).ifPresent(found::add);
+        }
         RoamingClient.findCountedTwice(place, look).ifPresent(found::add);
         if (world.setup.isCluster()) {
             judgeMember(place);

@@ -25,6 +25,7 @@ final class WalkStoriesTest {
             both: switch c, switch a, fail-over c, rejoin a;
             both: switch c, copy c;
             cluster: force b, crash a;
+            cluster: compact a, isolate b, crash b, start b;
             cluster: isolate a, restore a, wipe c;
             cluster: set-back a, recover-pair c
             """;
