@@ -40,9 +40,9 @@
 
     <!-- The newest generator on Maven Central; its code runs with every later grpc. -->
     <grpc.generator.version>1.83.0</grpc.generator.version>
-    <logback.version>1.5.38</logback.version>
+    <logback.version>1.6.8</logback.version>
     <bouncycastle.version>1.87</bouncycastle.version>
-    <jline.version>4.5.0</jline.version>
+    <jline.version>4.6.0</jline.version>
     <!-- What applications may add to the client; lockstep-bom leaves these versions to them. -->
     <micrometer.version>1.18.0</micrometer.version>
     <opentelemetry.version>1.68.0</opentelemetry.version>
@@ -52,16 +52,16 @@
     <profiler.version>4.6</profiler.version>
     <profiler.converter.version>4.5</profiler.converter.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <nullaway.version>0.14.3</nullaway.version>
-    <junit.version>5.14.4</junit.version>
-    <assertj.version>3.27.6</assertj.version>
+    <nullaway.version>0.14.4</nullaway.version>
+    <junit.version>5.14.5</junit.version>
+    <assertj.version>3.27.7</assertj.version>
     <jqwik.version>1.9.3</jqwik.version>
-    <awaitility.version>4.3.0</awaitility.version>
+    <awaitility.version>4.4.0</awaitility.version>
     <archunit.version>1.5.0</archunit.version>
     <japicmp.version>0.27.0</japicmp.version>
     <jetcd.version>0.8.7</jetcd.version>
-    <zookeeper.version>3.9.5</zookeeper.version>
-    <snappy.version>1.1.10.8</snappy.version>
+    <zookeeper.version>3.9.6</zookeeper.version>
+    <snappy.version>1.1.10.12</snappy.version>
 
     <!-- The build has no compiler warnings: a check is an error, or off. These are off, being matters of taste, or right here by
          design: arrays in records that never leave a package, futures that are only followed, identity where it is meant. -->

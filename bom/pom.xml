@@ -32,7 +32,7 @@
     <rocksdb.version>11.8.1</rocksdb.version>
     <slf4j.version>2.0.20</slf4j.version>
     <bcrypt.version>0.10.2</bcrypt.version>
-    <nimbus.version>10.5</nimbus.version>
+    <nimbus.version>10.10</nimbus.version>
     <picocli.version>4.7.7</picocli.version>
     <yaml.version>3.2</yaml.version>
     <prometheus.version>1.3.10</prometheus.version>
@@ -157,12 +157,12 @@
       <dependency>
         <groupId>com.google.code.gson</groupId>
         <artifactId>gson</artifactId>
-        <version>2.14.0</version>
+        <version>2.15.0</version>
       </dependency>
       <dependency>
         <groupId>com.google.guava</groupId>
         <artifactId>guava</artifactId>
-        <version>33.6.0-jre</version>
+        <version>33.8.0-jre</version>
       </dependency>
       <dependency>
         <groupId>org.slf4j</groupId>
