@@ -55,9 +55,7 @@ class SlowClientsTest {
 
         assertThat(TestPort.readAll(sockets.get(0))).startsWith("HTTP/1.1 408 ");
         assertThat(isOpen(sockets.get(CLIENTS - 1))).isTrue();
-        assertThat(metric("lockstep_http_ended_connections_total{reason=\"memory\"}"))
-                .isGreaterThan(3);
-        Awaitility.await().until(() -> metric("lockstep_http_held_bytes") <= HELD);
+        awaitEndedForMemory(4);
     }
 
     @Test
@@ -69,9 +67,7 @@ class SlowClientsTest {
             TestPort.write(connect(), half);
         }
 
-        Awaitility.await()
-                .until(() -> metric("lockstep_http_ended_connections_total{reason=\"memory\"}") > 0
-                        && metric("lockstep_http_held_bytes") <= HELD);
+        awaitEndedForMemory(1);
     }
 
     @Test
@@ -145,9 +141,7 @@ class SlowClientsTest {
             othersGoOn();
         }
 
-        Awaitility.await().until(() -> metric("lockstep_http_held_bytes") <= HELD);
-        assertThat(metric("lockstep_http_ended_connections_total{reason=\"memory\"}"))
-                .isPositive();
+        awaitEndedForMemory(1);
         othersGoOn();
     }
 
@@ -170,6 +164,13 @@ class SlowClientsTest {
                         .statusCode())
                 .isEqualTo(200);
         assertThat(port.post("/v3/kv/range", "{\"key\":\"YQ==\"}").body()).contains("\"value\":\"YQ==\"");
+    }
+
+    /** A connection that has just arrived is spared, so the port may end it only at its next tick. */
+    private void awaitEndedForMemory(int connections) {
+        Awaitility.await()
+                .until(() -> metric("lockstep_http_ended_connections_total{reason=\"memory\"}") >= connections
+                        && metric("lockstep_http_held_bytes") <= HELD);
     }
 
     private long metric(String name) throws Exception {

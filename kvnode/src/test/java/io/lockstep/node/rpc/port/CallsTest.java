@@ -67,8 +67,8 @@ class CallsTest {
     void deadline_ofTheClientOrOurs_theEarlierCounts() {
         long before = System.nanoTime();
         kv.withDeadlineAfter(2, TimeUnit.SECONDS).put(PUT);
-        assertThat(Duration.ofNanos(port.node.lastDeadlineNanos - before))
-                .isBetween(Duration.ofMillis(1000), Duration.ofMillis(1900));
+        // The server's time starts when the call arrives, which may be just before it returns.
+        assertThat(port.node.lastDeadlineNanos).isBetween(before + 1_000_000_000, System.nanoTime() + 1_900_000_000);
 
         before = System.nanoTime();
         kv.withDeadlineAfter(1, TimeUnit.HOURS).range(GET);
