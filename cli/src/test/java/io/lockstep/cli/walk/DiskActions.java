@@ -156,7 +156,7 @@ record DiskActions(World world, Operator operator, Oracles oracles) {
 
     Outcome restoreAsStandby(Place at) {
         Place source = world.leadingSiteFor(at);
-        if (at.seen().filter(last -> last.leads() && last.status().epoch() > 0).isPresent()) {
+        if (world.others(at).stream().anyMatch(former -> hasNotHeard(former, at))) {
             // sites.md: "If the promoted site loses all its disks before the former one has heard of it".
             world.leaveOrder();
         }
@@ -165,6 +165,18 @@ record DiskActions(World world, Operator operator, Oracles oracles) {
         at.history = new Object();
         world.leaveLease();
         return CHANGED;
+    }
+
+    /** Whether a site still leads, although another site of its history has been promoted since. */
+    private static boolean hasNotHeard(Place former, Place promoted) {
+        long epoch = promoted.seen()
+                .filter(Look::leads)
+                .map(last -> last.status().epoch())
+                .orElse(0L);
+        return former.history.equals(promoted.history)
+                && former.seen()
+                        .filter(last -> last.leads() && last.status().epoch() < epoch)
+                        .isPresent();
     }
 
     private void restore(List<Place> members, Place.Backup backup, String options) {
