@@ -40,8 +40,8 @@ import picocli.CommandLine.Parameters;
             "",
             "The whole file is checked first. A transaction is written whole or not at all. Keys that have changed at"
                     + " the leading site are listed as conflicts, and the exit code is then 1. Keys with a lease, and"
-                    + " deletions by an expired lease, are listed and skipped. The command can be run again, for example"
-                    + " after an interruption.",
+                    + " deletions by an expired lease, are listed and skipped. Run the command again after an"
+                    + " interruption, but not later: keys that it wrote and a client has deleted would come back.",
             "",
             "Examples:",
             "  kv site replay lost.jsonl --site b --dry-run",

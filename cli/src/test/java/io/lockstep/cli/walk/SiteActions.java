@@ -10,6 +10,7 @@ import io.lockstep.client.SharedPrefix;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -62,10 +63,14 @@ record SiteActions(World world, Operator operator, Oracles oracles) {
         }
     }
 
-    /** sites.md, on replay: "You can rerun the command after an interruption, but not later". */
+    /**
+     * sites.md, on replay: "You can rerun the command after an interruption, but not later, nor with a longer list of the
+     * same changes".
+     */
     private boolean isFirstReplay(String list) {
-        return world.replayed.add(
-                list.lines().filter(line -> line.startsWith("{\"revision\"")).collect(Collectors.joining("\n")));
+        List<String> changes =
+                list.lines().filter(line -> line.startsWith("{\"revision\"")).toList();
+        return Collections.disjoint(world.replayed, changes) && world.replayed.addAll(changes);
     }
 
     /** Describes who follows whom and who shares with whom, to see whether a command had an effect. */

@@ -35,7 +35,7 @@ final class World implements AutoCloseable {
     /** Whether this walk has raised an alarm. */
     boolean wasFilled;
 
-    /** The lists of lost changes that were written back. */
+    /** The lost changes that were written back, as lines of their lists. */
     final Set<String> replayed = new HashSet<>();
 
     private final Path folder;
