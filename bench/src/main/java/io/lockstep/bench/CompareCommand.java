@@ -127,10 +127,12 @@ final class CompareCommand extends Measurement {
                 throw usage("--followers: " + system.label() + " has none that could be told apart");
             }
         }
+        requireWritable("--json", json);
+        requireWritable("--html", html);
         int systems = noCeiling ? 2 : 3;
         int runs = 2 * pairs + systems - 2;
         say(
-                "%d pairs of %d loads: about %d minutes",
+                "pairs: %d, loads: %d, minutes: about %d",
                 pairs,
                 loads.size(),
                 Math.max(1, (runs * loads.size() * (seconds + warmupSeconds) + systems * firstWarmupSeconds) / 60));

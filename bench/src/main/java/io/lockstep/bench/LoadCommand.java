@@ -17,7 +17,15 @@ import picocli.CommandLine.Option;
 /** Measures a server that is already running. */
 @Command(
         name = "load",
-        description = "Send a load to a running server of the etcd v3 API, and measure throughput and latency.")
+        description = {
+            "Send a load to a running server of the etcd v3 API, and measure throughput and latency. The server must"
+                    + " allow calls without TLS and without a user.",
+            "",
+            "Every load overwrites keys below bench/, even one that only reads. They stay until you run"
+                    + " \"kv del bench/ --prefix\".",
+            "",
+            "Failed calls are a part of the result. The exit code is 1 only if no call of a load succeeds."
+        })
 final class LoadCommand extends Measurement {
 
     @Option(
@@ -70,7 +78,10 @@ final class LoadCommand extends Measurement {
     @Mixin
     LoadOptions options = new LoadOptions();
 
-    @Option(names = "--no-preload", description = "Do not write the keys before a load that reads them.")
+    @Option(
+            names = "--no-preload",
+            description = "Do not write the keys before a load that reads them, for example at a standby. An earlier"
+                    + " load must have written them, or the reads find nothing.")
     boolean noPreload;
 
     @Option(
@@ -88,11 +99,12 @@ final class LoadCommand extends Measurement {
     boolean measure() throws IOException, InterruptedException {
         List<LoadSpec> specs = checked(() -> options.loads(mixes, clients, ratePerSecond, warmupSeconds, seconds));
         LoadSpec.Target target = checked(() -> target(specs));
+        requireWritable("--json", json);
         LoadGenerator generator = new LoadGenerator(own(new Connections(target)));
         List<LoadSpec> reading =
                 specs.stream().filter(spec -> spec.mix().reads()).toList();
         if (!noPreload && !reading.isEmpty()) {
-            say("writing %d keys", options.keys);
+            say("writing %d keys below bench/", options.keys);
             generator.preload(reading);
         }
         List<LoadResult> results = new ArrayList<>();
@@ -100,6 +112,10 @@ final class LoadCommand extends Measurement {
             results.add(generator.run(spec));
         }
         say(LoadTable.of(results));
+        results.stream()
+                .filter(result -> result.failed() > 0)
+                .forEach(result -> note(result.mix() + ": " + result.failed() + " calls failed, the first with "
+                        + result.firstError()));
         if (json != null) {
             writeJson(json, new LoadReport(Machine.now(), target.endpoints(), options.keySpec(), results));
         }

@@ -17,6 +17,7 @@ import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
@@ -80,6 +81,23 @@ abstract class Measurement implements Callable<Integer> {
 
     final void within(String option, int value, int least, int most) {
         checked(() -> LoadSpec.within(option, value, least, most));
+    }
+
+    /** Refuses a file for results before the measurement, which may take an hour. */
+    final void requireWritable(String option, @Nullable Path file) {
+        if (file == null) {
+            return;
+        }
+        Path folder = file.toAbsolutePath().resolveSibling("");
+        if (Files.isDirectory(file)) {
+            throw usage(option + " " + file + " is a folder: name a file");
+        }
+        if (!Files.isDirectory(folder)) {
+            throw usage(option + " " + file + " can't be written: create the folder " + folder + " first");
+        }
+        if (!Files.isWritable(Files.exists(file) ? file : folder)) {
+            throw usage(option + " " + file + " can't be written: permission denied");
+        }
     }
 
     /** Prints a line and flushes it, so that the user sees the progress. */

@@ -6,6 +6,7 @@ import io.lockstep.text.TextTable;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.PatternSyntaxException;
 import org.jspecify.annotations.Nullable;
 import org.openjdk.jmh.annotations.Mode;
 import org.openjdk.jmh.profile.GCProfiler;
@@ -58,6 +59,7 @@ final class MicroCommand extends Measurement {
         if (seconds < 1) {
             throw usage("--seconds is " + seconds + "; it must be at least 1");
         }
+        requireWritable("--json", json);
         ChainedOptionsBuilder options = new OptionsBuilder()
                 .include(pattern.isEmpty() ? ALL : pattern)
                 .mode(Mode.AverageTime)
@@ -78,6 +80,8 @@ final class MicroCommand extends Measurement {
             results = new Runner(options.build()).run();
         } catch (NoBenchmarksException e) {
             throw usage("no benchmark's name matches " + pattern);
+        } catch (PatternSyntaxException e) {
+            throw usage(pattern + " is not a regular expression: " + e.getDescription());
         }
         TextTable table = new TextTable("piece", "ns", "+-", "allocated bytes");
         for (RunResult result : results) {

@@ -2,6 +2,7 @@ package io.lockstep.bench;
 
 import io.lockstep.bench.ceiling.NullServer;
 import io.lockstep.bench.load.LoadFailedException;
+import io.lockstep.bench.load.LoadSpec;
 import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -17,6 +18,7 @@ final class NullServerCommand extends Measurement {
 
     @Override
     boolean measure() throws InterruptedException {
+        within("--port", port, 0, LoadSpec.MAX_PORT);
         try (NullServer server = new NullServer(port)) {
             say("null server at %s", server.endpoint());
             server.awaitEnd();

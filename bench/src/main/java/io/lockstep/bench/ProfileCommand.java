@@ -62,6 +62,7 @@ final class ProfileCommand extends ClusterCommand {
         Mix calls = checked(() -> Mix.ofLabel(mix));
         LoadSpec warmUp = load(calls, Comparison.WARM_UP_CLIENTS, 0, 0, warmupSeconds, options);
         LoadSpec load = load(calls, clients, 0, PAUSE_SECONDS, seconds, options);
+        requireWritable("--html", html);
         return profile(start(system), warmUp, load);
     }
 

@@ -89,6 +89,9 @@ final class SharingCommand extends ClusterCommand {
         within("--cut-seconds", cutSeconds, 1, LoadSpec.MAX_SECONDS);
         within("--first-keys", firstKeys, 1, LoadSpec.KeySpec.MAX_COUNT);
         within("--first-warmup", firstWarmup, 0, LoadSpec.MAX_SECONDS);
+        if (systemName.startsWith("etcd")) {
+            throw usage("--system is " + systemName + "; only lockstep can share a prefix");
+        }
         LoadSpec highest = load(Mix.PUT, clients, 0, 0, seconds, options);
         LoadedSite a = own(new LoadedSite(start(system()), clients));
         LoadedSite b = own(new LoadedSite(start(system()), clients));

@@ -197,7 +197,7 @@ final class WatchCommand extends ClusterCommand {
             long after = with.liveHeapBytes().getAsLong();
             say(
                     "live heap of all members: %,d KiB without watchers, %,d KiB with them: %,d bytes each",
-                    before >> 10, after >> 10, (after - before) / watchers);
+                    before >> 10, after >> 10, Math.max(0, after - before) / watchers);
         }
         say(
                 "resident memory of all members: %,d MiB without watchers, %,d MiB with them",
@@ -207,7 +207,7 @@ final class WatchCommand extends ClusterCommand {
     private boolean print(WatchResult result) {
         boolean whole = result.missing() == 0 && result.astray() == 0;
         boolean fast = result.p99Millis() < maxP99Millis;
-        say(new TextTable("puts", "failed", "events", "missing", "astray", "p50 ms", "p99 ms", "max ms", "")
+        say(new TextTable("puts", "failed", "events", "missing", "astray", "p50 ms", "p99 ms", "max ms", "held")
                 .row(
                         (long) result.puts(),
                         (long) result.failedPuts(),

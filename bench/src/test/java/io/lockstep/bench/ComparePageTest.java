@@ -16,9 +16,29 @@ import org.junit.jupiter.api.io.TempDir;
 
 final class ComparePageTest {
     private static final LoadResult ANSWERED = new LoadResult(
-            "put", 4, 0, 1, 1, 900, 900, new LoadResult.Latency(900, 800, 2_000, 4_000, 9_000, 12_000), Map.of(), 1);
+            "put",
+            4,
+            0,
+            1,
+            1,
+            900,
+            900,
+            new LoadResult.Latency(900, 800, 2_000, 4_000, 9_000, 12_000),
+            Map.of(),
+            null,
+            1);
     private static final LoadResult FAILED = new LoadResult(
-            "put", 4, 0, 1, 1, 0, 0, new LoadResult.Latency(0, 0, 0, 0, 0, 0), Map.of("UNAVAILABLE", 70L), 1);
+            "put",
+            4,
+            0,
+            1,
+            1,
+            0,
+            0,
+            new LoadResult.Latency(0, 0, 0, 0, 0, 0),
+            Map.of("UNAVAILABLE", 70L),
+            "UNAVAILABLE",
+            1);
 
     @Test
     void peer_thatAnsweredNothing_hasNoRatioAndNoLatency() {

@@ -5,12 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.lockstep.bench.ceiling.NullServer;
+import io.lockstep.node.ports.SparePorts;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 
 class LoadCommandTest {
@@ -47,6 +50,31 @@ class LoadCommandTest {
         assertThat(execute("load", "--distribution", "normal")).isEqualTo(CommandLine.ExitCode.USAGE);
         assertThat(execute("load", "--clients", "0")).isEqualTo(CommandLine.ExitCode.USAGE);
         assertThat(execute("compare", "--pairs", "0")).isEqualTo(CommandLine.ExitCode.USAGE);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            load --endpoints 127.0.0.1:99999        | the port of 127.0.0.1:99999 is 99999
+            load --endpoints https://127.0.0.1:2379 | needs TLS
+            load --json FOLDER                      | is a folder
+            compare --peer null --html FOLDER/a/b   | create the folder
+            micro --json FOLDER/a/b                 | create the folder
+            micro [                                 | is not a regular expression
+            null-server --port 99999                | --port is 99999
+            sharing --system etcd                   | only lockstep can share
+            """)
+    void command_thatCannotSucceed_isRefusedBeforeItMeasures(String command, String reason) {
+        assertThat(execute(command.replace("FOLDER", folder.toString()).split(" ", -1)))
+                .isEqualTo(CommandLine.ExitCode.USAGE);
+        assertThat(err.toString().lines().findFirst().orElseThrow()).contains(reason);
+    }
+
+    @Test
+    void load_whereNobodyListens_failsAndSaysWhy() {
+        String args = "load --clients 1 --seconds 1 --warmup 0 --rate 50 --endpoints 127.0.0.1:" + SparePorts.take();
+
+        assertThat(execute(args.split(" ", -1))).isEqualTo(1);
+        assertThat(err.toString()).contains("calls failed, the first with UNAVAILABLE", "Connection refused");
     }
 
     private int execute(String... args) {

@@ -128,6 +128,7 @@ public final class LoadGenerator {
                 latencies.getTotalCount() / seconds,
                 LoadResult.Latency.of(latencies),
                 window.errors(),
+                window.firstError(),
                 cpuSeconds);
     }
 

@@ -2,6 +2,7 @@ package io.lockstep.bench.load;
 
 import java.util.Map;
 import org.HdrHistogram.Histogram;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The result of a load. Latencies cover successful calls only; in an open loop they count from the scheduled start.
@@ -17,6 +18,7 @@ public record LoadResult(
         double perSecond,
         Latency latencyMicros,
         Map<String, Long> errors,
+        @Nullable String firstError,
         double clientCpuSeconds) {
 
     /** Percentiles, in microseconds. */

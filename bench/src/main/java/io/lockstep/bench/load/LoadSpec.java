@@ -17,6 +17,7 @@ public record LoadSpec(
     /** Values above these limits are most likely typing mistakes. */
     public static final int MAX_CLIENTS = 10_000;
 
+    public static final int MAX_PORT = 65_535;
     public static final int MAX_SECONDS = 3_600;
     public static final int MAX_RATE_PER_SECOND = 1_000_000;
 
@@ -111,9 +112,14 @@ public record LoadSpec(
                 throw new IllegalArgumentException("at least one endpoint is needed");
             }
             for (String endpoint : endpoints) {
+                if (endpoint.startsWith("https://")) {
+                    throw new IllegalArgumentException(
+                            "endpoint " + endpoint + " needs TLS, which the benchmarks lack: name a port without it");
+                }
                 if (!endpoint.matches("[^:/]+:\\d{1,5}")) {
                     throw new IllegalArgumentException("endpoint " + endpoint + " is not host:port");
                 }
+                within("the port of " + endpoint, Long.parseLong(endpoint.split(":", 2)[1]), 1, MAX_PORT);
             }
             within("connections", connections, 1, MAX_CONNECTIONS);
         }

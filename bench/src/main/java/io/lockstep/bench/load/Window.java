@@ -1,13 +1,16 @@
 package io.lockstep.bench.load;
 
 import io.grpc.Status;
+import io.lockstep.proto.failure.Reason;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
 import org.HdrHistogram.Histogram;
 import org.HdrHistogram.Recorder;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The latencies and errors of the calls that started in one period. Event loops write them; they are read after the
@@ -21,16 +24,26 @@ final class Window {
     /** The number of failed calls for each status code. */
     private final Map<Status.Code, LongAdder> errors = new ConcurrentHashMap<>();
 
+    private final AtomicReference<@Nullable Status> firstError = new AtomicReference<>();
+
     void record(long nanos, Status status) {
         if (status.isOk()) {
             latencyNanos.recordValue(Math.min(Math.max(0, nanos), LONGEST_NANOS));
         } else {
             errors.computeIfAbsent(status.getCode(), code -> new LongAdder()).increment();
+            firstError.compareAndSet(null, status);
         }
     }
 
     Histogram latencies() {
         return latencyNanos.getIntervalHistogram();
+    }
+
+    /** Says why the first failed call failed; null if none did. */
+    @Nullable
+    String firstError() {
+        Status status = firstError.get();
+        return status == null ? null : Reason.of(status.asException());
     }
 
     Map<String, Long> errors() {
