@@ -14,14 +14,17 @@ final class EmbeddedStage implements Stage {
     private static final String LOG_FILE_PROPERTY = "lockstep.log.file";
 
     private final EmbeddedCluster cluster;
-    private final Thread hook;
+    private final Thread hook = new Thread(this::closeOnce, "lab-cleanup");
     /** Guarded by this: both the shutdown hook and the lab's thread may close the stage. */
-    private boolean closed;
+    private boolean open;
 
-    private EmbeddedStage(EmbeddedCluster cluster) {
-        this.cluster = cluster;
-        this.hook = new Thread(this::closeOnce, "lab-cleanup");
-        Runtime.getRuntime().addShutdownHook(hook);
+    /** The lock makes a signal wait until the cluster has started, so that its folder can be removed. */
+    private EmbeddedStage() {
+        synchronized (this) {
+            Runtime.getRuntime().addShutdownHook(hook);
+            cluster = EmbeddedCluster.start(NODES);
+            open = true;
+        }
     }
 
     /** @param logFolder receives the members' log, unless this process has already set up its logging */
@@ -30,7 +33,7 @@ final class EmbeddedStage implements Stage {
             System.setProperty(
                     LOG_FILE_PROPERTY, logFolder.resolve("members.log").toString());
         }
-        return new EmbeddedStage(EmbeddedCluster.start(NODES));
+        return new EmbeddedStage();
     }
 
     @Override
@@ -91,8 +94,8 @@ final class EmbeddedStage implements Stage {
     }
 
     private synchronized void closeOnce() {
-        if (!closed) {
-            closed = true;
+        if (open) {
+            open = false;
             cluster.close();
         }
     }

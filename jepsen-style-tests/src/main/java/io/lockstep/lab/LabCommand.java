@@ -1,6 +1,7 @@
 package io.lockstep.lab;
 
 import io.grpc.StatusRuntimeException;
+import io.lockstep.proto.failure.Reason;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -23,7 +24,7 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         footer = {
             "",
-            "Takes about 40 seconds longer than --seconds. As root, each member is a process"
+            "Takes about 40 seconds longer than --seconds. As root with iproute2 and nftables, each member is a process"
                     + " in its own network namespace; otherwise all members run in one process.",
             "",
             "Exits with 1 if the cluster broke a guarantee, or if a part could not be measured.",
@@ -74,7 +75,7 @@ public final class LabCommand implements Callable<Integer> {
         try {
             return run(chosen, line);
         } catch (IOException | IllegalStateException | StatusRuntimeException e) {
-            line.getErr().println("kv lab: " + String.valueOf(e.getMessage()).replace('\n', ' '));
+            line.getErr().println("kv lab: " + Reason.of(e).replace('\n', ' '));
             return FAILED;
         }
     }
@@ -90,7 +91,7 @@ public final class LabCommand implements Callable<Integer> {
         }
         PrintWriter table = line.getOut();
         if (run.circumstances().inProcess() && !inProcess) {
-            table.println("The members ran in one process, without network namespaces: run it as root for real ones.");
+            table.println("The members ran in one process. \"kv jepsen probe\" says what network namespaces need.");
             table.println();
         }
         table.println(LabTable.of(run, terminal && System.console() != null));
