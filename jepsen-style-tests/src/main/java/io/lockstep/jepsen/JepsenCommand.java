@@ -16,6 +16,7 @@ import io.lockstep.jepsen.run.TestOptions;
 import io.lockstep.jepsen.run.TestRun;
 import io.lockstep.jepsen.workload.Workload;
 import io.lockstep.jepsen.workload.Workloads;
+import io.lockstep.proto.failure.Reason;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -24,7 +25,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -87,6 +87,11 @@ public final class JepsenCommand implements Runnable {
         } catch (IllegalArgumentException e) {
             throw new ParameterException(test, e.getMessage());
         }
+        if (!options.faults().isEmpty() && options.plan().steps().isEmpty()) {
+            throw new ParameterException(
+                    test,
+                    "--time " + options.time().toSeconds() + " is too short for a fault: raise it, or use -n none");
+        }
         try {
             OptionalInt inside = UserNamespace.runAgain();
             if (inside.isPresent()) {
@@ -99,7 +104,7 @@ public final class JepsenCommand implements Runnable {
             }
             return outcomes.verdict() == Verdict.VALID ? DONE : FAILED;
         } catch (IOException | IllegalStateException e) {
-            print(test.getErr(), "kv jepsen test: " + e.getMessage());
+            print(test.getErr(), "kv jepsen test: " + Reason.of(e));
             return FAILED;
         }
     }
@@ -138,7 +143,7 @@ public final class JepsenCommand implements Runnable {
         } catch (IllegalArgumentException e) {
             throw new ParameterException(bulk, e.getMessage());
         } catch (IOException | IllegalStateException e) {
-            print(bulk.getErr(), "kv jepsen bulk: " + e.getMessage());
+            print(bulk.getErr(), "kv jepsen bulk: " + Reason.of(e));
             return FAILED;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -225,19 +230,24 @@ public final class JepsenCommand implements Runnable {
                     String named) {
         CommandLine check = subcommand("check");
         try {
-            Function<String, Workload> create = name -> Workloads.create(name, 1, false);
-            Optional<Workload> given = Optional.ofNullable(named).map(create);
             HistoryFile saved = HistoryFile.read(file);
-            Workload workload = given.or(() -> saved.workload().map(create))
+            String name = saved.workload()
+                    .or(() -> Optional.ofNullable(named))
                     .orElseThrow(() -> new IllegalArgumentException(
                             file + " does not name its workload: give it with --workload"));
+            if (named != null && !named.equals(name)) {
+                throw new IllegalArgumentException(
+                        file + " is a history of " + name + ", not of " + named + ": leave --workload out");
+            }
+            Workload workload = Workloads.create(name, 1, false);
             List<CheckResult> results = Judgement.again(file, saved, workload);
             print(check.getOut(), Report.verdicts(results));
             return results.stream().allMatch(result -> result.verdict() == Verdict.VALID) ? DONE : FAILED;
         } catch (IllegalArgumentException e) {
             throw new ParameterException(check, e.getMessage());
         } catch (IOException e) {
-            String reason = Files.exists(file) ? e.getMessage() : "no file " + file;
+            String reason =
+                    Files.isRegularFile(file) ? Reason.of(e) : "no file " + file + ": name a run's history.jsonl";
             print(check.getErr(), "kv jepsen check: " + reason);
             return FAILED;
         }

@@ -13,7 +13,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.Callable;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
@@ -37,7 +36,7 @@ import picocli.CommandLine.Spec;
             "  kv jepsen matrix --sum --results soak"
         })
 final class MatrixCommand implements Callable<Integer> {
-    private static final Pattern TIME = Pattern.compile("(\\d+)([smh])");
+    private static final Pattern TIME = Pattern.compile("0*[1-9]\\d{0,8}[smh]");
 
     @Spec
     @Nullable
@@ -73,7 +72,12 @@ final class MatrixCommand implements Callable<Integer> {
         }
         PrintWriter out = spec.commandLine().getOut();
         if (what.sum) {
-            JepsenCommand.print(out, Totals.of(Result.read(MatrixRun.fileIn(servers.results))));
+            List<Result> results = Result.read(MatrixRun.fileIn(servers.results));
+            if (results.isEmpty()) {
+                throw new ParameterException(
+                        spec.commandLine(), servers.results + " has no results: name a soak's folder with --results");
+            }
+            JepsenCommand.print(out, Totals.of(results));
             return 0;
         }
         OptionalInt inside = UserNamespace.runAgain();
@@ -90,8 +94,7 @@ final class MatrixCommand implements Callable<Integer> {
     }
 
     private static Duration duration(String text) {
-        Matcher matcher = TIME.matcher(text);
-        if (!matcher.matches()) {
+        if (!TIME.matcher(text).matches()) {
             throw new IllegalArgumentException("--soak must be a duration such as 45m or 8h, not " + text);
         }
         return Duration.parse("PT" + text);

@@ -47,8 +47,11 @@ public final class Judgement {
     /** Checks the history that was read from a file again, using the files next to it. */
     public static List<CheckResult> again(Path file, HistoryFile saved, Workload workload) throws IOException {
         List<Operation> history = saved.operations();
+        if (history.isEmpty()) {
+            return List.of(unknown("history", "operations", file + " has none"));
+        }
         long originNanos =
-                history.stream().mapToLong(Operation::invokedNanos).min().orElse(0);
+                history.stream().mapToLong(Operation::invokedNanos).min().orElseThrow();
         Evidence evidence = new Evidence(history, originNanos, saved.lives());
         if (Workloads.shares(workload.name())) {
             Ending ending = HistoryFile.readEnding(file.resolveSibling(HistoryFile.ENDING));
@@ -59,17 +62,21 @@ public final class Judgement {
         Optional<EventLog> changes = Files.exists(log) ? Optional.of(HistoryFile.readLog(log)) : Optional.empty();
         Promotions promotions = HistoryFile.readPromotions(file.resolveSibling(HistoryFile.PROMOTIONS));
         List<CheckResult> results = of(workload, evidence, changes, promotions);
+        if (changes.isEmpty()) {
+            results.add(unknown("certificate", "answers against the log of all changes", log + " is needed"));
+        }
         if (changes.isPresent() && Files.exists(participants)) {
             results.addAll(Seen.checkFile(participants, changes.get()));
         } else if (Workloads.hasParticipants(workload.name())) {
-            results.add(new CheckResult(
-                    "participants",
-                    Verdict.UNKNOWN,
-                    "watches, leases and locks",
-                    List.of(log + " and " + participants + " are needed to judge them")));
+            String problem = log + " and " + participants + " are needed to judge them";
+            results.add(unknown("participants", "watches, leases and locks", problem));
         }
         boolean clockBeyond = saved.faults().stream().anyMatch(FaultKind::breaksBounds);
         results.add(StalenessChecker.check(promotions.surviving(history), originNanos, clockBeyond));
         return results;
+    }
+
+    private static CheckResult unknown(String checker, String subject, String problem) {
+        return new CheckResult(checker, Verdict.UNKNOWN, subject, List.of(problem));
     }
 }

@@ -5,6 +5,7 @@ import io.lockstep.harness.process.UserNamespace;
 import io.lockstep.harness.server.ServerKind;
 import io.lockstep.jepsen.client.Driver;
 import io.lockstep.jepsen.nemesis.FaultKind;
+import io.lockstep.jepsen.nemesis.Plan;
 import io.lockstep.jepsen.workload.Workloads;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -92,6 +93,11 @@ public record TestOptions(
     double clockDrift() {
         boolean drifts = faults.stream().anyMatch(fault -> fault.group() == FaultKind.Group.CLOCK);
         return drifts ? FaultKind.DRIFT_PERCENT / 100.0 : 0;
+    }
+
+    /** Returns the faults that fit into the time, as the seed chooses them. */
+    public Plan plan() {
+        return Plan.of(seed, faults, time);
     }
 
     /** The command that repeats the test. */

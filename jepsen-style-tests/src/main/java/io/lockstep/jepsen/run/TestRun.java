@@ -110,7 +110,7 @@ public final class TestRun {
         Cluster.requireTools(options.gear());
         Path folder = KeptFiles.folder(options.results()
                 .resolve(options.title() + "-" + LocalDateTime.now().format(FOLDER_TIME)));
-        Plan plan = Plan.of(options.seed(), options.faults(), options.time());
+        Plan plan = options.plan();
         announce(plan);
         Observed observed = observe(plan, folder);
         judge(observed, plan);

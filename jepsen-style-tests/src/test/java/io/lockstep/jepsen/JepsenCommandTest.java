@@ -1,0 +1,49 @@
+package io.lockstep.jepsen;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import picocli.CommandLine;
+
+final class JepsenCommandTest {
+    @TempDir
+    Path folder;
+
+    @BeforeEach
+    void writeHistories() throws IOException {
+        Files.writeString(folder.resolve("empty.jsonl"), "");
+        Files.writeString(folder.resolve("alone.jsonl"), """
+                {"workload":"register"}
+                {"index":0,"time":1,"process":0,"node":1,"type":"invoke","f":"write","key":"a","value":"1"}
+                {"index":0,"time":2,"process":0,"node":1,"type":"fail","f":"write","key":"a","error":"no leader"}
+                """);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            test -n kill --time 5 --results FOLDER  | 2 | --time 5 is too short for a fault
+            matrix --sum --results FOLDER/mistyped  | 2 | mistyped has no results
+            check FOLDER/empty.jsonl -w register    | 1 | empty.jsonl has none
+            check FOLDER/alone.jsonl                | 1 | log.jsonl is needed
+            check FOLDER/alone.jsonl -w bank        | 2 | is a history of register, not of bank
+            check FOLDER                            | 1 | name a run's history.jsonl
+            """)
+    void command_withoutEvidence_reportsNoSuccess(String command, int exitCode, String reason) {
+        StringWriter text = new StringWriter();
+        CommandLine line = new CommandLine(new JepsenCommand())
+                .setOut(new PrintWriter(text, true))
+                .setErr(new PrintWriter(text, true));
+
+        assertThat(line.execute(command.replace("FOLDER", folder.toString()).split(" ", -1)))
+                .isEqualTo(exitCode);
+        assertThat(text.toString()).contains(reason);
+    }
+}
