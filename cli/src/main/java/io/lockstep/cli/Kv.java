@@ -151,7 +151,10 @@ public final class Kv {
         if (command.isGroup()) {
             exitCode = helpOfGroup(command, console);
         } else if (command.isDelegated()) {
-            exitCode = delegate(command, List.of("--help"), false, console);
+            // The benchmarks and the fault tests have commands of their own.
+            Stream<String> inner = asked.stream().skip(1).limit(command.name().matches("bench|jepsen") ? 1 : 0);
+            exitCode =
+                    delegate(command, Stream.concat(inner, Stream.of("--help")).toList(), false, console);
         } else {
             Commands.line(command, console).usage(console.out());
         }

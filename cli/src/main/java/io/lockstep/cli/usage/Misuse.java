@@ -66,6 +66,12 @@ public final class Misuse {
     }
 
     private static String surplus(String word, CommandSpec command) {
+        if (!command.subcommands().isEmpty()) {
+            List<String> known = List.copyOf(command.subcommands().keySet());
+            String meant = Suggestion.of(word, known);
+            return "there is no command \"" + word + "\""
+                    + (meant.isEmpty() ? ": choose from " + String.join(", ", known) : meant);
+        }
         String takes = parameters(command);
         return "\"" + word + "\" is one word too many: this command takes "
                 + (takes.isEmpty() ? "only options" : takes + ", and a text with blanks needs quotes");
