@@ -171,7 +171,7 @@ public final class PeerTransport implements AutoCloseable {
         this.calls = new CallRouter(this);
         this.clientCalls = calls.on(Lane.CLIENTS);
         this.loops = new EventLoops(EVENT_LOOPS, name);
-        this.roster = new Roster(config.cluster().members());
+        this.roster = new Roster(config.me(), config.cluster().members());
         this.greeting = new Greeting(config, roster, checks.guests(), checks.witness());
         try {
             this.server = new PeerServer(config, greeting, roster, joins, tls, loops, timer, new Requests());

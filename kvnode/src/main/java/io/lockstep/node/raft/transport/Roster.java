@@ -14,6 +14,9 @@ import java.util.Optional;
  * the guest's entries or vote. So Raft accepts messages from members outside its configuration, and this class does
  * too, but only Raft's messages, and only until the list has caught up. With TLS, a guest has shown a certificate of
  * the cluster.
+ *
+ * <p>A guest may have replaced a listed member at the same address. Incarnations only rise, so the higher one gets the
+ * address. JRaft's messages name the incarnation, so the guest never answers in place of the former member.
  */
 final class Roster {
     private static final int MAX_GUESTS = 16;
@@ -24,14 +27,19 @@ final class Roster {
     /** Written under the lock by event loops and the apply thread, read by event loops and the timer. */
     private volatile List<PeerMember> guests = List.of();
 
-    Roster(GroupMembers listed) {
+    private final PeerMember self;
+
+    Roster(PeerMember self, GroupMembers listed) {
+        this.self = self;
         this.listed = listed;
     }
 
-    /** The listed members and the guests. */
+    /** The guests, and the listed members that no guest has replaced. */
     GroupMembers members() {
+        List<PeerMember> present = guests;
         List<PeerMember> all = new ArrayList<>(listed.members());
-        all.addAll(guests);
+        all.removeIf(member -> present.stream().anyMatch(guest -> hasSameAddress(member, guest)));
+        all.addAll(present);
         return new GroupMembers(all, listed.gone());
     }
 
@@ -44,7 +52,7 @@ final class Roster {
                 .toList();
     }
 
-    /** Adds a guest. Returns false if there are too many, if it was removed, or if its id or address is in use. */
+    /** Adds a guest. Returns false if there are too many, if it was removed, or if its id or address is not free. */
     synchronized boolean admit(PeerMember guest) {
         if (guests.contains(guest)) {
             return true;
@@ -53,15 +61,25 @@ final class Roster {
             return false;
         }
         List<PeerMember> more = new ArrayList<>(guests);
+        more.removeIf(former -> hasSameAddress(former, guest));
         more.add(guest);
         guests = List.copyOf(more);
         return true;
     }
 
-    private static boolean isFree(GroupMembers members, PeerMember guest) {
+    private boolean isFree(GroupMembers members, PeerMember guest) {
         return members.members().stream()
                 .noneMatch(member -> member.memberId() == guest.memberId()
-                        || member.address().hostPort().equals(guest.address().hostPort()));
+                        || (hasSameAddress(member, guest) && !mayReplace(member, guest)));
+    }
+
+    private boolean mayReplace(PeerMember member, PeerMember guest) {
+        return member.memberId() != self.memberId()
+                && member.address().incarnation() < guest.address().incarnation();
+    }
+
+    private static boolean hasSameAddress(PeerMember one, PeerMember other) {
+        return one.address().hostPort().equals(other.address().hostPort());
     }
 
     Optional<PeerMember> find(long memberId) {

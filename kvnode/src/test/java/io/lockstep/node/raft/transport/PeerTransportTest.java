@@ -220,6 +220,26 @@ class PeerTransportTest {
         assertThat(ready.peek().address().incarnation()).isEqualTo(3);
     }
 
+    /** After a crash, a member's list is as old as the last flush of its state. */
+    @Test
+    void member_thatReplacedOneOfAnOutdatedList_isReached_butAnEarlierOneIsNot() throws Exception {
+        PeerTransport outdated = start(one);
+        PeerMember earlier =
+                new PeerMember(3, new PeerAddress("127.0.0.1", two.address().port(), 2));
+        PeerTransport refused = start(earlier, 7, List.of(one, earlier), null);
+        await().atMost(PATIENCE)
+                .until(() -> refused.linkTo(one.address().hostPort()).refusal() != null);
+        refused.close();
+        open.remove(refused);
+
+        PeerMember later =
+                new PeerMember(4, new PeerAddress("127.0.0.1", two.address().port(), 4));
+        PeerTransport replacement = start(later, 7, List.of(one, later), null);
+
+        await().atMost(PATIENCE).until(() -> replacement.isUsable(1) && outdated.isUsable(4));
+        assertThat(outdated.progress(2)).isEmpty();
+    }
+
     /** JRaft hands its replicators over before they can be asked for anything. */
     @Test
     void peerReadyBeforeTheNodeRuns_asksNoReplicator() throws Exception {
