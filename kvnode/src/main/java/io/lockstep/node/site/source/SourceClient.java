@@ -224,14 +224,14 @@ public final class SourceClient implements AutoCloseable {
         } catch (StatusRuntimeException e) {
             return CompletableFuture.failedFuture(e);
         }
-        return logIn.token(channel)
+        return logIn.token(channel, deadlineNanos)
                 .thenCompose(token -> send(channel, token, method, request, deadlineNanos, left)
                         .exceptionallyCompose(failure -> {
                             if (!logIn.isRefusal(Status.fromThrowable(KvException.causeOf(failure)))) {
                                 return CompletableFuture.failedFuture(KvException.causeOf(failure));
                             }
                             logIn.forget(token);
-                            return logIn.token(channel)
+                            return logIn.token(channel, deadlineNanos)
                                     .thenCompose(fresh -> send(channel, fresh, method, request, deadlineNanos, left));
                         }));
     }

@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /** Logs in at the source with user and password. All calls share the token until the source refuses it. */
@@ -42,6 +43,15 @@ final class SourceLogIn {
             token = logIn(channel, access.user().get(), access.passwordFile().orElseThrow());
         }
         return token;
+    }
+
+    /** Like {@link #token(Channel)}, but fails at a call's deadline. The log-in continues for other calls. */
+    CompletableFuture<String> token(Channel channel, long deadlineNanos) {
+        return token(channel)
+                .copy()
+                .orTimeout(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS)
+                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
+                        failure instanceof TimeoutException ? Status.DEADLINE_EXCEEDED.asRuntimeException() : failure));
     }
 
     /** Whether the call may succeed once this node has logged in again. */
