@@ -17,6 +17,8 @@ final class WalkStoriesTest {
     private static final String STORIES = """
             standby: cut-network a, set-back a, mend-network a, obey b;
             standby: wipe a, obey b;
+            standby+users+lease: cut-network a, detach b;
+            standby+users+lease: switch b, restore a;
             shared: cut a, set-back b, heal a;
             shared: restore a, heal a;
             shared: expel a, set-back b, merge b;
@@ -27,7 +29,8 @@ final class WalkStoriesTest {
             cluster: force b, crash a;
             cluster: compact a, isolate b, crash b, start b;
             cluster: isolate a, restore a, wipe c;
-            cluster: set-back a, recover-pair c
+            cluster: set-back a, recover-pair c;
+            cluster: recover-pair c, recover-pair b
             """;
 
     @TempDir

@@ -41,8 +41,7 @@ public record Advice(SiteState here, SiteAnswer look, List<SiteAnswer> others, l
         Optional<SiteState> leader = leader();
         if (leader.isPresent()) {
             return NextSource.follow(here, look, leader.get()).equals(SiteState.NO_CHANGE)
-                    ? "the source does not lead any more, but " + leader.get().name() + " does: "
-                            + rejoin(leader.get().site())
+                    ? "the source does not lead any more, but " + leader.get().name() + " does: " + rejoin(leader.get())
                     : leader.get().name() + " has taken over from the source, and this site is about to follow it";
         }
         if (source == null) {
@@ -102,12 +101,24 @@ public record Advice(SiteState here, SiteAnswer look, List<SiteAnswer> others, l
         boolean hasTakenOver = here.relationTo(source).kind() == Relation.Kind.PARTED
                 && source.record().getPromotedEpoch() > knownEpoch;
         if (hasTakenOver) {
-            return ": " + rejoin(source.site());
+            return ": " + rejoin(source);
         }
         String giveUp = source.revision() > here.revision()
                 ? "run " + AdvisedCommands.follow(here.site(), source.site(), true)
                 : "start this site again with empty data directories";
         return ": if the source is right, " + giveUp + "; to keep this site's data and lead with it, run " + promote();
+    }
+
+    /** Revisions never fall, so a site can't follow one whose revision is lower. */
+    private boolean isAbove(SiteState leader) {
+        return here.revision() > leader.revision();
+    }
+
+    private String rejoin(SiteState leader) {
+        return isAbove(leader)
+                ? AdvisedCommands.lost(here.site()) + " lists the changes that only this site has; its revision is too"
+                        + " high for a standby, so save them, and start it again with empty data directories"
+                : rejoin(leader.site());
     }
 
     private String rejoin(Site leader) {
@@ -119,8 +130,9 @@ public record Advice(SiteState here, SiteAnswer look, List<SiteAnswer> others, l
         SiteState source = look.site();
         String name = OtherSite.name(here.record().getSource());
         if (source != null && look.serves()) {
-            return name + " has taken over: " + AdvisedCommands.recover(here.site()) + " writes this site's own changes"
-                    + " there and makes it a standby; without writing them, " + rejoin(source.site());
+            String recover = AdvisedCommands.recover(here.site())
+                    + " writes this site's own changes there and makes it a standby; without writing them, ";
+            return name + " has taken over: " + (isAbove(source) ? "" : recover) + rejoin(source);
         }
         if (look.reach() == SiteAnswer.Reach.REFUSES) {
             return name + " has taken over, and refuses this site (" + look.why() + "); once that is corrected, "
@@ -128,8 +140,7 @@ public record Advice(SiteState here, SiteAnswer look, List<SiteAnswer> others, l
         }
         Optional<SiteState> leader = leader();
         if (leader.isPresent()) {
-            return name + " has taken over, and now " + leader.get().name() + " leads: "
-                    + rejoin(leader.get().site());
+            return name + " has taken over, and now " + leader.get().name() + " leads: " + rejoin(leader.get());
         }
         return name + " has taken over, but "
                 + (source == null ? "can't be asked (" + look.why() + ")" : "does not lead")
