@@ -84,7 +84,8 @@ record DiskActions(World world, Operator operator, Oracles oracles) {
         world.ledger.allowRepeatedRevisions();
         if (world.setup.isCluster()) {
             // The member's acknowledgement no longer counts, so a write needs both of the others to be safe.
-            world.ledger.excuse(value -> !world.others(at).stream().allMatch(other -> Ledger.holds(other, value)));
+            world.ledger.excuse(
+                    value -> !world.others(at).stream().allMatch(other -> world.ledger.holds(other, value)));
             world.places.forEach(world.ledger::allowOlderValues);
         }
     }

@@ -105,8 +105,16 @@ final class Ledger {
         past.values().forEach(values -> values.removeIf(value -> deleted.contains(keys.get(value))));
     }
 
-    static boolean holds(Place place, String value) {
-        return place.seen()
+    /**
+     * What a machine's disk holds. consistency.md: "A member that has crashed applies the end of its log again", so it
+     * may show less than it has.
+     */
+    private Optional<Look> onDisk(Place place) {
+        return place.seen().map(look -> isBehindItself(place, look) && !place.hasLeader() ? served.get(place) : look);
+    }
+
+    boolean holds(Place place, String value) {
+        return onDisk(place)
                 .filter(look -> look.conflicts().contains(value)
                         || look.keys().values().stream().map(KeyValue::value).anyMatch(value::equals))
                 .isPresent();
@@ -115,7 +123,7 @@ final class Ledger {
     /** O1: each value that is owed is on some disk, or in one of the saved lists. */
     Optional<Violation> findLost(List<Place> places, String savedLists) {
         Set<String> held = new HashSet<>();
-        places.forEach(place -> place.seen().ifPresent(look -> {
+        places.forEach(place -> onDisk(place).ifPresent(look -> {
             held.addAll(look.data().values());
             held.addAll(look.conflicts());
         }));

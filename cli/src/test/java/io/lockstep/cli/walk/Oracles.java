@@ -132,7 +132,7 @@ final class Oracles {
 
     private void judge(Place place, Look look) {
         // consistency.md: after a crash, stale reads "can show an older state than before, until it has a leader".
-        if (place.node().leaderId() != 0 || !world.ledger.isBehindItself(place, look)) {
+        if (place.hasLeader() || !world.ledger.isBehindItself(place, look)) {
             world.ledger.findReturned(place, look).ifPresent(found::add);
         }
         RoamingClient.findCountedTwice(place, look).ifPresent(found::add);

@@ -9,6 +9,7 @@ import io.lockstep.api.AuthenticateRequest;
 import io.lockstep.cli.Machines.Machine;
 import io.lockstep.client.KvClient;
 import io.lockstep.node.KvNode;
+import io.lockstep.node.MemberStages;
 import io.lockstep.node.NodeStartException;
 import io.lockstep.node.config.ConfigException;
 import io.lockstep.node.embedded.Cable;
@@ -179,10 +180,13 @@ final class Place implements AutoCloseable {
         return ClientInterceptors.intercept(node().channel(), MetadataUtils.newAttachHeadersInterceptor(headers));
     }
 
+    boolean hasLeader() {
+        return runs() && node().leaderId() != 0;
+    }
+
     /** Whether this member has a leader, and no member joins or leaves. */
-    boolean seesNoJoin() throws IOException {
-        return node().leaderId() != 0
-                && machine.get("http://127.0.0.1:2379/metrics").contains("lockstep_members_changing 0.0");
+    boolean seesNoJoin() {
+        return hasLeader() && MemberStages.areSettled(node());
     }
 
     void lookAgain() {

@@ -200,7 +200,7 @@ final class World implements AutoCloseable {
     /** Takes the disk out of a machine. The writes that no other disk has shown are lost by the walk's own fault. */
     void destroyDisk(Place place) {
         crash(place);
-        ledger.excuse(value -> others(place).stream().noneMatch(other -> Ledger.holds(other, value)));
+        ledger.excuse(value -> others(place).stream().noneMatch(other -> ledger.holds(other, value)));
         note(place + " loses its disk");
         moveDataAway(place);
     }
