@@ -31,6 +31,8 @@ import java.util.function.LongConsumer;
 
 /** An operator's calls to the cluster and to its members. Thread safe; only {@link #snapshot} blocks. */
 public final class Maintenance {
+    private static final int MAX_REFUSED_TOKENS = 3;
+
     private final Caller caller;
 
     Maintenance(Caller caller) {
@@ -125,16 +127,8 @@ public final class Maintenance {
      * @throws IOException if the stream can't be written, or the member fails or ends the backup early
      */
     public void snapshot(Endpoint member, OutputStream out, LongConsumer remaining) throws IOException {
-        Status logIn = caller.logIn(member).join();
-        if (!logIn.isOk()) {
-            throw new IOException("cannot get a backup from " + member + ": " + logIn.getDescription());
-        }
         try {
-            Iterator<SnapshotResponse> pieces = ClientCalls.blockingServerStreamingCall(
-                    caller.channel(member),
-                    MaintenanceGrpc.getSnapshotMethod(),
-                    CallOptions.DEFAULT,
-                    SnapshotRequest.getDefaultInstance());
+            Iterator<SnapshotResponse> pieces = startSnapshot(member);
             long left = -1;
             while (pieces.hasNext()) {
                 SnapshotResponse piece = pieces.next();
@@ -150,6 +144,30 @@ public final class Maintenance {
                     "cannot get a backup from " + member + ": "
                             + failed.getStatus().getDescription(),
                     failed);
+        }
+    }
+
+    /** Waits for the first piece, and logs in again if the member refuses the token. */
+    private Iterator<SnapshotResponse> startSnapshot(Endpoint member) {
+        for (int refused = 0; ; refused++) {
+            Status logIn = caller.logIn(member).join();
+            if (!logIn.isOk()) {
+                throw logIn.asRuntimeException();
+            }
+            Iterator<SnapshotResponse> pieces = ClientCalls.blockingServerStreamingCall(
+                    caller.channel(member),
+                    MaintenanceGrpc.getSnapshotMethod(),
+                    CallOptions.DEFAULT,
+                    SnapshotRequest.getDefaultInstance());
+            try {
+                var unused = pieces.hasNext();
+                return pieces;
+            } catch (StatusRuntimeException failed) {
+                if (!caller.channels().dropsToken(failed.getStatus().getDescription())
+                        || refused == MAX_REFUSED_TOKENS) {
+                    throw failed;
+                }
+            }
         }
     }
 }

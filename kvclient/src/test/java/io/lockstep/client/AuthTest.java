@@ -9,6 +9,7 @@ import io.lockstep.api.WatchResponse;
 import io.lockstep.api.auth.Permission;
 import io.lockstep.node.embedded.EmbeddedCluster;
 import io.lockstep.node.junit.Lockstep;
+import java.io.ByteArrayOutputStream;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
@@ -108,6 +109,24 @@ class AuthTest {
                 cluster.recover();
                 done(auth.disable());
             }
+        }
+    }
+
+    @Test
+    void snapshot_withATokenThatHasEnded_logsInAgain(EmbeddedCluster cluster) throws Exception {
+        String only = cluster.endpoints().get(0);
+        try (KvClient root =
+                KvClient.builder().endpoints(only).credentials("root", "r").build()) {
+            Auth auth = root.auth();
+            done(auth.userAdd("root", "r"));
+            done(auth.userGrantRole("root", "root"));
+            done(auth.enable());
+            done(auth.userChangePassword("root", "r"));
+            ByteArrayOutputStream backup = new ByteArrayOutputStream();
+
+            root.maintenance().snapshot(Endpoint.parse(only), backup, left -> {});
+
+            assertThat(backup.size()).isPositive();
         }
     }
 
