@@ -157,8 +157,8 @@ record DiskActions(World world, Operator operator, Oracles oracles) {
 
     Outcome restoreAsStandby(Place at) {
         Place source = world.leadingSiteFor(at);
-        if (world.others(at).stream().anyMatch(former -> hasNotHeard(former, at))) {
-            // sites.md: "If the promoted site loses all its disks before the former one has heard of it".
+        if (world.others(at).stream().anyMatch(other -> hasNotHeard(other, at))) {
+            // sites.md: "If the promoted site loses all its disks before another site has heard of it".
             world.leaveOrder();
         }
         world.destroyDisk(at);
@@ -168,16 +168,14 @@ record DiskActions(World world, Operator operator, Oracles oracles) {
         return CHANGED;
     }
 
-    /** Whether a site still leads, although another site of its history has been promoted since. */
-    private static boolean hasNotHeard(Place former, Place promoted) {
+    /** Whether a site is in an earlier epoch than the one that leads in its place. */
+    private boolean hasNotHeard(Place other, Place promoted) {
         long epoch = promoted.seen()
                 .filter(Look::leads)
                 .map(last -> last.status().epoch())
                 .orElse(0L);
-        return former.history.equals(promoted.history)
-                && former.seen()
-                        .filter(last -> last.leads() && last.status().epoch() < epoch)
-                        .isPresent();
+        return world.setup.belongsToA(other.name) == world.setup.belongsToA(promoted.name)
+                && other.seen().filter(last -> last.status().epoch() < epoch).isPresent();
     }
 
     private void restore(List<Place> members, Place.Backup backup, String options) {
