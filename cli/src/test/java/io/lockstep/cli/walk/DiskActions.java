@@ -157,8 +157,7 @@ record DiskActions(World world, Operator operator, Oracles oracles) {
 
     Outcome restoreAsStandby(Place at) {
         Place source = world.leadingSiteFor(at);
-        if (world.others(at).stream().anyMatch(other -> hasNotHeard(other, at))) {
-            // sites.md: "If the promoted site loses all its disks before another site has heard of it".
+        if (takesAPromotionAlong(at)) {
             world.leaveOrder();
         }
         world.destroyDisk(at);
@@ -168,14 +167,20 @@ record DiskActions(World world, Operator operator, Oracles oracles) {
         return CHANGED;
     }
 
-    /** Whether a site is in an earlier epoch than the one that leads in its place. */
-    private boolean hasNotHeard(Place other, Place promoted) {
-        long epoch = promoted.seen()
-                .filter(Look::leads)
-                .map(last -> last.status().epoch())
-                .orElse(0L);
-        return world.setup.belongsToA(other.name) == world.setup.belongsToA(promoted.name)
-                && other.seen().filter(last -> last.status().epoch() < epoch).isPresent();
+    /**
+     * sites.md: "A site that has not heard of a promotion may continue at a lower revision if the promoted site loses all
+     * its disks", and "the same holds if all sites that had heard of it lose theirs".
+     */
+    private boolean takesAPromotionAlong(Place lost) {
+        List<Boolean> unaware = world.others(lost).stream()
+                .filter(other -> world.setup.belongsToA(other.name) == world.setup.belongsToA(lost.name))
+                .map(other -> epochOf(other) < epochOf(lost))
+                .toList();
+        return unaware.contains(true) && (lost.seen().filter(Look::leads).isPresent() || !unaware.contains(false));
+    }
+
+    private static long epochOf(Place site) {
+        return site.seen().map(last -> last.status().epoch()).orElse(0L);
     }
 
     private void restore(List<Place> members, Place.Backup backup, String options) {
