@@ -148,11 +148,12 @@ public final class Maintenance {
     }
 
     /** Waits for the first piece, and logs in again if the member refuses the token. */
-    private Iterator<SnapshotResponse> startSnapshot(Endpoint member) {
+    private Iterator<SnapshotResponse> startSnapshot(Endpoint member) throws IOException {
         for (int refused = 0; ; refused++) {
             Status logIn = caller.logIn(member).join();
             if (!logIn.isOk()) {
-                throw logIn.asRuntimeException();
+                // Without a cause: that is how kv tells a failed log-in from a failed stream.
+                throw new IOException("cannot get a backup from " + member + ": " + logIn.getDescription());
             }
             Iterator<SnapshotResponse> pieces = ClientCalls.blockingServerStreamingCall(
                     caller.channel(member),
