@@ -68,6 +68,29 @@ class StartFencesTest {
         }
     }
 
+    /** Both are sound and fit each other, so only the mark shows that entries are missing. */
+    @Test
+    void olderLogAndState_areRefused() throws Exception {
+        try (TestCluster cluster = grown()) {
+            Member node = cluster.nodes.get(0);
+            Path log = node.config().logDirectory();
+            Path values = node.directory.resolve("state").resolve("values");
+            Path olderLog = Files.createDirectory(directory.resolve("older"));
+            try (Stream<Path> files = Files.list(log)) {
+                for (Path file : files.toList()) {
+                    Files.copy(file, olderLog.resolve(file.getFileName()));
+                }
+            }
+            node.start();
+            cluster.commit("newer");
+            node.stop();
+            deleteTree(log);
+            Files.move(olderLog, log);
+            Files.deleteIfExists(values);
+            assertRefused(cluster, "its tail is lost");
+        }
+    }
+
     @Test
     void bitFlippedInTheMiddleOfTheLog_isRefused() throws Exception {
         try (TestCluster cluster = grown()) {
