@@ -74,6 +74,11 @@ final class CompareCommand extends Measurement {
             description = "System to compare with, named as for --subject. etcd is found through ETCD_BIN or the PATH.")
     String peer = "etcd";
 
+    @Option(
+            names = "--many-keys",
+            description = "Instead of --keys, use 100,000 keys; 20,000 for values of 4 KiB, and 1,000 for 100 KiB.")
+    boolean manyKeys;
+
     @Option(names = "--followers", description = "Send calls only to the followers.")
     boolean followers;
 
@@ -118,7 +123,12 @@ final class CompareCommand extends Measurement {
     boolean measure() throws IOException, InterruptedException {
         within("--pairs", pairs, 1, MAX_PAIRS);
         within("--first-warmup", firstWarmupSeconds, 0, LoadSpec.MAX_SECONDS);
-        List<LoadSpec> loads = checked(() -> options.loads(mixes, clients, ratePerSecond, warmupSeconds, seconds));
+        List<LoadSpec> loads = checked(() -> {
+            if (manyKeys) {
+                options.useManyKeys();
+            }
+            return options.loads(mixes, clients, ratePerSecond, warmupSeconds, seconds);
+        });
         ServerSystem subjectSystem = checked(() -> servers.named(subject));
         ServerSystem peerSystem = checked(() -> servers.named(peer));
         for (ServerSystem system : List.of(subjectSystem, peerSystem)) {

@@ -40,6 +40,10 @@ final class CompareTable {
                 peer + " p99 ms",
                 subject + " CPU s",
                 peer + " CPU s",
+                subject + " CPU us/call",
+                peer + " CPU us/call",
+                subject + " KiB/call",
+                peer + " KiB/call",
                 subject + " MiB",
                 peer + " MiB",
                 "errors");
@@ -58,6 +62,10 @@ final class CompareTable {
                     LoadTable.millis(theirs.load().latencyMicros().p99()),
                     figure("%.1f", ours.serverCpuSeconds()),
                     figure("%.1f", theirs.serverCpuSeconds()),
+                    figure("%.0f", ours.serverCpuMicrosPerCall()),
+                    figure("%.0f", theirs.serverCpuMicrosPerCall()),
+                    figure("%.1f", ours.writtenBytesPerCall() / 1024),
+                    figure("%.1f", theirs.writtenBytesPerCall() / 1024),
                     "" + ours.serverResidentMiB(),
                     "" + theirs.serverResidentMiB(),
                     ours.load().failed() + "/" + theirs.load().failed());

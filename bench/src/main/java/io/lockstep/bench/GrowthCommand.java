@@ -131,7 +131,7 @@ final class GrowthCommand extends ClusterCommand {
                     (cluster, pair) -> Comparison.measure(cluster, load(mix, cluster == small ? few : keys)));
             row(table, mix + " per second", both, each -> each.load().perSecond());
             row(table, mix + " p99, ms", both, each -> each.load().p99Millis());
-            row(table, mix + ", µs of the members' CPU", both, this::cpuMicrosOfCall);
+            row(table, mix + ", µs of the members' CPU", both, Measured::serverCpuMicrosPerCall);
             allOfFew.addAll(both.get(0).results());
             allOfMany.addAll(both.get(1).results());
         }
@@ -139,15 +139,6 @@ final class GrowthCommand extends ClusterCommand {
         double members = small.endpoints().size();
         row(table, "memory of a member, MiB", all, each -> each.serverResidentMiB() / members);
         say(table);
-    }
-
-    /**
-     * Returns the members' CPU time for one call. That time includes the warm-up, so the number of calls must include
-     * the warm-up too.
-     */
-    private double cpuMicrosOfCall(Measured measured) {
-        double calls = measured.load().perSecond() * (seconds + WARMUP_SECONDS);
-        return 1e6 * measured.serverCpuSeconds() / calls;
     }
 
     /** @param both the runs on the small cluster, and those on the large one */

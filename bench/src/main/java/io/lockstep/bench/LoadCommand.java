@@ -42,7 +42,7 @@ final class LoadCommand extends Measurement {
             defaultValue = "put",
             paramLabel = "MIX",
             description =
-                    "Loads to run: put, get, stale-get, txn-cas, range-100, stale-range-100, mixed, txn-100, put-4k, put-100k or list-500.")
+                    "Loads to run: put, get, stale-get, txn-cas, range-100, stale-range-100, mixed, txn-100, txn-spread, put-4k, put-100k or list-500.")
     List<String> mixes = List.of();
 
     @Option(

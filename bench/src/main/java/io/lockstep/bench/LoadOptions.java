@@ -14,6 +14,8 @@ final class LoadOptions {
     @Option(names = "--value-size", paramLabel = "BYTES", description = "Size of each value.")
     int valueBytes;
 
+    private boolean manyKeys;
+
     LoadOptions() {
         this(256);
     }
@@ -42,10 +44,20 @@ final class LoadOptions {
         for (String mix : mixes) {
             for (int count : ratePerSecond > 0 ? List.of(1) : clients) {
                 Mix kind = Mix.ofLabel(mix);
-                loads.add(new LoadSpec(kind, count, ratePerSecond, warmupSeconds, seconds, kind.keys(keySpec()), seed));
+                loads.add(new LoadSpec(kind, count, ratePerSecond, warmupSeconds, seconds, keysOf(kind), seed));
             }
         }
         return loads.stream().distinct().toList();
+    }
+
+    /** Makes the loads ignore {@code --keys}: see {@link Mix#manyKeys}. */
+    void useManyKeys() {
+        manyKeys = true;
+        keys = Mix.PUT.manyKeys(keySpec()).count();
+    }
+
+    private LoadSpec.KeySpec keysOf(Mix mix) {
+        return manyKeys ? mix.manyKeys(keySpec()) : mix.keys(keySpec());
     }
 
     LoadSpec.KeySpec keySpec() {

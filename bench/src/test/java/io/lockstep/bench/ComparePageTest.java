@@ -62,6 +62,6 @@ final class ComparePageTest {
     }
 
     private static Comparison.Run run(String system, LoadResult load) {
-        return new Comparison.Run(system, List.of(new Comparison.Measured(load, 1, 1)));
+        return new Comparison.Run(system, List.of(new Comparison.Measured(load, 1, 1, 1, 1)));
     }
 }

@@ -52,8 +52,16 @@ public final class Comparison {
         this.progress = progress;
     }
 
-    /** One load on one system. */
-    public record Measured(LoadResult load, double serverCpuSeconds, long serverResidentMiB) {}
+    /**
+     * One load on one system. The server's figures are sums over its members. They include the warm-up, and in a pair
+     * also the work that the load has left: the compaction of its history, and merges.
+     */
+    public record Measured(
+            LoadResult load,
+            double serverCpuSeconds,
+            long serverResidentMiB,
+            double serverCpuMicrosPerCall,
+            double writtenBytesPerCall) {}
 
     /** All loads, in their order, on one system. */
     public record Run(String system, List<Measured> measured) {}
@@ -91,17 +99,26 @@ public final class Comparison {
 
     /** Runs one load on an idle cluster of the etcd v3 API, and waits until the cluster is idle again. */
     public static Measured measure(LoopbackCluster cluster, LoadSpec load) throws IOException, InterruptedException {
-        Measured measured = under(Connections::new, cluster, cluster.endpoints(), load);
+        Measured measured = under(Connections::new, cluster, cluster.endpoints(), load, () -> {});
         cluster.settle();
         return measured;
     }
 
     private Measured measure(ServerSystem system, LoopbackCluster cluster, LoadSpec load)
             throws IOException, InterruptedException {
-        Measured measured =
-                under(system::connect, cluster, followersOnly ? cluster.followers() : cluster.endpoints(), load);
+        List<String> endpoints = followersOnly ? cluster.followers() : cluster.endpoints();
+        return under(system::connect, cluster, endpoints, load, () -> compactAndSettle(system, cluster));
+    }
+
+    /** Compacts as Kubernetes does. Without that, a layout that defers its work would look faster than it is. */
+    private static void compactAndSettle(ServerSystem system, LoopbackCluster cluster)
+            throws IOException, InterruptedException {
+        if (system.keepsHistory()) {
+            try (Connections connections = new Connections(LoadSpec.Target.of(cluster.endpoints(), 1))) {
+                connections.compactAll();
+            }
+        }
         cluster.settle();
-        return measured;
     }
 
     /** Starts a system, runs every load once, and kills the system. */
@@ -110,7 +127,7 @@ public final class Comparison {
             List<Measured> measured = new ArrayList<>();
             for (LoadSpec load : loads) {
                 progress.accept(described(load) + ", " + system.label());
-                measured.add(under(system::connect, cluster, cluster.endpoints(), load));
+                measured.add(under(system::connect, cluster, cluster.endpoints(), load, () -> {}));
             }
             return new Run(system.label(), measured);
         }
@@ -129,9 +146,9 @@ public final class Comparison {
             int seconds = Math.max(1, firstWarmUpSeconds / loads.size());
             for (int i = 0; System.nanoTime() - endNanos < 0; i++) {
                 LoadSpec next = loads.get(i % loads.size()).withAtLeast(WARM_UP_CLIENTS);
-                under(system::connect, cluster, cluster.endpoints(), next.lasting(seconds));
+                under(system::connect, cluster, cluster.endpoints(), next.lasting(seconds), () -> {});
             }
-            cluster.settle();
+            compactAndSettle(system, cluster);
             return cluster;
         } catch (IOException | InterruptedException | RuntimeException e) {
             cluster.close();
@@ -143,16 +160,24 @@ public final class Comparison {
         Caller connect(LoadSpec.Target target) throws IOException;
     }
 
-    private static Measured under(Connector connector, LoopbackCluster cluster, List<String> endpoints, LoadSpec load)
+    private static Measured under(
+            Connector connector,
+            LoopbackCluster cluster,
+            List<String> endpoints,
+            LoadSpec load,
+            LoadGenerator.Work afterwards)
             throws IOException, InterruptedException {
         LoadSpec.Target target = LoadSpec.Target.of(endpoints, load.mostOutstanding());
         try (Caller caller = connector.connect(target)) {
-            // The CPU time includes the warm-up. The warm-up is the same for both systems, so the ratio of their CPU
-            // times stays valid.
-            double cpuBefore = cluster.usage().cpuSeconds();
+            ProcessUsage before = cluster.usage();
             LoadResult result = new LoadGenerator(caller).run(load);
+            long residentMiB = cluster.usage().residentMiB();
+            afterwards.run();
             ProcessUsage after = cluster.usage();
-            return new Measured(result, after.cpuSeconds() - cpuBefore, after.residentMiB());
+            double cpuSeconds = after.cpuSeconds() - before.cpuSeconds();
+            double calls = Math.max(1, result.perSecond() * (load.warmupSeconds() + result.seconds()));
+            double written = (after.writtenBytes() - before.writtenBytes()) / calls;
+            return new Measured(result, cpuSeconds, residentMiB, 1e6 * cpuSeconds / calls, written);
         }
     }
 }

@@ -54,6 +54,11 @@ public sealed interface ServerSystem extends LoopbackCluster.Servers {
         return true;
     }
 
+    /** Whether it keeps old versions until they are compacted. Those systems also name their leader. */
+    default boolean keepsHistory() {
+        return hasFollowers();
+    }
+
     /** Whether its members name their leader through etcd's API. */
     default boolean hasFollowers() {
         return true;

@@ -8,9 +8,12 @@ import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
+import io.lockstep.api.CompactionRequest;
 import io.lockstep.api.KVGrpc;
 import io.lockstep.api.PutRequest;
+import io.lockstep.api.RangeRequest;
 import io.lockstep.api.TxnRequest;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.IoHandlerFactory;
@@ -162,6 +165,27 @@ public final class Connections extends Caller {
         @Override
         public void onClose(Status status, Metadata trailers) {
             completion.done(response, status);
+        }
+    }
+
+    /** Compacts all history, and waits until one member has removed it. */
+    public void compactAll() {
+        KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(channel(0)).withDeadlineAfter(5, TimeUnit.MINUTES);
+        try {
+            long revision = kv.range(RangeRequest.newBuilder()
+                            .setKey(LoadSpec.KeySpec.key(0))
+                            .build())
+                    .getHeader()
+                    .getRevision();
+            kv.compact(CompactionRequest.newBuilder()
+                    .setRevision(revision)
+                    .setPhysical(true)
+                    .build());
+        } catch (StatusRuntimeException e) {
+            // After a load that only reads, the revision is compacted already.
+            if (e.getStatus().getCode() != Status.Code.OUT_OF_RANGE) {
+                throw new LoadFailedException("the compaction after a load has failed: " + e.getMessage());
+            }
         }
     }
 

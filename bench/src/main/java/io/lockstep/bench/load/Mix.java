@@ -22,6 +22,8 @@ public enum Mix {
     MIXED(true),
     /** Transactions of 100 puts of neighbouring keys. */
     TXN_100(false),
+    /** Transactions of 100 puts, one in each hundredth of the keys. */
+    TXN_SPREAD(false),
     /** Puts of 4 KiB, the size of a Kubernetes object. */
     PUT_4K(false),
     /** Puts of 100 KiB, on a tenth of the keys. */
@@ -47,13 +49,22 @@ public enum Mix {
             case PUT_100K ->
                 new LoadSpec.KeySpec(
                         Math.max(1, usual.count() / 10), usual.zipf(), 100 << 10, usual.prefix() + "k100/");
-            case PUT, GET, STALE_GET, TXN_CAS, RANGE_100, STALE_RANGE_100, MIXED, TXN_100 -> usual;
+            case PUT, GET, STALE_GET, TXN_CAS, RANGE_100, STALE_RANGE_100, MIXED, TXN_100, TXN_SPREAD -> usual;
         };
+    }
+
+    /** Returns many keys for this load: those with large values take 80 to 100 MB. */
+    public LoadSpec.KeySpec manyKeys(LoadSpec.KeySpec usual) {
+        LoadSpec.KeySpec own = keys(usual);
+        int count = this == PUT_100K ? 1_000 : this == PUT_4K || this == LIST_500 ? 20_000 : 100_000;
+        return new LoadSpec.KeySpec(count, own.zipf(), own.valueBytes(), own.prefix());
     }
 
     /** The most calls in flight. More large calls would only measure a server's limits. */
     int maxClients() {
-        return this == TXN_100 || this == PUT_100K || this == LIST_500 ? 12 : LoadSpec.MAX_CLIENTS;
+        return this == TXN_100 || this == TXN_SPREAD || this == PUT_100K || this == LIST_500
+                ? 12
+                : LoadSpec.MAX_CLIENTS;
     }
 
     /** The name on command lines and in reports. */

@@ -72,6 +72,7 @@ final class OperationSource {
         return switch (mix) {
             case PUT, PUT_4K, PUT_100K -> put(number);
             case TXN_100 -> puts(first(number, RANGE_KEYS), first(number, RANGE_KEYS) + RANGE_KEYS);
+            case TXN_SPREAD -> spreadPuts();
             case LIST_500 -> range(number, LIST_KEYS, false);
             case GET -> get(key(number), false);
             case STALE_GET -> get(key(number), true);
@@ -102,6 +103,14 @@ final class OperationSource {
     Operation puts(int from, int to) {
         return new Operation.Puts(
                 IntStream.range(from, to).mapToObj(this::request).toList());
+    }
+
+    private Operation spreadPuts() {
+        int count = Math.min(RANGE_KEYS, keyCount);
+        int part = keyCount / count;
+        return new Operation.Puts(IntStream.range(0, count)
+                .mapToObj(each -> request(each * part + random.nextInt(part)))
+                .toList());
     }
 
     private PutRequest request(int number) {

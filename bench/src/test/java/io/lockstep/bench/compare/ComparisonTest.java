@@ -72,6 +72,20 @@ class ComparisonTest {
 
     @Test
     @Tag("full")
+    void pairs_ofWrites_countTheCpuTimeAndTheBytesOfEachCall() throws Exception {
+        LoadSpec load = new LoadSpec(Mix.TXN_SPREAD, 2, 0, 0, 1, new LoadSpec.KeySpec(500, false, 256), 1);
+        Comparison.Pair pair = new Comparison(List.of(load), 0, false, folder, line -> {})
+                .pairs(1, ServerSystem.named("lockstep", JAVA_OPTIONS), new ServerSystem.Null())
+                .get(0);
+        assertThat(pair.subject().measured()).singleElement().satisfies(measured -> {
+            assertThat(measured.load().errors()).isEmpty();
+            assertThat(measured.serverCpuMicrosPerCall()).isPositive();
+            assertThat(measured.writtenBytesPerCall()).as("in three logs").isGreaterThan(3 * 100 * 256);
+        });
+    }
+
+    @Test
+    @Tag("full")
     void followers_areAllButTheLeader() throws Exception {
         try (LoopbackCluster cluster = LoopbackCluster.start(ServerSystem.named("lockstep", JAVA_OPTIONS), folder)) {
             List<String> followers = cluster.followers();

@@ -13,9 +13,10 @@ import java.util.stream.Stream;
  *
  * @param cpuSeconds user and system time since the start, summed over all cores
  * @param residentMiB the current resident memory
+ * @param writtenBytes the bytes written to disks since the start
  */
-public record ProcessUsage(double cpuSeconds, long residentMiB) {
-    public static final ProcessUsage NONE = new ProcessUsage(0, 0);
+public record ProcessUsage(double cpuSeconds, long residentMiB, long writtenBytes) {
+    public static final ProcessUsage NONE = new ProcessUsage(0, 0, 0);
 
     /** Returns the usage of a local process. The values are zero if the process has ended, or if there is no /proc. */
     public static ProcessUsage of(ProcessHandle process) {
@@ -24,13 +25,14 @@ public record ProcessUsage(double cpuSeconds, long residentMiB) {
                 .map(Duration::toMillis)
                 .map(millis -> millis / 1_000.0)
                 .orElse(0.0);
-        return new ProcessUsage(cpuSeconds, residentKiB(process.pid()) >> 10);
+        return new ProcessUsage(
+                cpuSeconds, figure(process, "status", "VmRSS:") >> 10, figure(process, "io", "write_bytes:"));
     }
 
-    private static long residentKiB(long pid) {
-        Path status = Path.of("/proc", Long.toString(pid), "status");
-        try (Stream<String> lines = Files.lines(status, StandardCharsets.ISO_8859_1)) {
-            return lines.filter(line -> line.startsWith("VmRSS:"))
+    private static long figure(ProcessHandle process, String file, String label) {
+        Path figures = Path.of("/proc", Long.toString(process.pid()), file);
+        try (Stream<String> lines = Files.lines(figures, StandardCharsets.ISO_8859_1)) {
+            return lines.filter(line -> line.startsWith(label))
                     .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", "")))
                     .sum();
         } catch (IOException | UncheckedIOException ended) {
@@ -39,6 +41,7 @@ public record ProcessUsage(double cpuSeconds, long residentMiB) {
     }
 
     public ProcessUsage plus(ProcessUsage other) {
-        return new ProcessUsage(cpuSeconds + other.cpuSeconds, residentMiB + other.residentMiB);
+        return new ProcessUsage(
+                cpuSeconds + other.cpuSeconds, residentMiB + other.residentMiB, writtenBytes + other.writtenBytes);
     }
 }
