@@ -388,7 +388,7 @@ class LostMajorityTest {
         Path log = nodes.directory("a").resolve("raft/log");
         try (Stream<Path> files = Files.list(log)) {
             for (Path wal :
-                    files.filter(file -> file.toString().endsWith(".log")).toList()) {
+                    files.filter(file -> file.toString().endsWith(".segment")).toList()) {
                 Files.write(wal, new byte[0]);
             }
         }

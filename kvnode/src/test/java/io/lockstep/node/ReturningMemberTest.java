@@ -163,7 +163,7 @@ class ReturningMemberTest {
     void members_withAnEmptyNewestLogFile_startWithAllWrites() throws IOException {
         nodes.crash(ALL);
         for (String name : ALL) {
-            Files.createFile(nodes.directory(name).resolve("raft/log/999999.log"));
+            Files.createFile(nodes.directory(name).resolve("raft/log/2.segment.tmp"));
         }
 
         start(ALL);

@@ -40,16 +40,16 @@ final class Damage implements Fault {
 
     /** Which of a node's files are damaged. */
     enum Part {
-        LOG("raft/log", ".log"),
-        STATE("state", ".sst"),
-        ALL("", "");
+        LOG("raft/log", ".*\\.(log|segment)"),
+        STATE("state", ".*\\.sst"),
+        ALL("", ".*");
 
         private final String folder;
-        private final String ending;
+        private final String names;
 
-        Part(String folder, String ending) {
+        Part(String folder, String names) {
             this.folder = folder;
-            this.ending = ending;
+            this.names = names;
         }
     }
 
@@ -153,7 +153,7 @@ final class Damage implements Fault {
             return Optional.empty();
         }
         try (Stream<Path> files = Files.walk(folder)) {
-            return files.filter(file -> file.toString().endsWith(part.ending)
+            return files.filter(file -> file.getFileName().toString().matches(part.names)
                             && file.toFile().length() > 0)
                     // To damage the state, pick its largest file: the newest file has only a few rows, which may never
                     // be read.

@@ -16,6 +16,8 @@ record FileDamage(Path file, long at, byte[] original, long sizeAfter) {
     /** The mask of the bit to flip. */
     private static final int BIT = 0x10;
 
+    private static final int MAX_ZEROS = 1 << 20;
+
     enum Way {
         /** One bit is flipped. */
         FLIP,
@@ -23,10 +25,10 @@ record FileDamage(Path file, long at, byte[] original, long sizeAfter) {
         CUT
     }
 
-    /** @param where the position in the file, from 0 (start) to 1 (end) */
+    /** @param where the position in the file, from 0 (start) to 1 (end of its data: a log may end with zeros) */
     static FileDamage inflict(Path file, Way way, double where) throws IOException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
-            long at = (long) (channel.size() * where);
+            long at = (long) (endOfData(channel) * where);
             ByteBuffer original = ByteBuffer.allocate(way == Way.CUT ? (int) (channel.size() - at) : 1);
             channel.read(original, at);
             if (way == Way.CUT) {
@@ -36,6 +38,16 @@ record FileDamage(Path file, long at, byte[] original, long sizeAfter) {
             }
             return new FileDamage(file, at, original.array(), channel.size());
         }
+    }
+
+    private static long endOfData(FileChannel channel) throws IOException {
+        long from = Math.max(0, channel.size() - MAX_ZEROS);
+        ByteBuffer tail = ByteBuffer.allocate((int) (channel.size() - from));
+        int end = channel.read(tail, from);
+        while (end > 0 && tail.get(end - 1) == 0) {
+            end--;
+        }
+        return from + end;
     }
 
     /** Undoes the damage, unless the file has been deleted or has changed its size since. */

@@ -16,11 +16,11 @@ public final class FeatureLevel {
     /** The level from which a site keeps a list of its timelines. */
     public static final int TIMELINES = 3;
 
-    /** The level from which the log keeps large entries in files of their own. */
-    public static final int LARGE_ENTRIES = 3;
-
     /** The level from which a store marks each term in its history, and a standby inherits shared prefixes. */
     public static final int MARKS = 4;
+
+    /** The level from which the log is kept in segments, and the state keeps large values apart from their keys. */
+    public static final int WRITTEN_ONCE = 4;
 
     /**
      * The highest level that this software can execute. It is raised once per release, with the first command that

@@ -90,6 +90,6 @@ public final class GroupState implements StateMachine {
 
     @Override
     public boolean excludesOldReleases() {
-        return state.level().inUse() >= FeatureLevel.LARGE_ENTRIES;
+        return state.level().inUse() >= FeatureLevel.WRITTEN_ONCE;
     }
 }

@@ -99,7 +99,7 @@ final class NodeStart implements Lifecycle.Starter {
                     config.limits().truncationLagEntries(),
                     context.metrics(),
                     this::fail);
-            log.storeLargeEntriesApart(context.state()::excludesOldReleases);
+            log.useSegments(context.state()::excludesOldReleases);
             compare(log);
             accepted = true;
             return log;

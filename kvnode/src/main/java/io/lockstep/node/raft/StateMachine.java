@@ -40,7 +40,7 @@ public interface StateMachine {
         return false;
     }
 
-    /** Whether no release before 0.3.0 can open this member's data any more. Any thread may call this. */
+    /** Whether no release before 0.4.0 can open this member's data any more. Any thread may call this. */
     default boolean excludesOldReleases() {
         return false;
     }

@@ -128,7 +128,7 @@ public final class StoppedLog {
         }
         for (long index = covered + 1; index <= last; index++) {
             LogEntry entry = log.getEntry(index);
-            if (entry == null || entry.isCorrupted()) {
+            if (entry == null) {
                 throw damaged("entry " + index + " of " + last + " is missing or unreadable");
             }
             if (entry.getType() == EntryType.ENTRY_TYPE_DATA) {

@@ -2,15 +2,12 @@ package io.lockstep.node.raft.log;
 
 import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
-import com.alipay.sofa.jraft.entity.codec.v2.LogEntryV2CodecFactory;
 import com.alipay.sofa.jraft.option.LogStorageOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.storage.LogStorage;
-import com.alipay.sofa.jraft.storage.impl.RocksDBLogStorage;
 import io.lockstep.node.raft.Activity;
 import io.lockstep.node.raft.RaftMetrics;
 import io.lockstep.node.raft.RaftStartException;
-import io.lockstep.node.storage.RaftLogTail;
 import io.lockstep.proto.failure.Reason;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -25,10 +22,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * JRaft's log in RocksDB, with guarantees that JRaft does not give.
+ * JRaft's log, with guarantees that JRaft does not give.
  *
  * <p><b>Problem.</b> Consensus rests on the log: an entry that a member has acknowledged must be on its disk. JRaft can
- * break that without an error, and RocksDB can't know that the end of its data is missing.
+ * break that without an error, and files don't show that their end is missing.
  *
  * <p><b>Rules.</b>
  *
@@ -46,25 +43,21 @@ import org.slf4j.LoggerFactory;
 public final class GuardedLogStorage implements LogStorage {
     private static final Logger LOG = LoggerFactory.getLogger(GuardedLogStorage.class);
 
-    private static final long SIZE_SAMPLES = 64;
+    static final String TORN = "the last append to the Raft log was interrupted, as by a power cut; it was never"
+            + " acknowledged, so its {} bytes are dropped";
 
     /** With large entries, the lag of the cut is bounded by this size instead of their number. */
     private static final long LAG_BYTES = 128L << 20;
 
-    private final RocksDBLogStorage log;
-    private final LargeEntries large;
+    private final LogFiles log;
     private final LogMark mark;
     private final LongSupplier newestSnapshot;
     private final long truncationLag;
     private final RaftMetrics metrics;
     private final Consumer<String> onBroken;
-    private final LoggedConfigurations configurations;
     private final NewestEntries newest = new NewestEntries();
     private final DurableEnd durable;
     private final Activity writes = new Activity();
-
-    /** Set before JRaft starts. */
-    private BooleanSupplier storesApart = () -> false;
 
     /** Where JRaft last asked to cut the log. Only its log thread uses this. */
     private long askedToKeep;
@@ -109,40 +102,19 @@ public final class GuardedLogStorage implements LogStorage {
         this.truncationLag = truncationLag;
         this.metrics = metrics;
         this.onBroken = onBroken;
-        LogStorageSettings.register();
         mark = LogMark.open(directory.resolveSibling("log.mark"));
-        removeTornAppend(directory, mark.index());
-        large = new LargeEntries(directory);
-        log = new RocksDBLogStorage(directory.toString(), options);
-        configurations = new LoggedConfigurations(log);
-        LogStorageOptions storageOptions = new LogStorageOptions();
-        storageOptions.setGroupId(groupId);
-        storageOptions.setConfigurationManager(configurations.copies());
-        storageOptions.setLogEntryCodecFactory(LogEntryV2CodecFactory.getInstance());
-        if (!log.init(storageOptions)) {
-            throw new RaftStartException("the Raft log in " + directory
-                    + " can't be opened: it is damaged or in use (the lines above say why). " + StartChecks.RESTORE);
-        }
-        durable = new DurableEnd(Math.max(log.getLastLogIndex(), log.getFirstLogIndex() - 1), this::getTerm);
-    }
-
-    private static void removeTornAppend(Path directory, long marked) throws RaftStartException, IOException {
-        RaftLogTail.Outcome tail = RaftLogTail.removeTorn(directory, marked);
-        if (tail.damage().isPresent()) {
+        try {
+            log = new LogFiles(directory, mark.index(), groupId, options);
+        } catch (DamagedLogException e) {
             throw new RaftStartException(
-                    "the Raft log can't be opened: " + tail.damage().get() + ". " + StartChecks.RESTORE);
+                    "the Raft log can't be opened: " + e.getMessage() + ". " + StartChecks.RESTORE);
         }
-        if (tail.removedBytes() > 0) {
-            LOG.warn(
-                    "the last append to the Raft log was interrupted, as by a power cut; it was never acknowledged, so"
-                            + " its {} bytes are dropped",
-                    tail.removedBytes());
-        }
+        durable = new DurableEnd(log.last(), this::getTerm);
     }
 
-    /** @param allowed whether {@link LargeEntries} may be used now; older releases can't read them */
-    public void storeLargeEntriesApart(BooleanSupplier allowed) {
-        storesApart = allowed;
+    /** @param allowed whether the log may be kept in segments from now on; older releases can't read them */
+    public void useSegments(BooleanSupplier allowed) {
+        log.useSegments(allowed);
     }
 
     /** The index up to which {@link LogMark} says the log is durable; 0 if there is no valid mark. */
@@ -170,45 +142,36 @@ public final class GuardedLogStorage implements LogStorage {
 
     /** Whether the log holds no entry. */
     boolean isEmpty() {
-        return log.getLastLogIndex() == 0;
+        return log.last() < log.first();
     }
 
     /** See {@link LoggedConfigurations#metaOf}. */
     public Optional<SnapshotMeta> metaOf(long index, @Nullable SnapshotMeta newestOnDisk) {
-        return configurations.metaOf(index, newestOnDisk);
+        return Optional.ofNullable(read(index))
+                .flatMap(entry -> log.configurations().metaOf(entry, newestOnDisk));
     }
 
-    /** Estimates from a sample the total size of the entries from {@code after + 1} to {@code last}. */
+    /** Estimates the total size of the entries from {@code after + 1} to {@code last}. */
     public long estimateBytes(long after, long last) {
-        long count = last - after;
-        if (count <= 0) {
-            return 0;
-        }
-        long samples = Math.min(count, SIZE_SAMPLES);
-        long bytes = 0;
-        for (long sample = 1; sample <= samples; sample++) {
-            LogEntry entry = log.getEntry(after + count * sample / samples);
-            bytes += entry == null ? 0 : LargeEntries.dataBytes(entry);
-        }
-        return bytes * count / samples;
+        return log.bytes(after, last);
     }
 
     // ---- what JRaft calls ----
 
     @Override
     public boolean init(LogStorageOptions options) {
-        configurations.giveTo(options.getConfigurationManager());
-        return true;
+        log.configurations().giveTo(options.getConfigurationManager());
+        return must("opened", log::removeLeftovers);
     }
 
     @Override
     public long getFirstLogIndex() {
-        return log.getFirstLogIndex();
+        return log.first();
     }
 
     @Override
     public long getLastLogIndex() {
-        return log.getLastLogIndex();
+        return isEmpty() ? 0 : log.last();
     }
 
     @Override
@@ -218,19 +181,17 @@ public final class GuardedLogStorage implements LogStorage {
             return recent;
         }
         LogEntry entry = read(index);
-        if (entry == null ? index >= log.getFirstLogIndex() && index <= durable.index() : entry.isCorrupted()) {
+        if (entry == null && index >= log.first() && index <= durable.index()) {
             fail("entry " + index + " of the log can't be read: the disk or the file is damaged");
-            return entry;
         }
         return entry == null ? null : new NewestEntries.IntactEntry(entry);
     }
 
     private @Nullable LogEntry read(long index) {
-        LogEntry stored = log.getEntry(index);
         try {
-            return stored == null ? null : large.load(stored);
+            return log.read(index);
         } catch (IOException e) {
-            LOG.error("the data of entry {} of the log can't be read: {}", index, Reason.of(e));
+            LOG.error("entry {} of the log can't be read: {}", index, Reason.of(e));
             return null;
         }
     }
@@ -238,7 +199,7 @@ public final class GuardedLogStorage implements LogStorage {
     @Override
     @Deprecated
     public long getTerm(long index) {
-        LogEntry entry = log.getEntry(index);
+        LogEntry entry = read(index);
         return entry == null ? 0 : entry.getId().getTerm();
     }
 
@@ -270,23 +231,21 @@ public final class GuardedLogStorage implements LogStorage {
         return count;
     }
 
-    private boolean write(List<LogEntry> entries) throws IOException {
+    private void write(List<LogEntry> entries) throws IOException {
         long startNanos = System.nanoTime();
-        if (log.appendEntries(storesApart.getAsBoolean() ? large.store(entries) : entries) != entries.size()) {
-            return false;
-        }
+        log.append(entries);
         metrics.logWrite(System.nanoTime() - startNanos, entries.size());
         mark.raise(entries.get(entries.size() - 1).getId().getIndex());
-        return true;
     }
 
     private interface Change {
-        boolean make() throws IOException;
+        void make() throws IOException;
     }
 
     private static boolean made(Change change) {
         try {
-            return change.make();
+            change.make();
+            return true;
         } catch (IOException e) {
             LOG.error("a file of the Raft log can't be changed: {}", Reason.of(e));
             return false;
@@ -314,14 +273,14 @@ public final class GuardedLogStorage implements LogStorage {
         newest.clear();
         if (firstIndexKept > durable.index() + 1) {
             // A snapshot was installed that ends after the log: nothing of the log is kept.
-            boolean done = must("cut", () -> cutBefore(firstIndexKept));
+            boolean done = must("cut", () -> log.restartAt(firstIndexKept));
             durable.restartAfter(firstIndexKept - 1);
             return done;
         }
         // JRaft treats its StartingPoint as a snapshot and may ask to cut up to it. Never cut past the real snapshot.
         long kept = Math.min(lagging(firstIndexKept), newestSnapshot.getAsLong() + 1);
         durable.forgetBefore(kept);
-        return kept <= log.getFirstLogIndex() || must("cut", () -> cutBefore(kept));
+        return kept <= log.first() || must("cut", () -> log.cutBefore(kept));
     }
 
     private long lagging(long firstIndexKept) {
@@ -333,34 +292,19 @@ public final class GuardedLogStorage implements LogStorage {
                 : byCount;
     }
 
-    private boolean cutBefore(long firstIndexKept) throws IOException {
-        return log.truncatePrefix(firstIndexKept) && dropLargeBefore(firstIndexKept);
-    }
-
-    private boolean dropLargeBefore(long firstIndexKept) throws IOException {
-        large.dropBefore(firstIndexKept);
-        return true;
-    }
-
     @Override
     public boolean truncateSuffix(long lastIndexKept) {
         newest.clear();
         writes.run(() -> mark.lower(lastIndexKept));
         durable.cutAfter(lastIndexKept);
-        return must("cut", () -> log.truncateSuffix(lastIndexKept));
+        return must("cut", () -> log.cutAfter(lastIndexKept));
     }
 
     @Override
     public boolean reset(long nextLogIndex) {
         newest.clear();
         writes.run(() -> mark.lower(0));
-        // JRaft leaves an entry at the next index: a placeholder of term 0, or an entry of the old log. After a crash
-        // it would count as the last entry, and this member would vote for a candidate that lacks committed entries.
-        boolean done = must(
-                "restarted",
-                () -> log.reset(nextLogIndex)
-                        && log.truncateSuffix(nextLogIndex - 1)
-                        && dropLargeBefore(Long.MAX_VALUE));
+        boolean done = must("restarted", () -> log.restartAt(nextLogIndex));
         durable.restartAfter(nextLogIndex - 1);
         return done;
     }
@@ -369,10 +313,9 @@ public final class GuardedLogStorage implements LogStorage {
     public void shutdown() {
         if (closed.compareAndSet(false, true)) {
             durable.stop();
-            log.shutdown();
             mark.close();
             try {
-                large.close();
+                log.close();
             } catch (IOException e) {
                 LOG.warn("a file of the Raft log can't be closed: {}", Reason.of(e));
             }

@@ -71,9 +71,6 @@ public final class StartChecks {
             if (entry == null) {
                 throw refused("entry " + index + " of the log (which ends at " + last + ") is missing or unreadable");
             }
-            if (entry.isCorrupted()) {
-                throw refused("entry " + index + " of the log does not match its checksum");
-            }
             if (entry.getId().getTerm() > storedTerm) {
                 throw refused("entry " + index + " of the log is of term "
                         + entry.getId().getTerm() + ", but the vote file ends with term " + storedTerm

@@ -8,7 +8,6 @@ import com.alipay.sofa.jraft.conf.ConfigurationManager;
 import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
 import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.entity.LogId;
-import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.entity.codec.v2.LogEntryV2CodecFactory;
 import com.alipay.sofa.jraft.option.LogStorageOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
@@ -34,6 +33,7 @@ class GuardedLogStorageTest {
     Path directory;
 
     private final List<String> broken = new ArrayList<>();
+    boolean allowsSegments;
     private GuardedLogStorage log;
     private long newestSnapshot = Long.MAX_VALUE - 1;
 
@@ -48,6 +48,7 @@ class GuardedLogStorageTest {
                 LAG,
                 RaftMetrics.NONE,
                 broken::add);
+        log.useSegments(() -> allowsSegments);
     }
 
     @AfterEach
@@ -138,8 +139,9 @@ class GuardedLogStorageTest {
 
     @Test
     void configurationEntry_thatIsNotInTheLogAnyMore_isDroppedOnLoad() throws Exception {
+        allowsSegments = false;
         append(1, 3);
-        log.appendEntries(List.of(configuration(4, 1)));
+        log.appendEntries(List.of(Entries.configuration(4, 1)));
         log.shutdown();
         forgetInEntriesOnly(4);
         open();
@@ -223,6 +225,7 @@ class GuardedLogStorageTest {
     /** JRaft writes nothing more then. */
     @Test
     void getEntry_thatIsLost_wakesWhoWaitsForTheNext() throws Exception {
+        allowsSegments = false;
         append(1, 9);
         log.shutdown();
         forgetInEntriesOnly(4);
@@ -240,7 +243,11 @@ class GuardedLogStorageTest {
     void truncateSuffix_thatFails_isReportedAndStopsTheLog() {
         append(1, 10);
         log.shutdown();
-        assertThatThrownBy(() -> log.truncateSuffix(4)).isInstanceOf(RuntimeException.class);
+        if (allowsSegments) {
+            assertThat(log.truncateSuffix(4)).isFalse();
+        } else {
+            assertThatThrownBy(() -> log.truncateSuffix(4)).isInstanceOf(RuntimeException.class);
+        }
         assertThat(broken).singleElement().asString().contains("the log can't be cut");
         assertThat(log.appendEntries(List.of(entry(5, 2)))).isZero();
     }
@@ -255,6 +262,7 @@ class GuardedLogStorageTest {
 
     @Test
     void logOfJRaftItself_isReadAsItIs() throws Exception {
+        allowsSegments = false;
         append(1, 3);
         log.shutdown();
         RocksDBLogStorage plain = new RocksDBLogStorage(directory.resolve("log").toString(), new RaftOptions());
@@ -281,14 +289,6 @@ class GuardedLogStorageTest {
         LogEntry entry = new LogEntry(EntryType.ENTRY_TYPE_DATA);
         entry.setId(new LogId(index, term));
         entry.setData(ByteBuffer.wrap(("value " + index).getBytes(UTF_8)));
-        entry.setChecksum(entry.checksum());
-        return entry;
-    }
-
-    private static LogEntry configuration(long index, long term) {
-        LogEntry entry = new LogEntry(EntryType.ENTRY_TYPE_CONFIGURATION);
-        entry.setId(new LogId(index, term));
-        entry.setPeers(List.of(new PeerId("localhost", 1), new PeerId("localhost", 2)));
         entry.setChecksum(entry.checksum());
         return entry;
     }

@@ -1,0 +1,136 @@
+package io.lockstep.node.raft.log;
+
+import com.alipay.sofa.jraft.entity.LogEntry;
+import com.alipay.sofa.jraft.option.RaftOptions;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The log's directory, in whichever format it has. A new log starts in RocksDB, because its cluster may have members of
+ * an older release, and moves to segments as soon as that is allowed. {@link StoredLog} describes the methods.
+ */
+final class LogFiles {
+    private static final Logger LOG = LoggerFactory.getLogger(LogFiles.class);
+
+    private final Path directory;
+    private final LoggedConfigurations configurations;
+    private final LogMove move;
+
+    /** Keeps the log thread from closing the old log while another thread reads it. */
+    private final ReadWriteLock replacing = new ReentrantReadWriteLock();
+
+    /** Replaced by the log thread, under the write lock. */
+    private volatile StoredLog log;
+
+    /** Set before JRaft starts. */
+    private BooleanSupplier allowsSegments = () -> false;
+
+    LogFiles(Path directory, long marked, String groupId, RaftOptions options) throws IOException {
+        this.directory = directory;
+        this.move = new LogMove(directory);
+        this.log = RocksLog.isIn(directory) || Segment.numbersIn(directory).isEmpty()
+                ? new RocksLog(directory, marked, groupId, options)
+                : SegmentLog.open(directory, marked, SegmentLog.SEGMENT_BYTES);
+        try {
+            this.configurations = new LoggedConfigurations(log.configurations());
+        } catch (IOException e) {
+            log.close();
+            throw e;
+        }
+    }
+
+    void useSegments(BooleanSupplier allowed) {
+        allowsSegments = allowed;
+    }
+
+    /** Finishes a move that a crash has interrupted. Call it only when the log has passed {@link StartChecks}. */
+    void removeLeftovers() throws IOException {
+        if (log instanceof SegmentLog) {
+            RocksLog.delete(directory);
+        }
+    }
+
+    LoggedConfigurations configurations() {
+        return configurations;
+    }
+
+    private interface Reading<T, E extends Exception> {
+        T from(StoredLog log) throws E;
+    }
+
+    private <T, E extends Exception> T reading(Reading<T, E> reading) throws E {
+        replacing.readLock().lock();
+        try {
+            return reading.from(log);
+        } finally {
+            replacing.readLock().unlock();
+        }
+    }
+
+    long first() {
+        return reading(StoredLog::first);
+    }
+
+    long last() {
+        return reading(StoredLog::last);
+    }
+
+    @Nullable
+    LogEntry read(long index) throws IOException {
+        return reading(stored -> Optional.ofNullable(stored.read(index))).orElse(null);
+    }
+
+    long bytes(long after, long last) {
+        return reading(stored -> stored.bytes(after, last));
+    }
+
+    void append(List<LogEntry> entries) throws IOException {
+        log.append(entries);
+        if (log instanceof RocksLog old && allowsSegments.getAsBoolean()) {
+            SegmentLog copy = move.step(old, entries.size());
+            if (copy != null) {
+                replace(old, copy);
+            }
+        }
+    }
+
+    private void replace(RocksLog old, SegmentLog copy) throws IOException {
+        replacing.writeLock().lock();
+        try {
+            log = copy;
+        } finally {
+            replacing.writeLock().unlock();
+        }
+        old.close();
+        RocksLog.delete(directory);
+        LOG.debug("the Raft log has moved to segments, with the entries {} to {}", copy.first(), copy.last());
+    }
+
+    void cutBefore(long first) throws IOException {
+        move.discard();
+        log.cutBefore(first);
+    }
+
+    void cutAfter(long last) throws IOException {
+        move.discard();
+        log.cutAfter(last);
+    }
+
+    void restartAt(long next) throws IOException {
+        move.discard();
+        log.restartAt(next);
+    }
+
+    void close() throws IOException {
+        move.end();
+        log.close();
+    }
+}

@@ -1,0 +1,91 @@
+package io.lockstep.node.raft.log;
+
+import com.alipay.sofa.jraft.entity.LogEntry;
+import io.lockstep.proto.failure.Reason;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Copies a {@link RocksLog} to segments in the same directory, a piece after each append, so that the member keeps
+ * serving. JRaft's log thread calls it, and the thread that closes the log; hence the lock.
+ *
+ * <p><b>Why it is safe.</b> RocksDB has all entries until the copy is complete, and a start ignores the segments as
+ * long as {@link RocksLog#isIn}. After a crash or a cut of the log, the copy restarts. If it fails, for lack of space
+ * perhaps, the member continues with RocksDB until its next start.
+ */
+final class LogMove {
+    private static final Logger LOG = LoggerFactory.getLogger(LogMove.class);
+
+    /** A step may copy this much more than was just appended, so the copy catches up. */
+    static final int STEP_ENTRIES = 256;
+
+    private static final int STEP_BYTES = 1 << 20;
+
+    private final Path directory;
+    private @Nullable SegmentLog copy;
+    private boolean ended;
+
+    LogMove(Path directory) {
+        this.directory = directory;
+    }
+
+    /** Returns the copy once it is complete. The caller must then delete the old log before it appends again. */
+    synchronized @Nullable SegmentLog step(StoredLog old, int appended) {
+        if (ended) {
+            return null;
+        }
+        try {
+            SegmentLog next = copy == null ? SegmentLog.create(directory, old.first(), SegmentLog.SEGMENT_BYTES) : copy;
+            copy = next;
+            long last = old.last();
+            next.append(piece(old, next.last() + 1, last, appended));
+            ended = next.last() == last;
+            copy = ended ? null : next;
+            return ended ? next : null;
+        } catch (IOException e) {
+            LOG.warn("the Raft log stays in its slower format until the next start: {}", Reason.of(e));
+            end();
+            return null;
+        }
+    }
+
+    private static List<LogEntry> piece(StoredLog old, long from, long last, int appended) throws IOException {
+        List<LogEntry> piece = new ArrayList<>();
+        long bytes = 0;
+        long maxBytes = STEP_BYTES + old.bytes(last - appended, last);
+        for (long index = from; index <= last && piece.size() < appended + STEP_ENTRIES && bytes < maxBytes; index++) {
+            LogEntry entry = old.read(index);
+            if (entry == null) {
+                throw new IOException("entry " + index + " is missing");
+            }
+            piece.add(entry);
+            bytes += LargeEntries.dataBytes(entry);
+        }
+        return piece;
+    }
+
+    /** Deletes an unfinished copy. The next step starts a new one. */
+    synchronized void discard() {
+        SegmentLog unfinished = copy;
+        copy = null;
+        try {
+            if (unfinished != null) {
+                unfinished.close();
+                SegmentLog.delete(directory);
+            }
+        } catch (IOException e) {
+            LOG.warn("an unfinished copy of the Raft log can't be deleted: {}", Reason.of(e));
+        }
+    }
+
+    /** Discards an unfinished copy, and starts no other. */
+    synchronized void end() {
+        ended = true;
+        discard();
+    }
+}

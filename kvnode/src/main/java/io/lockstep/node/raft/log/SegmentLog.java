@@ -1,0 +1,259 @@
+package io.lockstep.node.raft.log;
+
+import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
+import com.alipay.sofa.jraft.entity.LogEntry;
+import io.lockstep.node.raft.DurableFiles;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The log from feature level 4 on: numbered files, in which each entry is written once.
+ *
+ * <p><b>Rules.</b> An entry is never overwritten, and every change but an append is the creation or deletion of a file.
+ *
+ * <ul>
+ *   <li>An entry is in the newest segment that starts at or before it. So a new segment cuts the log's tail.
+ *   <li>Only the consecutive numbers up to the newest count. So a skipped number drops all entries, and it does not
+ *       matter in which order the deletions of old segments reach the disk.
+ *   <li>Only the last append can be interrupted. What it left is removed at the next start, unless a later append or
+ *       {@link LogMark} proves that it had been synced.
+ * </ul>
+ *
+ * <p><b>Example.</b> Segment 7 has the entries 100 to 180. A new leader replaces those from 170 on: segment 8 starts at
+ * 170. A snapshot up to 500 replaces them all: segment 10 starts at 501, and 7 and 8 are deleted.
+ */
+final class SegmentLog implements StoredLog {
+    private static final Logger LOG = LoggerFactory.getLogger(SegmentLog.class);
+
+    /** A start scans the newest segment, and the disk space of a cut head is freed in such pieces. */
+    static final int SEGMENT_BYTES = 32 << 20;
+
+    private final Path directory;
+    private final int segmentBytes;
+
+    /** Oldest first. Written by the log thread and read by any, like the next two. */
+    private volatile List<Segment> segments;
+
+    private volatile long first;
+    private volatile long last;
+
+    /** Guarded by this, like the fields below: the log thread and the thread that closes the log use them. */
+    private final NavigableSet<Long> configurations = new TreeSet<>();
+
+    private final ByteBuffer buffer = ByteBuffer.allocateDirect(SegmentWriter.BUFFER_BYTES);
+    private SegmentWriter writer;
+    private boolean closed;
+
+    /** Deletes the directory's segments, and starts a log whose first entry will have this index. */
+    static SegmentLog create(Path directory, long first, int segmentBytes) throws IOException {
+        delete(directory);
+        return new SegmentLog(directory, List.of(Segment.create(directory, 1, first, 0)), segmentBytes);
+    }
+
+    static void delete(Path directory) throws IOException {
+        deleteBefore(directory, Long.MAX_VALUE);
+        DurableFiles.sync(directory);
+    }
+
+    /**
+     * @param marked the last entry that is known to have been synced
+     * @throws IOException if the log is damaged; its files are then unchanged
+     */
+    static SegmentLog open(Path directory, long marked, int segmentBytes) throws IOException {
+        List<Long> numbers = Segment.numbersIn(directory);
+        Segment newest = Segment.open(directory, numbers.get(numbers.size() - 1));
+        List<Segment> segments = new ArrayList<>(List.of(newest));
+        for (long number = newest.number - 1; numbers.contains(number); number--) {
+            segments.add(0, Segment.open(directory, number));
+        }
+        int torn = newest.tornBytes();
+        if (newest.nextIndex() <= marked) {
+            throw new DamagedLogException(newest.file + " is damaged or cut after entry " + (newest.nextIndex() - 1)
+                    + ", but was synchronised up to " + marked + ": its tail is lost");
+        }
+        SegmentLog log = new SegmentLog(directory, segments, segmentBytes);
+        if (torn > 0) {
+            LOG.warn(GuardedLogStorage.TORN, torn);
+        }
+        return log;
+    }
+
+    private SegmentLog(Path directory, List<Segment> segments, int segmentBytes) throws IOException {
+        this.directory = directory;
+        this.segmentBytes = segmentBytes;
+        this.segments = List.copyOf(segments);
+        this.first = firstIndexOf(segments);
+        this.last = newest().nextIndex() - 1;
+        findConfigurations();
+        this.writer = new SegmentWriter(newest(), buffer);
+    }
+
+    private static long firstIndexOf(List<Segment> some) {
+        return some.stream().mapToLong(segment -> segment.firstIndex).min().orElseThrow();
+    }
+
+    /** Follows the headers from one configuration to the previous, and scans only the segments that have one. */
+    private synchronized void findConfigurations() throws IOException {
+        configurations.addAll(newest().configurations());
+        for (long index = newest().previousConfiguration; index >= first; ) {
+            Segment segment = segmentOf(index);
+            List<Long> found = segment.configurations();
+            if (!found.contains(index)) {
+                throw new DamagedLogException(
+                        segment.file + " is damaged or cut before the configuration in entry " + index);
+            }
+            configurations.addAll(found.subList(0, found.indexOf(index) + 1));
+            index = segment.previousConfiguration;
+        }
+    }
+
+    private Segment newest() {
+        List<Segment> all = segments;
+        return all.get(all.size() - 1);
+    }
+
+    private Segment segmentOf(long index) throws IOException {
+        List<Segment> all = segments;
+        for (int at = all.size() - 1; at >= 0; at--) {
+            if (all.get(at).firstIndex <= index) {
+                return all.get(at);
+            }
+        }
+        throw new IOException("no segment has entry " + index);
+    }
+
+    @Override
+    public long first() {
+        return first;
+    }
+
+    @Override
+    public long last() {
+        return last;
+    }
+
+    private boolean has(long index) {
+        return index >= first && index <= last;
+    }
+
+    @Override
+    public @Nullable LogEntry read(long index) throws IOException {
+        try {
+            return has(index) ? segmentOf(index).read(index) : null;
+        } catch (IOException e) {
+            if (has(index)) {
+                throw e;
+            }
+            return null; // the log was cut meanwhile
+        }
+    }
+
+    @Override
+    public synchronized List<LogEntry> configurations() throws IOException {
+        List<LogEntry> entries = new ArrayList<>();
+        for (long index : configurations.tailSet(first)) {
+            entries.add(segmentOf(index).read(index));
+        }
+        return entries;
+    }
+
+    @Override
+    public long bytes(long after, long upTo) {
+        List<Segment> all = segments;
+        long bytes = 0;
+        long end = last + 1;
+        for (int at = all.size() - 1; at >= 0; at--) {
+            Segment segment = all.get(at);
+            long wanted = Math.min(end, upTo + 1) - Math.max(segment.firstIndex, after + 1);
+            if (wanted > 0) {
+                bytes += segment.usedBytes() * wanted / (end - segment.firstIndex);
+            }
+            end = Math.min(end, segment.firstIndex);
+        }
+        return bytes;
+    }
+
+    @Override
+    public synchronized void append(List<LogEntry> entries) throws IOException {
+        if (newest().end() >= segmentBytes) {
+            continueIn(newest().number + 1, last + 1);
+        }
+        writer.append(entries);
+        for (LogEntry entry : entries) {
+            if (entry.getType() == EntryType.ENTRY_TYPE_CONFIGURATION) {
+                configurations.add(entry.getId().getIndex());
+            }
+        }
+        last += entries.size();
+    }
+
+    private void continueIn(long number, long next) throws IOException {
+        requireOpen();
+        writer.close();
+        configurations.tailSet(next).clear();
+        Segment segment = Segment.create(directory, number, next, configurations.isEmpty() ? 0 : configurations.last());
+        writer = new SegmentWriter(segment, buffer);
+        List<Segment> more = new ArrayList<>(segments);
+        more.add(segment);
+        last = next - 1;
+        segments = List.copyOf(more);
+    }
+
+    private void requireOpen() throws IOException {
+        if (closed) {
+            throw new IOException("the log is closed");
+        }
+    }
+
+    @Override
+    public synchronized void cutBefore(long kept) throws IOException {
+        requireOpen();
+        first = kept;
+        // The next header needs the last configuration, because a start may find the entries before it again.
+        configurations
+                .headSet(Objects.requireNonNullElse(configurations.lower(kept), 0L))
+                .clear();
+        List<Segment> all = segments;
+        segments = List.copyOf(all.subList(all.indexOf(segmentOf(kept)), all.size()));
+        deleteBefore(directory, segments.get(0).number);
+    }
+
+    private static void deleteBefore(Path directory, long kept) throws IOException {
+        for (long number : Segment.numbersIn(directory)) {
+            if (number < kept) {
+                Files.deleteIfExists(Segment.path(directory, number));
+            }
+        }
+    }
+
+    @Override
+    public synchronized void cutAfter(long kept) throws IOException {
+        if (kept < last) {
+            continueIn(newest().number + 1, kept + 1);
+        }
+    }
+
+    @Override
+    public synchronized void restartAt(long next) throws IOException {
+        first = Long.MAX_VALUE;
+        configurations.clear();
+        continueIn(newest().number + 2, next);
+        cutBefore(next);
+    }
+
+    @Override
+    public synchronized void close() throws IOException {
+        closed = true;
+        writer.close();
+    }
+}

@@ -1,0 +1,106 @@
+package io.lockstep.node.raft.log;
+
+import com.alipay.sofa.jraft.entity.LogEntry;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Appends to the newest segment, with one sync for each append. JRaft's log thread only.
+ *
+ * <p>If a file grows, its sync must also write the file system's own blocks. So a small append that makes it grow adds
+ * zeros, and the next ones overwrite those.
+ */
+final class SegmentWriter implements AutoCloseable {
+    static final int BUFFER_BYTES = 256 << 10;
+
+    /** For larger appends, the zeros would cost more than they save. */
+    private static final int SMALL_APPEND_BYTES = 32 << 10;
+
+    private static final byte[] ZEROS = new byte[128 << 10];
+
+    private final Segment segment;
+    private final ByteBuffer buffer;
+    private final FileChannel channel;
+    /** The offset in the file of the buffer's first byte. */
+    private long position;
+
+    private long fileBytes;
+
+    /**
+     * Removes what follows the last intact record, so that no later part of an interrupted append can return. Writes
+     * and syncs the last append again: after a kill or a failed sync, it may be in the file cache only.
+     *
+     * @param buffer a direct buffer, which all writers of a log use in turn
+     */
+    SegmentWriter(Segment segment, ByteBuffer buffer) throws IOException {
+        this.segment = segment;
+        this.buffer = buffer;
+        this.fileBytes = segment.end();
+        RandomAccessFile file = new RandomAccessFile(segment.file.toFile(), "rw");
+        try {
+            byte[] lastAppend = new byte[segment.end() - segment.lastAppend()];
+            file.seek(segment.lastAppend());
+            file.readFully(lastAppend);
+            file.seek(segment.lastAppend());
+            file.write(lastAppend);
+            file.setLength(fileBytes);
+            file.getFD().sync();
+        } catch (IOException e) {
+            file.close();
+            throw e;
+        }
+        this.channel = file.getChannel();
+    }
+
+    void append(List<LogEntry> entries) throws IOException {
+        int start = segment.end();
+        int end = start;
+        position = start;
+        buffer.clear();
+        List<SegmentRecord> records = new ArrayList<>(entries.size());
+        for (LogEntry entry : entries) {
+            SegmentRecord record = SegmentRecord.of(entry, end, start);
+            put(record.head(segment.salt));
+            put(record.body());
+            records.add(record);
+            end = record.end();
+        }
+        if (end > fileBytes && end - start < SMALL_APPEND_BYTES) {
+            put(ByteBuffer.wrap(ZEROS));
+        }
+        drain();
+        channel.force(false);
+        fileBytes = Math.max(fileBytes, position);
+        for (SegmentRecord record : records) {
+            segment.add(record);
+        }
+    }
+
+    private void put(ByteBuffer bytes) throws IOException {
+        for (int from = bytes.position(); from < bytes.limit(); ) {
+            if (!buffer.hasRemaining()) {
+                drain();
+            }
+            int length = Math.min(buffer.remaining(), bytes.limit() - from);
+            buffer.put(buffer.position(), bytes, from, length).position(buffer.position() + length);
+            from += length;
+        }
+    }
+
+    private void drain() throws IOException {
+        buffer.flip();
+        while (buffer.hasRemaining()) {
+            position += channel.write(buffer, position);
+        }
+        buffer.clear();
+    }
+
+    @Override
+    public void close() throws IOException {
+        channel.close();
+    }
+}

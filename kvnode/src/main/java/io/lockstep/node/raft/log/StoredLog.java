@@ -1,0 +1,42 @@
+package io.lockstep.node.raft.log;
+
+import com.alipay.sofa.jraft.entity.LogEntry;
+import java.io.IOException;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The entries on disk, in one of two formats. JRaft's log thread changes them, and any thread reads. */
+sealed interface StoredLog permits RocksLog, SegmentLog {
+    long first();
+
+    /** Returns {@code first() - 1} if there is no entry. */
+    long last();
+
+    /**
+     * Returns null if the index is outside the log.
+     *
+     * @throws IOException if the entry is missing or damaged
+     */
+    @Nullable
+    LogEntry read(long index) throws IOException;
+
+    /** Returns the configuration entries, oldest first. Only for the thread that starts JRaft. */
+    List<LogEntry> configurations() throws IOException;
+
+    /** Estimates the size of the entries from {@code after + 1} to {@code last}. */
+    long bytes(long after, long last);
+
+    /** Continues the log. The entries are durable on return. */
+    void append(List<LogEntry> entries) throws IOException;
+
+    /** Drops the entries before one that the log has, or gets next. Some may be back after the next start. */
+    void cutBefore(long first) throws IOException;
+
+    /** Durably drops the entries after this one. */
+    void cutAfter(long last) throws IOException;
+
+    /** Durably drops all entries. The next one has this index. */
+    void restartAt(long next) throws IOException;
+
+    void close() throws IOException;
+}
