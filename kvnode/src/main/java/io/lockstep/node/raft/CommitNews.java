@@ -3,9 +3,6 @@ package io.lockstep.node.raft;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.lockstep.proto.peer.Committed;
-import java.time.Duration;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongConsumer;
@@ -19,9 +16,8 @@ import org.jspecify.annotations.Nullable;
  * synchronised that one to disk, or from the next heartbeat. At low load, this is most of the time until a write can be
  * read there.
  *
- * <p><b>Rule.</b> One message at a time is in flight to each member. Entries that are committed meanwhile go into the
- * next one, so a slow member costs nothing. A lost message is not sent again, because entries and heartbeats carry the
- * commit index too.
+ * <p><b>Rule.</b> A notice gets no response, and is dropped if the member reads too slowly. A lost one is not sent
+ * again, because entries and heartbeats carry the commit index too.
  *
  * <p><b>Why it is safe.</b> The message names the leader's term, and JRaft handles it like a heartbeat of that term:
  * {@link SelfRequests#learnCommitted}. So an old message can't commit anything.
@@ -29,16 +25,11 @@ import org.jspecify.annotations.Nullable;
 final class CommitNews {
     static final String KIND = "committed";
 
-    private static final Duration PATIENCE = Duration.ofSeconds(1);
-
     private final PeerMessenger messenger;
     private final Supplier<RaftLeadership> leadership;
     private final Supplier<GroupMembers> members;
     private final LongConsumer announced;
     private final Log log;
-
-    /** Apply thread only. */
-    private final Map<Long, Follower> followers = new HashMap<>();
 
     /**
      * The newest commit notice that the log has not accepted yet. Written by event loops and by the threads that
@@ -76,10 +67,11 @@ final class CommitNews {
             return;
         }
         announced.accept(index);
-        Committed news = Committed.newBuilder().setTerm(term).setIndex(index).build();
+        ByteString news =
+                Committed.newBuilder().setTerm(term).setIndex(index).build().toByteString();
         for (PeerMember member : members.get().members()) {
             if (member.memberId() != known.leaderId()) {
-                followers.computeIfAbsent(member.memberId(), Follower::new).send(news);
+                messenger.notify(member.memberId(), KIND, news);
             }
         }
     }
@@ -109,48 +101,6 @@ final class CommitNews {
         Committed news = heard.get();
         if (news != null && log.learnCommitted(news.getTerm(), news.getIndex())) {
             heard.compareAndSet(news, null);
-        }
-    }
-
-    /**
-     * Sends commit notices to one member. The apply thread sends the first, and an event loop sends the next after each
-     * response.
-     */
-    private final class Follower {
-        private final long memberId;
-        /** Guarded by this. */
-        private boolean isInFlight;
-
-        /** Guarded by this. */
-        private @Nullable Committed next;
-
-        Follower(long memberId) {
-            this.memberId = memberId;
-        }
-
-        void send(Committed news) {
-            synchronized (this) {
-                next = news;
-                if (isInFlight) {
-                    return;
-                }
-                isInFlight = true;
-            }
-            sendNext();
-        }
-
-        private void sendNext() {
-            Committed news;
-            synchronized (this) {
-                news = next;
-                next = null;
-                isInFlight = news != null;
-            }
-            if (news != null) {
-                var unused = messenger
-                        .call(memberId, KIND, news.toByteString(), PATIENCE)
-                        .whenComplete((answer, failure) -> sendNext());
-            }
         }
     }
 }

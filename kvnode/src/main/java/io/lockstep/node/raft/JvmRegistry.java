@@ -1,28 +1,19 @@
 package io.lockstep.node.raft;
 
 import com.alipay.sofa.jraft.util.ThreadPoolsFactory;
-import io.lockstep.node.loops.DaemonThreads;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Tracks the peer addresses and group executors in use in this JVM. This mutable state has to be static, because JRaft
  * keeps executors and nodes in static fields, by group id and address.
  *
- * <p>The executor of a group has an unbounded queue on purpose. A single RejectedExecutionException while JRaft wakes
- * its replicators leaves a gap in the leader's log (JRaft #1271). The length of the queue is limited by the number of
- * wake-ups, and these by the bounds of the log. JRaft never releases a registered executor and refuses a second one, so
- * it stays registered for the life of the JVM. Its threads end when idle.
+ * <p>JRaft never releases a registered executor and refuses a second one, so it stays registered for the life of the JVM.
  */
 final class JvmRegistry {
     static final JvmRegistry INSTANCE = new JvmRegistry();
-
-    private static final int GROUP_THREADS = 32;
 
     private final Set<String> executors = new HashSet<>();
     private final Map<String, User> nodesByAddress = new HashMap<>();
@@ -41,7 +32,7 @@ final class JvmRegistry {
                     + other.name() + ": close that node first, or give this one another peer address");
         }
         if (executors.add(groupId)) {
-            ThreadPoolsFactory.registerThreadPool(groupId, newExecutor(groupId));
+            ThreadPoolsFactory.registerThreadPool(groupId, new GroupExecutor(groupId));
         }
         nodesByAddress.put(hostPort, new User(groupId, who));
     }
@@ -55,17 +46,5 @@ final class JvmRegistry {
         return nodesByAddress.values().stream()
                 .filter(user -> user.groupId().equals(groupId))
                 .count();
-    }
-
-    private static ThreadPoolExecutor newExecutor(String groupId) {
-        ThreadPoolExecutor executor = new ThreadPoolExecutor(
-                GROUP_THREADS,
-                GROUP_THREADS,
-                60,
-                TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(),
-                new DaemonThreads(groupId + "-"));
-        executor.allowCoreThreadTimeOut(true);
-        return executor;
     }
 }

@@ -15,6 +15,9 @@ public interface PeerMessenger {
      */
     CompletableFuture<ByteString> call(long memberId, String kind, ByteString payload, Duration timeout);
 
+    /** Sends a request that gets no response. It is dropped if the member is unreachable, or reads too slowly. */
+    void notify(long memberId, String kind, ByteString payload);
+
     /** Registers the handler for one kind of call. Call it once for each kind, before peers send such calls. */
     void handle(String kind, Handler handler);
 

@@ -2,7 +2,6 @@ package io.lockstep.node.raft;
 
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.Status;
-import com.alipay.sofa.jraft.entity.Task;
 import com.alipay.sofa.jraft.error.RaftError;
 import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
@@ -163,10 +162,7 @@ public final class RaftGroup implements AutoCloseable {
         }
         ProposalClosure proposal = new ProposalClosure(listener);
         try {
-            node.jraft().apply(new Task(entry, proposal, expectedTerm));
-        } catch (IllegalStateException e) {
-            // While it shuts down, JRaft both throws this and runs the closure.
-            proposal.run(new Status(RaftError.ENODESHUTDOWN, "Node is shutting down"));
+            node.appends().append(entry, expectedTerm, proposal);
         } catch (RuntimeException | Error e) {
             LOG.error("the log failed while it accepted an entry", e);
             proposal.run(new Status(RaftError.UNKNOWN, "%s", e));

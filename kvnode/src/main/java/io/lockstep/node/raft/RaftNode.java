@@ -26,6 +26,7 @@ final class RaftNode {
     private final GuardedServiceFactory storages;
     private final RaftConfiguration configuration;
     private final SelfRequests requests;
+    private final DirectAppend appends;
 
     /** Guarded by the lock of {@link Lifecycle}, under which nodes start and stop. */
     private boolean stopped;
@@ -42,10 +43,15 @@ final class RaftNode {
         this.storages = storages;
         this.configuration = new RaftConfiguration(jraft, config.me().address(), storages::term);
         this.requests = new SelfRequests(config, jraft, storages, fromPeers::heardNanos);
+        this.appends = new DirectAppend(jraft);
     }
 
     Node jraft() {
         return jraft;
+    }
+
+    DirectAppend appends() {
+        return appends;
     }
 
     RaftConfiguration configuration() {

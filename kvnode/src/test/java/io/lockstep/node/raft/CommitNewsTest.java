@@ -37,18 +37,20 @@ class CommitNewsTest {
         return new PeerMember(id, new PeerAddress("127.0.0.1", (int) id, 0));
     }
 
-    private record Message(long to, long index, CompletableFuture<ByteString> answer) {}
+    private record Message(long to, long index) {}
 
     private static final class Messages implements PeerMessenger {
         private final List<Message> sent = new ArrayList<>();
 
         @Override
         public CompletableFuture<ByteString> call(long memberId, String kind, ByteString payload, Duration timeout) {
+            throw new AssertionError("a notice waits for no response");
+        }
+
+        @Override
+        public void notify(long memberId, String kind, ByteString payload) {
             try {
-                Message message =
-                        new Message(memberId, Committed.parseFrom(payload).getIndex(), new CompletableFuture<>());
-                sent.add(message);
-                return message.answer;
+                sent.add(new Message(memberId, Committed.parseFrom(payload).getIndex()));
             } catch (InvalidProtocolBufferException e) {
                 throw new UncheckedIOException(e);
             }
@@ -75,24 +77,13 @@ class CommitNewsTest {
     }
 
     @Test
-    void committed_membersThatHaveNotAnswered_hearOnlyTheNewestNext() {
-        for (long index = 7; index <= 9; index++) {
-            news.committed(5, index);
-        }
-        assertThat(told).containsExactly(7L, 8L, 9L);
-        assertThat(messages.to(1)).as("itself").isEmpty();
-        assertThat(messages.to(2)).containsExactly(7L);
-        messages.sent.get(0).answer.complete(ByteString.EMPTY);
-        assertThat(messages.to(2)).containsExactly(7L, 9L);
-        assertThat(messages.to(3)).as("waits for none but itself").containsExactly(7L);
-    }
-
-    @Test
-    void committed_messageLost_nextOneGoesOut() {
+    void committed_isSentToTheOtherMembers() {
         news.committed(5, 7);
-        messages.sent.forEach(message -> message.answer.completeExceptionally(new IllegalStateException("lost")));
         news.committed(5, 8);
+        assertThat(told).containsExactly(7L, 8L);
+        assertThat(messages.to(1)).as("itself").isEmpty();
         assertThat(messages.to(2)).containsExactly(7L, 8L);
+        assertThat(messages.to(3)).containsExactly(7L, 8L);
     }
 
     @Test

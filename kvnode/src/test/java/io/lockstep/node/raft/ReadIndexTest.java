@@ -43,6 +43,11 @@ final class ReadIndexTest {
 
     private final class Messages implements PeerMessenger {
         @Override
+        public void notify(long memberId, String kind, ByteString payload) {
+            throw new AssertionError("a question needs its response");
+        }
+
+        @Override
         public CompletableFuture<ByteString> call(long memberId, String kind, ByteString payload, Duration timeout) {
             return asked.computeIfAbsent(memberId, id -> new CompletableFuture<>());
         }

@@ -69,6 +69,14 @@ public final class CallRouter implements PeerMessenger {
         return result;
     }
 
+    @Override
+    public void notify(long memberId, String kind, ByteString payload) {
+        transport.notify(
+                memberId,
+                lane,
+                Call.newBuilder().setKind(kind).setPayload(payload).build());
+    }
+
     private static void finish(
             CompletableFuture<ByteString> result, @Nullable Message answer, @Nullable Throwable error) {
         if (answer instanceof CallReply reply) {

@@ -37,6 +37,9 @@ final class FrameCodec {
             .setResponseMarshaller(new OutboundMarshaller())
             .build();
 
+    /** The id of a request that gets no response. Releases before 0.4.0 send one, which no request waits for. */
+    static final long NO_RESPONSE = 0;
+
     private FrameCodec() {}
 
     /** A frame that arrived, parsed on the event loop. */

@@ -48,7 +48,7 @@ final class InboundStream implements Connection {
 
     /** Sends a response. Drops it if the stream has ended, because the peer then fails the request itself. */
     void answer(long id, Message message) {
-        if (isCut()) {
+        if (id == FrameCodec.NO_RESPONSE || isCut()) {
             return;
         }
         byte[] frame = FrameCodec.encode(id, message);

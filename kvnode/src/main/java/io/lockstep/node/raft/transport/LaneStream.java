@@ -120,6 +120,18 @@ final class LaneStream {
         throw new RemotingException("not connected");
     }
 
+    /** Sends a request that gets no response, unless earlier ones are still waiting for the network. */
+    synchronized void notify(Message notice) {
+        try {
+            if (state == State.OPEN && gate.isOpen(peer) && call.isReady()) {
+                call.sendMessage(FrameCodec.encode(FrameCodec.NO_RESPONSE, notice));
+                owner.metrics().sent(notice.getSerializedSize());
+            }
+        } catch (IllegalStateException cancelled) {
+            // The stream has just ended, so the notice is lost like those in flight.
+        }
+    }
+
     synchronized boolean isOpen() {
         return state == State.OPEN;
     }

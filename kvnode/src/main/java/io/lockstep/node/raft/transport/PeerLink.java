@@ -123,11 +123,12 @@ final class PeerLink implements LaneStream.Owner {
                 .allMatch(connection -> connection.lanes.stream().allMatch(this::isOpen));
     }
 
+    synchronized @Nullable LaneStream stream(Lane lane) {
+        return streams.get(lane);
+    }
+
     void send(Lane lane, Message request, Pending answer) throws RemotingException {
-        LaneStream stream;
-        synchronized (this) {
-            stream = streams.get(lane);
-        }
+        LaneStream stream = stream(lane);
         if (stream == null) {
             throw new RemotingException("not connected to " + peer.address().hostPort());
         }

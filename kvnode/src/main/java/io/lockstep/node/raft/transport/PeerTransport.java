@@ -320,6 +320,14 @@ public final class PeerTransport implements AutoCloseable {
         link.send(lane, request, answer);
     }
 
+    void notify(long memberId, Lane lane, Message notice) {
+        PeerLink link = linksByMember.get(memberId);
+        LaneStream stream = link == null ? null : link.stream(lane);
+        if (stream != null) {
+            stream.notify(notice);
+        }
+    }
+
     private void tick() {
         try {
             lookAfterLinks();

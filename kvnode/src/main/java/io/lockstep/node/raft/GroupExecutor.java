@@ -1,0 +1,53 @@
+package io.lockstep.node.raft;
+
+import io.lockstep.node.loops.DaemonThreads;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the tasks of a JRaft group, above all the wake-ups of its replicators. Its threads end when idle.
+ *
+ * <p>Its queue is unbounded on purpose. A single RejectedExecutionException while JRaft wakes its replicators leaves a
+ * gap in the leader's log (JRaft #1271). The length of the queue is limited by the number of wake-ups, and these by the
+ * bounds of the log.
+ */
+final class GroupExecutor extends ThreadPoolExecutor {
+    private static final int THREADS = 32;
+
+    /** The tasks that the current thread will run itself; null outside {@link #keepingTasks}. */
+    private static final ThreadLocal<@Nullable List<Runnable>> KEPT = new ThreadLocal<>();
+
+    GroupExecutor(String groupId) {
+        super(THREADS, THREADS, 60, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), new DaemonThreads(groupId + "-"));
+        allowCoreThreadTimeOut(true);
+    }
+
+    /**
+     * Calls JRaft, and then runs the tasks that it has submitted meanwhile, on this thread. They can't run at once,
+     * because JRaft holds its lock.
+     */
+    static void keepingTasks(Runnable call) {
+        List<Runnable> tasks = new ArrayList<>();
+        KEPT.set(tasks);
+        try {
+            call.run();
+        } finally {
+            KEPT.set(null);
+            tasks.forEach(Runnable::run);
+        }
+    }
+
+    @Override
+    public void execute(Runnable task) {
+        List<Runnable> kept = KEPT.get();
+        if (kept == null) {
+            super.execute(task);
+        } else {
+            kept.add(task);
+        }
+    }
+}
