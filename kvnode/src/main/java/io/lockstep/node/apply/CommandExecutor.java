@@ -84,6 +84,9 @@ final class CommandExecutor {
     void useLevel(int inUse) {
         level = inUse;
         shares.table().useLevel(inUse);
+        if (inUse >= FeatureLevel.WRITTEN_ONCE) {
+            writer.storeLargeValuesApart();
+        }
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.lockstep.node.apply;
 
+import io.lockstep.node.mvcc.DeadValues;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -29,6 +30,8 @@ final class HistoryRemoval {
     private final Executor merges;
     /** Set by the background thread when it asks for a merge, cleared by the merge thread when it starts one: at most one waits. */
     private final AtomicBoolean mergeQueued = new AtomicBoolean();
+    /** The same for a merge of large values, but cleared when it ends. */
+    private final AtomicBoolean valuesQueued = new AtomicBoolean();
     /**
      * The futures that wait for history to be removed, by revision. Guarded by itself: callers of {@link #removed} add
      * them, and the background thread completes them.
@@ -64,6 +67,7 @@ final class HistoryRemoval {
         } else {
             completeWaiters(doneTo);
             mergeIfWorthwhile(revision);
+            mergeValuesIfDue();
         }
     }
 
@@ -96,6 +100,7 @@ final class HistoryRemoval {
      * Merges if history is spread over too many table files. Called after each flush, which adds one, however small.
      */
     void mergeIfScattered() {
+        mergeValuesIfDue();
         if (views.live().compactor().isScattered()) {
             merges.execute(() -> {
                 LiveState state = views.live();
@@ -107,6 +112,25 @@ final class HistoryRemoval {
                 });
             });
         }
+    }
+
+    private void mergeValuesIfDue() {
+        LiveState state = views.live();
+        DeadValues values = state.compactor().deadValues();
+        state.use(() -> {
+            if (values.isMergeDue() && valuesQueued.compareAndSet(false, true)) {
+                merges.execute(() -> {
+                    try {
+                        state.use(() -> {
+                            views.refresh();
+                            values.merge();
+                        });
+                    } finally {
+                        valuesQueued.set(false);
+                    }
+                });
+            }
+        });
     }
 
     private void merge(LiveState state) {

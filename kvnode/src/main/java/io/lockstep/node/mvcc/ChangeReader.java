@@ -35,7 +35,7 @@ final class ChangeReader {
                     + Long.BYTES
                     + change.userKey().length
                     + Change.HEAD_BYTES
-                    + (replaced == null ? 0 : replaced.length)
+                    + (replaced == null ? 0 : change.replacedBytes())
                     + change.newBytes();
         }
     }
@@ -126,7 +126,9 @@ final class ChangeReader {
             whole.add(new KeyChange(
                     row.change.revision(),
                     UnsafeByteOperations.unsafeWrap(key),
-                    written == null ? null : StoredKeyValue.of(written).message(),
+                    written == null
+                            ? null
+                            : StoredKeyValue.whole(reader, written).message(),
                     previousIn(row)));
             if (row.replaced != null) {
                 replacedNext.put(key, row.replaced);
@@ -182,6 +184,6 @@ final class ChangeReader {
     private @Nullable StoredKeyValue previousIn(Row row) {
         return row.replaced == null || row.change.revision() - 1 < revisions.compact()
                 ? null
-                : StoredKeyValue.of(row.replaced);
+                : StoredKeyValue.whole(reader, row.replaced);
     }
 }

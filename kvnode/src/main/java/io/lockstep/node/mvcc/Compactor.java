@@ -13,7 +13,7 @@ import java.nio.charset.StandardCharsets;
  * compact revision, so no reader of a newer view needs them.
  *
  * <p>A read at revision R needs the changes after R. So a compaction to C drops all changes before C, with their
- * landmarks. The changes at C stay, because a watch may start there, but lose the versions that they replaced. The cost
+ * landmarks and large values. The changes at C stay, because a watch may start there, but lose the versions that they replaced. The cost
  * depends on the number of changes, not of keys. Progress is local to this member and affects no response. One thread
  * at a time may call this class, but not the apply thread.
  */
@@ -27,6 +27,7 @@ public final class Compactor {
 
     private final Database database;
     private final int changesPerStep;
+    private final DeadValues deadValues;
     /** Written by the compacting thread, read by the threads that wait for a compaction. */
     private volatile long doneTo;
     /**
@@ -38,9 +39,14 @@ public final class Compactor {
     public Compactor(Database database, int changesPerStep) {
         this.database = database;
         this.changesPerStep = changesPerStep;
+        this.deadValues = new DeadValues(database);
         byte[] row = database.get(Family.META, PROGRESS_ROW);
         this.doneTo = row == null ? 0 : ByteBuffer.wrap(row).getLong();
         this.mergedTables = database.tables(Family.HISTORY);
+    }
+
+    public DeadValues deadValues() {
+        return deadValues;
     }
 
     /** Returns the compact revision up to which history has been deleted from the database. */
@@ -84,17 +90,19 @@ public final class Compactor {
     }
 
     /**
-     * Deletes the next batch of compacted landmarks. Returns the revision reached: the target, or an earlier revision
+     * Deletes the next batch of compacted landmarks and large values. Returns the revision reached: the target, or an earlier revision
      * if the batch is full.
      */
     private long removeLandmarks(long target, Mutations mutations) {
         int seen = 0;
         long bytes = 0;
         long last = doneTo;
+        byte[] head = new byte[Change.HEAD_BYTES + LargeValues.HEAD_BYTES];
         try (Cursor changes =
-                database.cursor(Family.HISTORY, Change.firstKeyOf(doneTo), Change.firstKeyOf(target + 1))) {
+                database.longWalk(Family.HISTORY, Change.firstKeyOf(doneTo), Change.firstKeyOf(target + 1))) {
             for (; changes.valid(); changes.next()) {
-                Change change = Change.decode(changes.key(), changes.valueHead(Change.HEAD_BYTES));
+                int rowBytes = changes.copyValue(head);
+                Change change = Change.decode(changes.key(), head);
                 if (change.revision() > last) {
                     if ((seen >= changesPerStep || bytes >= BYTES_A_STEP) && last > doneTo) {
                         return last;
@@ -102,15 +110,19 @@ public final class Compactor {
                     last = change.revision();
                 }
                 seen++;
-                bytes += change.replacedBytes();
+                bytes += rowBytes;
+                byte[] replaced = rowBytes > head.length ? Change.replacedIn(head) : null;
+                if (replaced != null && LargeValues.isStub(replaced)) {
+                    deadValues.delete(replaced, mutations);
+                }
                 if (change.landmark()) {
                     mutations.delete(Family.LANDMARKS, LandmarkKey.of(change.userKey(), change.revision()));
-                    if (mutations.sizeBytes() > BYTES_A_STEP) {
-                        // Write part of the deletions now, because one revision may have changed millions of keys. That
-                        // is safe even if the rest is never written: nobody reads compacted landmarks.
-                        database.write(mutations);
-                        mutations.clear();
-                    }
+                }
+                if (mutations.sizeBytes() > BYTES_A_STEP) {
+                    // Write part of the deletions now, because one revision may have changed millions of keys. That is
+                    // safe even if the rest is never written: nobody reads what is compacted.
+                    database.write(mutations);
+                    mutations.clear();
                 }
             }
             return target;

@@ -45,7 +45,8 @@ final class CompareEvaluator {
     private boolean holds(Compare compare) {
         KeyRange range = KeyRange.of(compare.getKey(), compare.getRangeEnd());
         if (range.single()) {
-            byte[] encoded = versions.get(range.start(), versions.revisions().current());
+            boolean withValue = compare.getTarget() == CompareTarget.VALUE;
+            byte[] encoded = versions.get(range.start(), versions.revisions().current(), withValue);
             return encoded == null ? holdsForAbsent(compare) : holdsFor(compare, StoredKeyValue.of(encoded));
         }
         if (range.isEmpty()) {

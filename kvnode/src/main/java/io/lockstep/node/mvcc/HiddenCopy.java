@@ -78,6 +78,10 @@ final class HiddenCopy {
         batch.put(Family.HISTORY, change.rowKey(), change.rowValue(visible));
         batch.put(Family.LANDMARKS, LandmarkKey.of(userKey, revision), LandmarkKey.NOTHING);
         store(userKey, placed);
+        // History has the whole version, because completing the copy may drop its row without a look at it.
+        if (stored != null && LargeValues.isStub(stored.row())) {
+            batch.delete(Family.VALUES, LargeValues.addressIn(stored.row()));
+        }
     }
 
     private void store(byte[] userKey, byte @Nullable [] version) {

@@ -109,8 +109,13 @@ final class HistoricalScan implements KeyValueScan {
     }
 
     @Override
-    public byte[] encoded() {
+    public byte[] row() {
         return found;
+    }
+
+    @Override
+    public byte[] encoded() {
+        return LargeValues.whole(reader, found);
     }
 
     @Override

@@ -60,7 +60,7 @@ final class KvHash {
                 // A version that was replaced at the compact revision can't be read any more.
                 byte[] replaced = change.revision() > compactRevision ? Change.replacedIn(row) : null;
                 if (replaced != null) {
-                    addVersion(replaced);
+                    addVersion(LargeValues.whole(versions.reader(), replaced));
                 }
                 checkNowAndThen();
             }

@@ -115,7 +115,8 @@ public final class LargeDeletion {
         }
 
         void add(byte[] key, byte[] replaced) {
-            Change change = Change.of(revision, key, sub++, 0, replaced.length, 0);
+            int size = LargeValues.isStub(replaced) ? LargeValues.sizeIn(replaced) : replaced.length;
+            Change change = Change.of(revision, key, sub++, 0, size, 0);
             changes.add(change.rowKey(), change.rowValue(replaced));
             landmarks.add(LandmarkKey.of(key, revision), LandmarkKey.NOTHING);
         }

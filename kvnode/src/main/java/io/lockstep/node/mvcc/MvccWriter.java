@@ -49,6 +49,9 @@ public final class MvccWriter {
 
     private boolean commandDeletedRange;
 
+    /** The size from which values are stored as {@link LargeValues}. */
+    private int largeFromBytes = Integer.MAX_VALUE;
+
     public MvccWriter(ApplyBatch batch, Revisions revisions, long maxCommandChangeBytes) {
         this.batch = batch;
         this.revisions = revisions;
@@ -56,6 +59,15 @@ public final class MvccWriter {
         this.counts = KeyCounts.read(batch);
         this.copy = new HiddenCopy(batch);
         batch.keepCommand();
+    }
+
+    /** Stores large values apart from now on. Older releases can't read such a state. */
+    public void storeLargeValuesApart() {
+        storeApartFrom(LargeValues.MIN_BYTES);
+    }
+
+    void storeApartFrom(int valueBytes) {
+        largeFromBytes = valueBytes;
     }
 
     /** Returns the store's revisions as of the last {@link #keepCommand}. */
@@ -77,8 +89,8 @@ public final class MvccWriter {
     }
 
     public @Nullable StoredKeyValue newest(ByteString key) {
-        byte[] encoded = batch.get(Family.CURRENT, key.toByteArray());
-        return encoded == null ? null : StoredKeyValue.of(encoded);
+        byte[] row = batch.get(Family.CURRENT, key.toByteArray());
+        return row == null ? null : StoredKeyValue.whole(batch, row);
     }
 
     /** Evaluates a transaction's comparisons against the state before the transaction. */
@@ -148,7 +160,11 @@ public final class MvccWriter {
         byte[] userKey = kv.getKey().toByteArray();
         noteChange(userKey);
         byte[] encoded = kv.toByteArray();
-        batch.put(Family.CURRENT, userKey, encoded);
+        boolean isLarge = kv.getValue().size() >= largeFromBytes;
+        batch.put(
+                Family.CURRENT,
+                userKey,
+                isLarge ? LargeValues.store(batch, kv, encoded, changedKeys.size() - 1) : encoded);
         recordChange(userKey, kv, encoded.length, old);
         commandChanges.add(new KeyChange(nextRevision(), kv.getKey(), kv, old));
         return encoded.length;
@@ -219,8 +235,8 @@ public final class MvccWriter {
 
     private List<StoredKeyValue> newestOf(KeyRange range) {
         if (range.single()) {
-            byte[] encoded = batch.get(Family.CURRENT, range.start());
-            return encoded == null ? List.of() : List.of(StoredKeyValue.of(encoded));
+            byte[] row = batch.get(Family.CURRENT, range.start());
+            return row == null ? List.of() : List.of(StoredKeyValue.whole(batch, row));
         }
         List<StoredKeyValue> found = new ArrayList<>();
         if (range.isEmpty()) {
@@ -229,7 +245,7 @@ public final class MvccWriter {
         long bytes = 0;
         try (NewestScan scan = new NewestScan(batch, range)) {
             while (scan.advance()) {
-                StoredKeyValue kv = StoredKeyValue.of(scan.encoded());
+                StoredKeyValue kv = StoredKeyValue.whole(batch, scan.row());
                 bytes += kv.encoded().length;
                 requireWithinBound(bytes);
                 found.add(kv);
@@ -248,15 +264,17 @@ public final class MvccWriter {
      * @param kv the new version, or the default instance for a deletion
      */
     private void recordChange(byte[] userKey, KeyValue kv, int newBytes, @Nullable StoredKeyValue old) {
-        byte[] replaced = old == null ? null : old.encoded();
         Change change = Change.of(
                 nextRevision(),
                 userKey,
                 changedKeys.size() - 1,
                 newBytes,
-                replaced == null ? 0 : replaced.length,
+                old == null ? 0 : old.sizeBytes(),
                 kv.getVersion());
-        batch.put(Family.HISTORY, change.rowKey(), change.rowValue(replaced));
+        batch.put(Family.HISTORY, change.rowKey(), change.rowValue(old == null ? null : old.row()));
+        if (old != null) {
+            batch.count(old.sizeBytes() - old.row().length); // the watchers get the whole version
+        }
         if (change.landmark()) {
             batch.put(Family.LANDMARKS, LandmarkKey.of(userKey, change.revision()), LandmarkKey.NOTHING);
         }

@@ -11,11 +11,13 @@ final class NewestScan implements KeyValueScan {
     /** Enough bytes for all fields that precede the value, unless the key is unusually long. */
     private static final int HEAD_BYTES = 512;
 
+    private final Reader reader;
     private final Cursor current;
     private boolean started;
     private byte @Nullable [] head;
 
     NewestScan(Reader reader, KeyRange range) {
+        this.reader = reader;
         this.current = reader.cursor(Family.CURRENT, range.start(), range.end());
     }
 
@@ -29,8 +31,13 @@ final class NewestScan implements KeyValueScan {
     }
 
     @Override
-    public byte[] encoded() {
+    public byte[] row() {
         return current.value();
+    }
+
+    @Override
+    public byte[] encoded() {
+        return LargeValues.whole(reader, row());
     }
 
     /**

@@ -83,7 +83,7 @@ public final class RangeExecutor {
     }
 
     private RangeResult point(RangeRequest request, byte[] key, long revision, AnswerBudget budget) {
-        byte[] encoded = versions.get(key, revision);
+        byte[] encoded = versions.get(key, revision, !request.getKeysOnly() && !request.getCountOnly());
         if (encoded == null) {
             return new RangeResult(revisions.current(), List.of(), 0, false);
         }

@@ -6,16 +6,24 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnsafeByteOperations;
 import com.google.protobuf.WireFormat;
 import io.lockstep.api.mvcc.KeyValue;
+import io.lockstep.node.storage.Reader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Arrays;
 
 /**
  * A serialised KeyValue whose numbers are parsed while its key and value stay in place. Most reads need at most the
- * numbers, and copy the serialised form unchanged.
+ * numbers, and copy the serialised form unchanged. One that is made of a stub alone ({@link LargeValues}) has all but
+ * the value, and throws if that is asked for.
  */
 public final class StoredKeyValue {
+    /** What the key's row holds: the serialised pair, or a stub. */
+    private final byte[] row;
+
+    /** The serialised pair; without its value unless {@link #isWhole}. */
     private final byte[] encoded;
+
+    private final boolean isWhole;
     private int keyStart;
     private int keyEnd;
     private long createRevision;
@@ -28,12 +36,26 @@ public final class StoredKeyValue {
     private int valueStart;
     private int valueEnd;
 
-    private StoredKeyValue(byte[] encoded) {
+    private StoredKeyValue(byte[] row, byte[] encoded, boolean isWhole) {
+        this.row = row;
         this.encoded = encoded;
+        this.isWhole = isWhole;
     }
 
-    static StoredKeyValue of(byte[] encoded) {
-        StoredKeyValue kv = new StoredKeyValue(encoded);
+    /** Parses a row without reading a large value. */
+    static StoredKeyValue of(byte[] row) {
+        return parsed(
+                LargeValues.isStub(row)
+                        ? new StoredKeyValue(row, Arrays.copyOfRange(row, LargeValues.HEAD_BYTES, row.length), false)
+                        : new StoredKeyValue(row, row, true));
+    }
+
+    /** Parses a row that came from this reader, and reads its value if that is stored apart. */
+    static StoredKeyValue whole(Reader reader, byte[] row) {
+        return parsed(new StoredKeyValue(row, LargeValues.whole(reader, row), true));
+    }
+
+    private static StoredKeyValue parsed(StoredKeyValue kv) {
         try {
             kv.readFields();
         } catch (IOException e) {
@@ -118,26 +140,33 @@ public final class StoredKeyValue {
 
     /** Returns the value without copying it. */
     public ByteString value() {
-        return UnsafeByteOperations.unsafeWrap(encoded, valueStart, valueEnd - valueStart);
+        return UnsafeByteOperations.unsafeWrap(encoded(), valueStart, valueEnd - valueStart);
+    }
+
+    byte[] row() {
+        return row;
     }
 
     byte[] encoded() {
+        if (!isWhole) {
+            throw new IllegalStateException("the large value of revision " + modRevision + " was not read");
+        }
         return encoded;
     }
 
     /** Returns the stored size of the whole pair. */
     public int sizeBytes() {
-        return encoded.length;
+        return isWhole ? encoded.length : LargeValues.sizeIn(row);
     }
 
     /** Returns the serialised pair without copying it. */
     ByteString encodedString() {
-        return UnsafeByteOperations.unsafeWrap(encoded);
+        return UnsafeByteOperations.unsafeWrap(encoded());
     }
 
     /** Returns the serialised pair without its value field. */
     ByteString encodedWithoutValue() {
-        ByteString all = encodedString();
+        ByteString all = UnsafeByteOperations.unsafeWrap(encoded);
         return all.substring(0, valueFieldStart).concat(all.substring(valueEnd));
     }
 

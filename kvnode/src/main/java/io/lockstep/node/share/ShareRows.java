@@ -7,6 +7,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Parser;
 import io.lockstep.api.mvcc.KeyValue;
 import io.lockstep.node.error.KvException;
+import io.lockstep.node.mvcc.LargeValues;
 import io.lockstep.node.storage.ApplyBatch;
 import io.lockstep.node.storage.Cursor;
 import io.lockstep.node.storage.Family;
@@ -121,7 +122,7 @@ final class ShareRows {
     @Nullable
     ByteString value(ByteString key) {
         byte[] stored = reader.get(Family.CURRENT, key.toByteArray());
-        return stored == null ? null : valueIn(stored);
+        return stored == null ? null : valueIn(LargeValues.whole(reader, stored));
     }
 
     /** @throws KvException.Rejected SHARE_REFUSED if the row fits into no command */

@@ -1,6 +1,7 @@
 package io.lockstep.node.share;
 
 import com.google.protobuf.ByteString;
+import io.lockstep.node.mvcc.LargeValues;
 import io.lockstep.node.share.ShareRows.Entry;
 import io.lockstep.node.storage.Cursor;
 import io.lockstep.node.storage.Family;
@@ -68,7 +69,7 @@ final class Tending {
                 if (keys.size() >= ShareLimits.STEP_ROWS || bytes >= ShareLimits.STEP_BYTES) {
                     return key;
                 }
-                byte[] stored = rows.value();
+                byte[] stored = LargeValues.whole(reader, rows.value());
                 keys.put(key, stored);
                 bytes += stored.length;
             }

@@ -137,7 +137,11 @@ public final class ApplyBatch implements Reader {
     private void change(Family family, byte[] key, byte[] value) {
         byte[] before = changesOf(family).put(key, value);
         undo.push(new Undo(family, key, before));
-        int bytes = key.length + value.length + ROW_OVERHEAD_BYTES;
+        count(key.length + value.length + ROW_OVERHEAD_BYTES);
+    }
+
+    /** Adds to the size of the current command, for memory that it holds outside this batch. */
+    public void count(int bytes) {
         sizeBytes += bytes;
         commandBytes += bytes;
     }

@@ -7,12 +7,14 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.Checkpoint;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.CompactRangeOptions;
+import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.IngestExternalFileOptions;
 import org.rocksdb.MutableDBOptions;
@@ -31,9 +33,6 @@ import org.rocksdb.WriteOptions;
  * has replaced it. The last reference closes the native handles, so they never close under a reader.
  */
 public final class Database implements Reader, AutoCloseable {
-    /** The size of the cache of recently used rows. */
-    private static final long RECENT_BYTES = 16 << 20;
-
     private static final long LARGE_FLUSH_BYTES = 24 << 20;
 
     /** The upper bound for size estimates. The few keys that could sort after it are ignored. */
@@ -47,21 +46,25 @@ public final class Database implements Reader, AutoCloseable {
     private final DatabaseOptions options;
     private final RocksDB rocks;
     private final Damage damage;
+    /** By ordinal. The apply thread may add that of {@link Family#VALUES}, and any thread reads. */
     private final List<ColumnFamilyHandle> handles;
+
+    /** Keeps a family from being added during a flush, which would leave it out and so contain half a batch. */
+    private final Object flushing = new Object();
+
     private final ReadOptions readOptions = new ReadOptions();
     private final WriteOptions writeOptions = new WriteOptions().setDisableWAL(true);
     /** The options of manual compactions. They are shared so that any thread can cancel a running one. */
-    private final CompactRangeOptions compactionHow = new CompactRangeOptions()
-            .setExclusiveManualCompaction(false)
-            .setAllowWriteStall(false)
-            .setBottommostLevelCompaction(CompactRangeOptions.BottommostLevelCompaction.kForceOptimized);
+    private final CompactRangeOptions compactionHow = compactionOptions(BottommostLevelCompaction.kForceOptimized);
+
+    private final CompactRangeOptions pushHow = compactionOptions(BottommostLevelCompaction.kSkip);
     /**
      * One reference for the opener until {@link #close}, and one for each snapshot and maintenance call, on any thread.
      */
     private final AtomicInteger references = new AtomicInteger(1);
 
     /** Caches rows of {@link Family#CURRENT}. Only the apply thread changes that family, and it updates the cache. */
-    private final RecentRows recent = new RecentRows(RECENT_BYTES);
+    private final RecentRows recent;
 
     /** The ranges of {@link Family#CURRENT} that contain only tombstones. */
     private final DeletedStretches deleted;
@@ -80,8 +83,16 @@ public final class Database implements Reader, AutoCloseable {
         this.damage = damage;
         this.options = options;
         this.rocks = rocks;
-        this.handles = handles;
+        this.handles = new CopyOnWriteArrayList<>(handles);
+        this.recent = new RecentRows(options.recentBytes());
         this.deleted = new DeletedStretches(rocks, handle(Family.CURRENT));
+    }
+
+    private static CompactRangeOptions compactionOptions(BottommostLevelCompaction ofLastLevel) {
+        return new CompactRangeOptions()
+                .setExclusiveManualCompaction(false)
+                .setAllowWriteStall(false)
+                .setBottommostLevelCompaction(ofLastLevel);
     }
 
     public static void loadLibrary() {
@@ -112,7 +123,8 @@ public final class Database implements Reader, AutoCloseable {
         DatabaseOptions options = new DatabaseOptions(memory);
         List<ColumnFamilyHandle> handles = new ArrayList<>();
         try {
-            RocksDB rocks = RocksDB.open(options.dbOptions(), directory.toString(), options.families(), handles);
+            RocksDB rocks =
+                    RocksDB.open(options.dbOptions(), directory.toString(), options.familiesIn(directory), handles);
             return new Database(damage, options, rocks, handles);
         } catch (RocksDBException e) {
             options.close();
@@ -126,6 +138,21 @@ public final class Database implements Reader, AutoCloseable {
 
     public Damage damage() {
         return damage;
+    }
+
+    /** Returns whether the family exists. Only {@link Family#VALUES} may not. */
+    public boolean has(Family family) {
+        return family.ordinal() < handles.size();
+    }
+
+    /** Returns the handle for a put, which creates the family if necessary. */
+    ColumnFamilyHandle handleToPut(Family family) throws RocksDBException {
+        if (!has(family)) {
+            synchronized (flushing) {
+                handles.add(rocks.createColumnFamily(options.of(family)));
+            }
+        }
+        return handle(family);
     }
 
     ColumnFamilyHandle handle(Family family) {
@@ -183,7 +210,7 @@ public final class Database implements Reader, AutoCloseable {
     }
 
     /** Opens a cursor for a long scan. It does not fill the block cache, so the blocks of other readers stay cached. */
-    Cursor longWalk(Family family, byte[] from, byte @Nullable [] to) {
+    public Cursor longWalk(Family family, byte[] from, byte @Nullable [] to) {
         return cursor(family, from, to, () -> new ReadOptions().setFillCache(false), recent.writes());
     }
 
@@ -235,7 +262,9 @@ public final class Database implements Reader, AutoCloseable {
     public void flush() {
         withReference(() -> {
             try (FlushOptions how = new FlushOptions().setWaitForFlush(true)) {
-                rocks.flush(how, handles);
+                synchronized (flushing) {
+                    rocks.flush(how, handles);
+                }
             }
         });
     }
@@ -266,7 +295,7 @@ public final class Database implements Reader, AutoCloseable {
         flush();
         withReference(() -> {
             for (ColumnFamilyHandle family : handles) {
-                merge(family);
+                merge(family, compactionHow);
             }
         });
     }
@@ -276,17 +305,22 @@ public final class Database implements Reader, AutoCloseable {
      * is done or {@link #cancelCompaction} is called.
      */
     public void merge(Family family) {
-        withReference(() -> merge(handle(family)));
+        withReference(() -> merge(handle(family), compactionHow));
     }
 
-    private void merge(ColumnFamilyHandle family) throws RocksDBException {
+    /** Like {@link #merge}, but keeps the tables of the last level that no newer table overlaps. */
+    public void pushDown(Family family) {
+        withReference(() -> merge(handle(family), pushHow));
+    }
+
+    private void merge(ColumnFamilyHandle family, CompactRangeOptions how) throws RocksDBException {
         try {
-            if (!compactionHow.canceled()) {
-                rocks.compactRange(family, null, null, compactionHow);
+            if (!how.canceled()) {
+                rocks.compactRange(family, null, null, how);
             }
         } catch (RocksDBException e) {
             // RocksDB also reports a cancelled compaction as an exception.
-            if (!compactionHow.canceled()) {
+            if (!how.canceled()) {
                 throw e;
             }
         }
@@ -307,6 +341,7 @@ public final class Database implements Reader, AutoCloseable {
     /** Makes running and future calls of {@link #compact} and {@link #merge} return early. */
     public void cancelCompaction() {
         compactionHow.setCanceled(true);
+        pushHow.setCanceled(true);
     }
 
     /** Estimates the size of the rows in {@code [from, to)}. A null {@code to} means no upper bound. */
@@ -323,6 +358,14 @@ public final class Database implements Reader, AutoCloseable {
                                 SizeApproximationFlag.INCLUDE_MEMTABLES)[0];
             }
         });
+        return bytes[0];
+    }
+
+    /** Returns the size of a family's tables and memtables, with the deleted rows that they still have. */
+    public long bytes(Family family) {
+        long[] bytes = new long[1];
+        withReference(() -> bytes[0] = rocks.getLongProperty(handle(family), "rocksdb.live-sst-files-size")
+                + rocks.getLongProperty(handle(family), "rocksdb.cur-size-all-mem-tables"));
         return bytes[0];
     }
 
@@ -377,6 +420,7 @@ public final class Database implements Reader, AutoCloseable {
             readOptions.close();
             writeOptions.close();
             compactionHow.close();
+            pushHow.close();
             options.close();
             afterClose.run();
         }

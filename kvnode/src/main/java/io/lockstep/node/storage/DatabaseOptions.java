@@ -1,6 +1,8 @@
 package io.lockstep.node.storage;
 
+import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Properties;
@@ -13,6 +15,8 @@ import org.rocksdb.DBOptions;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.MutableColumnFamilyOptions;
 import org.rocksdb.Options;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksObject;
 import org.rocksdb.TablePropertiesCollectorFactory;
 
@@ -77,9 +81,11 @@ final class DatabaseOptions implements AutoCloseable {
 
     private final List<RocksObject> owned = new ArrayList<>();
     private final DBOptions dbOptions;
+    private final int recentBytes;
     private final List<ColumnFamilyDescriptor> families = new ArrayList<>();
 
     DatabaseOptions(StorageMemory memory) {
+        recentBytes = memory.recentBytes();
         dbOptions = own(quickToOpen(new DBOptions())
                 .setCreateIfMissing(true)
                 .setCreateMissingColumnFamilies(true)
@@ -111,15 +117,18 @@ final class DatabaseOptions implements AutoCloseable {
                 .setBlockSize(BLOCK_BYTES)
                 .setCacheIndexAndFilterBlocks(true)
                 .setPinL0FilterAndIndexBlocksInCache(true)
-                .setFilterPolicy(own(new BloomFilter(BLOOM_BITS_PER_KEY, false)))
                 .setFormatVersion(5);
+        // A filter would save nothing in the two families that are written in order: few tables can have a key.
+        if (family != Family.HISTORY && family != Family.VALUES) {
+            table.setFilterPolicy(own(new BloomFilter(BLOOM_BITS_PER_KEY, false)));
+        }
         // Only RocksDB's class Options has a setter for table property collectors. ColumnFamilyOptions that are copied
         // from an Options keep the collector.
         try (ColumnFamilyOptions given = isHistory(family) ? keptAsWritten() : new ColumnFamilyOptions();
                 Options options = new Options(dbOptions, given)) {
-            // The landmarks get no deletion collector. Compacting history deletes landmarks all over that family, so
-            // the collector would make RocksDB rewrite the family after each flush.
-            if (family != Family.LANDMARKS) {
+            // Landmarks and values get no deletion collector. Compacting history deletes rows all over those families,
+            // so the collector would make RocksDB rewrite them after each flush.
+            if (family != Family.LANDMARKS && family != Family.VALUES) {
                 options.setTablePropertiesCollectorFactory(List.of(own(deletionCollector(family))));
             }
             ColumnFamilyOptions how = own(new ColumnFamilyOptions(options)
@@ -135,6 +144,11 @@ final class DatabaseOptions implements AutoCloseable {
                 how.setLevel0FileNumCompactionTrigger(FLUSHES_A_MERGE_OF_CURRENT)
                         .setMaxBytesForLevelBase(SMALLEST_LEVEL_OF_CURRENT_BYTES)
                         .setMaxBytesForLevelMultiplier(LEVEL_GROWTH_OF_CURRENT);
+            }
+            if (family == Family.VALUES) {
+                // Tables that do not overlap move down unchanged. One with deletions would drag all others into a
+                // merge.
+                how.setLevel0FileNumCompactionTrigger(1);
             }
             return how;
         }
@@ -161,7 +175,7 @@ final class DatabaseOptions implements AutoCloseable {
     }
 
     private static boolean isHistory(Family family) {
-        return family == Family.HISTORY || family == Family.LANDMARKS;
+        return family == Family.HISTORY || family == Family.LANDMARKS || family == Family.VALUES;
     }
 
     /** Sets the rewrite delay by name, because RocksDB's Java API has no setter for it. An unknown name gives null. */
@@ -180,15 +194,28 @@ final class DatabaseOptions implements AutoCloseable {
 
     /** Returns the options for SST files that are written outside the database. The caller closes them. */
     Options ofTables(Family family) {
-        return new Options(dbOptions, families.get(family.ordinal()).getOptions());
+        return new Options(dbOptions, of(family).getOptions());
+    }
+
+    int recentBytes() {
+        return recentBytes;
     }
 
     DBOptions dbOptions() {
         return dbOptions;
     }
 
-    List<ColumnFamilyDescriptor> families() {
-        return families;
+    ColumnFamilyDescriptor of(Family family) {
+        return families.get(family.ordinal());
+    }
+
+    /** Returns the families with which to open the database in this directory. */
+    List<ColumnFamilyDescriptor> familiesIn(Path directory) throws RocksDBException {
+        try (Options listing = new Options()) {
+            boolean hasValues = RocksDB.listColumnFamilies(listing, directory.toString()).stream()
+                    .anyMatch(name -> Arrays.equals(name, Family.VALUES.diskName()));
+            return hasValues ? families : families.subList(0, Family.VALUES.ordinal());
+        }
     }
 
     @Override

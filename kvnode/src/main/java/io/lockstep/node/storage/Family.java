@@ -2,7 +2,7 @@ package io.lockstep.node.storage;
 
 import java.nio.charset.StandardCharsets;
 
-/** The column families of the state database. All are created together, and the set is part of the disk format. */
+/** The column families of the state database. The set is part of the disk format. */
 public enum Family {
     /** Maps a user key to its newest version. */
     CURRENT("current"),
@@ -16,7 +16,12 @@ public enum Family {
     LEASE_KEY("lease_key"),
     AUTH("auth"),
     /** Holds the applied index, revisions, members and feature level. RocksDB requires a family with this name. */
-    META("default");
+    META("default"),
+    /**
+     * Maps a revision and a position in it to a version with a large value. Older releases can't open a database with
+     * this family, so its first row creates it. It must be the last one here.
+     */
+    VALUES("values");
 
     private final String diskName;
 

@@ -16,7 +16,7 @@ public final class Mutations implements AutoCloseable {
 
     public void put(Family family, byte[] key, byte[] value) {
         try {
-            batch.put(database.handle(family), key, value);
+            batch.put(database.handleToPut(family), key, value);
         } catch (RocksDBException e) {
             throw new StorageException("cannot add to a write batch", e);
         }

@@ -1,63 +1,27 @@
 package io.lockstep.node.storage;
 
 import java.util.Arrays;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A lock-free cache of the recently read or written rows of one family. Each key hashes to one slot (a place), which
- * holds the last row that was stored there. Any thread reads, and one thread writes.
+ * A cache of the recently read or written rows of one family. Any thread reads, and one thread writes. Every put needs
+ * the row that it replaces, and a search of RocksDB costs more than all the rest of the put.
  *
- * <p>Writes are numbered, and each slot remembers the last write that touched it. A cached row is valid for a snapshot
- * that includes this write, because the row has not changed since.
+ * <p>Writes are numbered, so that a reader gets only what its snapshot has. The rows are spread over several
+ * {@link RowRing}s, so that threads rarely wait for each other.
  */
 final class RecentRows {
-    /**
-     * The number of slots, far more than the rows that fit into the cache. Keys that share a slot evict each other, and
-     * each miss costs a database lookup of 25 µs.
-     */
-    private static final int PLACES = 1 << 19;
+    private static final int RING_BITS = 4;
 
-    /** The memory that a row needs in addition to its key and value: two objects and the array headers. */
-    private static final int ROW_OVERHEAD_BYTES = 72;
-
-    /** The cached value of a key that is not in the database. Compared by identity. */
-    private static final byte[] ABSENT = new byte[0];
-
-    /**
-     * @param value the cached value, or null if the slot only remembers the write that last touched it
-     */
-    private record Row(long write, byte[] key, byte @Nullable [] value) {
-        private static final byte[] NO_KEY = new byte[0];
-        static final Row NONE = new Row(0, NO_KEY, null);
-
-        /** Returns the slot's content after eviction. The key is dropped too, because it may be as large as a value. */
-        Row forgotten() {
-            return new Row(write, NO_KEY, null);
-        }
-
-        int bytes() {
-            return value == null ? 0 : key.length + value.length + ROW_OVERHEAD_BYTES;
-        }
-    }
-
-    private final long maxBytes;
-    private final AtomicReferenceArray<Row> places;
-    private final AtomicLong bytes = new AtomicLong();
-
-    /** Set by any thread that evicts. Two of them may visit the same slots, which does no harm. */
-    private volatile int nextToForget;
+    private final RowRing[] rings = new RowRing[1 << RING_BITS];
 
     /** Incremented by the writing thread, and read by the threads that take snapshots. */
     private volatile long writes;
 
-    RecentRows(long maxBytes) {
-        this.maxBytes = maxBytes;
-        Row[] empty = new Row[PLACES];
-        Arrays.fill(empty, Row.NONE);
-        this.places = new AtomicReferenceArray<>(empty);
+    /** @param maxBytes the limit for the rows. Their index takes up to a sixth more */
+    RecentRows(int maxBytes) {
+        Arrays.setAll(rings, unused -> new RowRing(maxBytes >> RING_BITS));
     }
 
     /** Returns the number of completed writes. A snapshot taken now includes all of them. */
@@ -71,17 +35,14 @@ final class RecentRows {
      * @param database reads the row from the snapshot of that write, on a cache miss
      */
     byte @Nullable [] get(byte[] key, long asOfWrite, Function<byte[], byte @Nullable []> database) {
-        int place = placeOf(key);
-        Row row = places.get(place);
-        boolean comparable = row.write <= asOfWrite;
-        byte[] known = comparable && Arrays.equals(row.key, key) ? row.value : null;
+        long hash = hashOf(key);
+        RowRing ring = ringOf(hash);
+        byte[] known = ring.find(key, hash, asOfWrite);
         if (known != null) {
-            return known == ABSENT ? null : known;
+            return known == RowRing.ABSENT ? null : known;
         }
         byte[] value = database.apply(key);
-        if (comparable && replace(place, row, new Row(row.write, key, value == null ? ABSENT : value))) {
-            makeRoom();
-        }
+        ring.read(key, hash, value, asOfWrite);
         return value;
     }
 
@@ -98,23 +59,16 @@ final class RecentRows {
             this.number = number;
         }
 
-        /** Caches a written row; a null value means that it was deleted. The arrays must not be modified afterwards. */
+        /** Caches a written row; a null value means that it was deleted. */
         void put(byte[] key, byte @Nullable [] value) {
-            int place = placeOf(key);
-            Row row = new Row(number, key, value == null ? ABSENT : value);
-            while (!replace(place, places.get(place), row)) {
-                // A reader has just cached a row in this slot: try again.
-            }
-            makeRoom();
+            long hash = hashOf(key);
+            ringOf(hash).written(key, hash, value, number);
         }
 
         /** Invalidates all cached rows, and those that readers are about to cache. A range deletion needs this. */
         void forgetAll() {
-            Row touched = new Row(number, Row.NO_KEY, null);
-            for (int place = 0; place < PLACES; place++) {
-                while (!replace(place, places.get(place), touched)) {
-                    // A reader has just cached a row in this slot: try again.
-                }
+            for (RowRing ring : rings) {
+                ring.forgetAll(number);
             }
         }
 
@@ -124,36 +78,17 @@ final class RecentRows {
         }
     }
 
-    private boolean replace(int place, Row before, Row after) {
-        if (!places.compareAndSet(place, before, after)) {
-            return false;
-        }
-        int change = after.bytes() - before.bytes();
-        if (change != 0) {
-            bytes.addAndGet(change);
-        }
-        return true;
+    private RowRing ringOf(long hash) {
+        return rings[(int) (hash >>> (Long.SIZE - RING_BITS))];
     }
 
-    /** Evicts rows in slot order until the cache fits its limit, continuing where the last eviction stopped. */
-    private void makeRoom() {
-        int first = nextToForget;
-        for (int tried = 0; tried < PLACES && bytes.get() > maxBytes; tried++) {
-            int place = (first + tried) % PLACES;
-            Row row = places.get(place);
-            if (row.value != null) {
-                replace(place, row, row.forgotten());
-                nextToForget = place + 1;
-            }
-        }
-    }
-
-    /** Hashes with FNV-1a. Keys are often binary numbers, which {@code Arrays.hashCode} would map to few slots. */
-    static int placeOf(byte[] key) {
-        int hash = 0x811C9DC5;
+    /** Hashes with FNV-1a, and mixes the result: keys often differ only in their last bytes. */
+    static long hashOf(byte[] key) {
+        long hash = 0xCBF29CE484222325L;
         for (byte next : key) {
-            hash = (hash ^ (next & 0xFF)) * 0x01000193;
+            hash = (hash ^ (next & 0xFF)) * 0x100000001B3L;
         }
-        return (hash * 0x9E3779B9) >>> (Integer.SIZE - Integer.numberOfTrailingZeros(PLACES));
+        hash = (hash ^ hash >>> 32) * 0x9E3779B97F4A7C15L;
+        return hash ^ hash >>> 32;
     }
 }

@@ -39,6 +39,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
@@ -201,7 +202,8 @@ class StateLayoutTest {
         try (StorageMemory memory = new StorageMemory(8 << 20, 8 << 20)) {
             Database database = Database.open(path, memory);
             try {
-                for (Family family : Family.values()) {
+                for (Family family :
+                        Arrays.stream(Family.values()).filter(database::has).toList()) {
                     try (Cursor cursor = database.cursor(family, FIRST, null)) {
                         for (; cursor.valid(); cursor.next()) {
                             rows.append(family.name().toLowerCase(Locale.ROOT))

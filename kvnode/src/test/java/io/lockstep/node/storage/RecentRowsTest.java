@@ -1,13 +1,13 @@
 package io.lockstep.node.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
-import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
@@ -70,65 +70,69 @@ final class RecentRowsTest {
     }
 
     @Test
-    void put_noRoomLeft_othersAreForgotten() {
-        byte[] large = new byte[SOME_ROWS / 4];
-        for (int key = 0; key < 100; key++) {
-            write(bytes(key), large);
+    void put_noRoomLeft_theOldestAreForgotten() {
+        for (int key = 0; key < 1_000; key++) {
+            write(bytes(key), new byte[100]);
         }
-        // Read backwards, because a cache miss evicts other rows too.
-        for (int key = 99; key >= 0; key--) {
-            get(bytes(key), rows.writes(), null);
-        }
-        assertThat(asked).isBetween(97, 98);
+        assertThat(get(bytes(999), rows.writes(), null)).isNotNull();
+        assertThat(IntStream.range(0, 500).filter(key -> get(bytes(key), rows.writes(), null) != null))
+                .isEmpty();
     }
 
     @Test
-    void placeOf_numbersInBinary_areSpread() {
-        long places = IntStream.range(0, 10_000)
-                .map(key -> RecentRows.placeOf(bytes(key)))
-                .distinct()
-                .count();
-        assertThat(places).isGreaterThan(9_000);
-    }
-
-    /** Eviction must not recurse for each row, or it would overflow the stack of the apply thread. */
-    @Test
-    void put_oneLargeRow_makesManySmallOnesGo_onAnyStack() throws InterruptedException {
-        int small = 200_000;
-        RecentRows many = new RecentRows(16 << 20);
-        List<Throwable> failures = new ArrayList<>();
-        Thread writer = new Thread(
-                null,
-                () -> {
-                    try (RecentRows.Write write = many.newWrite()) {
-                        IntStream.range(0, small).forEach(key -> write.put(bytes(key), new byte[100]));
-                        write.put(bytes(small), new byte[15 << 20]);
-                    }
-                },
-                "writer",
-                256 << 10);
-        writer.setUncaughtExceptionHandler((thread, failure) -> failures.add(failure));
-        writer.start();
-        writer.join();
-        assertThat(failures).isEmpty();
-    }
-
-    @Test
-    void row_thatIsForgotten_holdsNotEvenItsKey() {
-        List<WeakReference<byte[]>> keys = new ArrayList<>();
-        for (int number = 0; number < 100; number++) {
-            byte[] key = Arrays.copyOf(bytes(number), SOME_ROWS / 2);
-            write(key, null);
-            keys.add(new WeakReference<>(key));
+    void put_ofTheSameKeysAgain_keepsNearlyAllThatFit() {
+        RecentRows many = new RecentRows(4 << 20);
+        for (int round = 0; round < 5; round++) {
+            asked = 0;
+            for (int key = 0; key < 10_000; key++) {
+                many.get(bytes(key), many.writes(), wanted -> {
+                    asked++;
+                    return new byte[300];
+                });
+                try (RecentRows.Write write = many.newWrite()) {
+                    write.put(bytes(key), new byte[300 + round]);
+                }
+            }
         }
-        await().untilAsserted(() -> {
-            System.gc();
-            assertThat(keys.stream().filter(key -> key.get() != null).count()).isLessThan(3);
-        });
+        assertThat(asked).isLessThan(100);
+    }
+
+    @Test
+    void randomRows_ofAllSizes_areNeverWrong() {
+        Random random = new Random(1);
+        for (int maxBytes : new int[] {SOME_ROWS, 1 << 20}) {
+            RecentRows cache = new RecentRows(maxBytes);
+            Map<Integer, byte[]> database = new HashMap<>();
+            for (int step = 0; step < 200_000; step++) {
+                int number = random.nextInt(1 + random.nextInt(5_000));
+                byte[] key = Arrays.copyOf(bytes(number), 4 + number % 9);
+                byte[] found = cache.get(key, cache.writes(), wanted -> database.get(number));
+                assertThat(Arrays.equals(found, database.get(number)))
+                        .as("step %d", step)
+                        .isTrue();
+                byte[] value = new byte[random.nextInt(1 << random.nextInt(12))];
+                random.nextBytes(value);
+                database.put(number, step % 7 == 0 ? null : value);
+                try (RecentRows.Write write = cache.newWrite()) {
+                    write.put(key, database.get(number));
+                }
+            }
+        }
+    }
+
+    @Test
+    void forgetAll_dropsTheRows_andWhatOlderSnapshotsRead() {
+        write(bytes(1), bytes(10));
+        long before = rows.writes();
+        try (RecentRows.Write write = rows.newWrite()) {
+            write.forgetAll();
+        }
+        assertThat(get(bytes(1), before, bytes(10))).isEqualTo(bytes(10));
+        assertThat(get(bytes(1), rows.writes(), null)).isNull();
     }
 
     /**
-     * Uses a few keys, several of which share a slot. A key's value is the number of the last write that changed it.
+     * Uses a few keys, several of which share a bucket. A key's value is the number of the last write that changed it.
      */
     @Test
     void get_besideAWriter_isAlwaysWhatTheSnapshotHas() throws Exception {
@@ -178,10 +182,10 @@ final class RecentRowsTest {
     }
 
     private static List<byte[]> keysOfOnePlace(int count) {
-        int place = RecentRows.placeOf(bytes(0));
+        long ringAndBucket = 0xF000_0000_00FF_0000L;
         return new ArrayList<>(IntStream.iterate(0, number -> number + 1)
                 .mapToObj(RecentRowsTest::bytes)
-                .filter(key -> RecentRows.placeOf(key) == place)
+                .filter(key -> (RecentRows.hashOf(key) & ringAndBucket) == 0)
                 .limit(count)
                 .toList());
     }

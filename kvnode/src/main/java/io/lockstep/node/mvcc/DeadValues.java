@@ -1,0 +1,64 @@
+package io.lockstep.node.mvcc;
+
+import com.google.common.primitives.Longs;
+import io.lockstep.node.storage.Database;
+import io.lockstep.node.storage.Family;
+import io.lockstep.node.storage.Mutations;
+import java.nio.charset.StandardCharsets;
+
+/**
+ * Deletes {@link LargeValues} with their history, and frees their disk space. That takes a merge, which rewrites all
+ * living values. So it waits until it can free as much as it rewrites.
+ */
+public final class DeadValues {
+    private static final byte[] ROW = "dead_values".getBytes(StandardCharsets.UTF_8);
+
+    /** Each flush adds a table, however small. So many may be smaller than the average below. */
+    private static final int MOST_SMALL_TABLES = 512;
+
+    private static final long TABLE_BYTES = 4 << 20;
+
+    private final Database database;
+
+    /** The size of the values deleted since the last merge. Guarded by this: compactor and merge have a thread each. */
+    private long bytes;
+
+    DeadValues(Database database) {
+        this.database = database;
+        byte[] row = database.get(Family.META, ROW);
+        this.bytes = row == null ? 0 : Longs.fromByteArray(row);
+    }
+
+    synchronized void delete(byte[] stub, Mutations mutations) {
+        bytes += LargeValues.sizeIn(stub);
+        mutations.delete(Family.VALUES, LargeValues.addressIn(stub));
+        mutations.put(Family.META, ROW, Longs.toByteArray(bytes));
+    }
+
+    /** Any thread may call this, like the next method. */
+    public synchronized boolean isMergeDue() {
+        if (!database.has(Family.VALUES)) {
+            return false;
+        }
+        long stored = database.bytes(Family.VALUES);
+        return (bytes >= TABLE_BYTES && 2 * bytes >= stored)
+                || database.tables(Family.VALUES) > MOST_SMALL_TABLES + stored / TABLE_BYTES;
+    }
+
+    /** Blocks for a time that grows with the size of all large values. */
+    public void merge() {
+        synchronized (this) {
+            bytes = 0;
+            try (Mutations mutations = database.newMutations()) {
+                mutations.delete(Family.META, ROW);
+                database.write(mutations);
+            }
+        }
+        long before = database.bytes(Family.VALUES);
+        database.pushDown(Family.VALUES);
+        // That neither joins small tables, nor drops the values that a view has kept during an earlier merge.
+        if (database.bytes(Family.VALUES) > before / 4 * 3) {
+            database.merge(Family.VALUES);
+        }
+    }
+}

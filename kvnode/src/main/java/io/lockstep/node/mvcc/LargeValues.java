@@ -1,0 +1,79 @@
+package io.lockstep.node.mvcc;
+
+import io.lockstep.api.mvcc.KeyValue;
+import io.lockstep.node.storage.ApplyBatch;
+import io.lockstep.node.storage.Family;
+import io.lockstep.node.storage.Reader;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+
+/**
+ * Stores a version with a large value once, apart from the rows that move.
+ *
+ * <p><b>Problem.</b> A version is rewritten by each merge of the current versions, and copied to history when it is
+ * replaced. For a large value, that is most of the cost of a put.
+ *
+ * <p><b>Rule.</b> The whole version goes to {@link Family#VALUES}, under an address that rises with the revision. Where
+ * the version would be, there is a <i>stub</i>: a zero byte, the version's size, the address, and the version without
+ * its value. So whoever needs no value reads only the stub.
+ *
+ * <p><b>Why it is safe.</b> A stub and its value are written in one batch. One row at a time has the stub: first the
+ * key's current one, then that of the change which replaced it. The value is deleted when the stub is. A stub can't be
+ * taken for a version, because no protobuf message starts with a zero byte.
+ */
+public final class LargeValues {
+    /** A list pays a search for each such value. Below this size, that costs more than the puts gain. */
+    static final int MIN_BYTES = 32 << 10;
+
+    private static final int ADDRESS_AT = 1 + Integer.BYTES;
+
+    /** The size of a stub before the version without its value. */
+    static final int HEAD_BYTES = ADDRESS_AT + Long.BYTES + Integer.BYTES;
+
+    private LargeValues() {}
+
+    /**
+     * Writes the version, and returns its stub.
+     *
+     * @param sub the position of the change within the version's revision
+     */
+    static byte[] store(ApplyBatch batch, KeyValue kv, byte[] encoded, int sub) {
+        byte[] rest = kv.toBuilder().clearValue().build().toByteArray();
+        byte[] stub = ByteBuffer.allocate(HEAD_BYTES + rest.length)
+                .put((byte) 0)
+                .putInt(encoded.length)
+                .putLong(kv.getModRevision())
+                .putInt(sub)
+                .put(rest)
+                .array();
+        batch.put(Family.VALUES, addressIn(stub), encoded);
+        return stub;
+    }
+
+    /** @param row a stored version or a stub; its first {@link #HEAD_BYTES} are enough, as in the next two methods */
+    static boolean isStub(byte[] row) {
+        return row.length > 0 && row[0] == 0;
+    }
+
+    /** Returns the size of the version that a stub stands for. */
+    static int sizeIn(byte[] stub) {
+        return ByteBuffer.wrap(stub).getInt(1);
+    }
+
+    static byte[] addressIn(byte[] stub) {
+        return Arrays.copyOfRange(stub, ADDRESS_AT, HEAD_BYTES);
+    }
+
+    /** Returns the serialised version of a row. The reader must be the one that the row came from. */
+    public static byte[] whole(Reader reader, byte[] row) {
+        if (!isStub(row)) {
+            return row;
+        }
+        byte[] encoded = reader.get(Family.VALUES, addressIn(row));
+        if (encoded == null) {
+            throw new IllegalStateException("the state lacks a large value of revision "
+                    + ByteBuffer.wrap(row).getLong(ADDRESS_AT));
+        }
+        return encoded;
+    }
+}
