@@ -26,6 +26,10 @@ final class DatabaseOptions implements AutoCloseable {
     private static final int OPEN_FILES = 512;
     private static final long MANIFEST_STEP_BYTES = 256 << 10;
     private static final double BLOOM_BITS_PER_KEY = 10;
+
+    /** A key that the row cache lacks is rarely in a memtable. A filter of this share of its size saves the search. */
+    private static final double MEMTABLE_FILTER_SHARE = 0.002;
+
     /**
      * The block size. With millions of keys, reads gain nothing from smaller blocks, no compression, another cache or
      * separate blob files, and memory-mapped files make them slower.
@@ -142,6 +146,8 @@ final class DatabaseOptions implements AutoCloseable {
                     .setLevelCompactionDynamicLevelBytes(true));
             if (family == Family.CURRENT) {
                 how.setLevel0FileNumCompactionTrigger(FLUSHES_A_MERGE_OF_CURRENT)
+                        .setMemtablePrefixBloomSizeRatio(MEMTABLE_FILTER_SHARE)
+                        .setMemtableWholeKeyFiltering(true)
                         .setMaxBytesForLevelBase(SMALLEST_LEVEL_OF_CURRENT_BYTES)
                         .setMaxBytesForLevelMultiplier(LEVEL_GROWTH_OF_CURRENT);
             }

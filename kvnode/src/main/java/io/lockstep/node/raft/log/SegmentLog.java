@@ -2,8 +2,11 @@ package io.lockstep.node.raft.log;
 
 import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
 import com.alipay.sofa.jraft.entity.LogEntry;
+import io.lockstep.node.loops.DaemonThreads;
 import io.lockstep.node.raft.DurableFiles;
+import io.lockstep.proto.failure.Reason;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,6 +15,7 @@ import java.util.List;
 import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,6 +56,7 @@ final class SegmentLog implements StoredLog {
 
     private final ByteBuffer buffer = ByteBuffer.allocateDirect(SegmentWriter.BUFFER_BYTES);
     private SegmentWriter writer;
+    private CompletableFuture<Void> deletions = CompletableFuture.completedFuture(null);
     private boolean closed;
 
     /** Deletes the directory's segments, and starts a log whose first entry will have this index. */
@@ -225,7 +230,23 @@ final class SegmentLog implements StoredLog {
                 .clear();
         List<Segment> all = segments;
         segments = List.copyOf(all.subList(all.indexOf(segmentOf(kept)), all.size()));
-        deleteBefore(directory, segments.get(0).number);
+        long number = segments.get(0).number;
+        deletions = deletions.thenRunAsync(
+                () -> deleteQuietlyBefore(number),
+                task -> DaemonThreads.newThread(task, "raft-log-trim").start());
+    }
+
+    /** Runs on a thread of its own: all members cut at the same entry, and freeing the files would delay appends. */
+    private void deleteQuietlyBefore(long number) {
+        try {
+            deleteBefore(directory, number);
+        } catch (IOException | UncheckedIOException e) {
+            LOG.warn("an old file of the Raft log can't be deleted: {}", Reason.of(e));
+        }
+    }
+
+    synchronized void awaitDeletions() {
+        deletions.join();
     }
 
     private static void deleteBefore(Path directory, long kept) throws IOException {
@@ -254,6 +275,7 @@ final class SegmentLog implements StoredLog {
     @Override
     public synchronized void close() throws IOException {
         closed = true;
+        awaitDeletions();
         writer.close();
     }
 }

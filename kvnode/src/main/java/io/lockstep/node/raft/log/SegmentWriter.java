@@ -20,7 +20,12 @@ final class SegmentWriter implements AutoCloseable {
     /** For larger appends, the zeros would cost more than they save. */
     private static final int SMALL_APPEND_BYTES = 32 << 10;
 
-    private static final byte[] ZEROS = new byte[128 << 10];
+    private static final int ZERO_BYTES = 128 << 10;
+
+    /** Linux caches a larger write as one large page, all of which each later sync would have to look at. */
+    private static final int PAGE_BYTES = 4 << 10;
+
+    private static final byte[] ZERO_PAGE = new byte[PAGE_BYTES];
 
     private final Segment segment;
     private final ByteBuffer buffer;
@@ -69,10 +74,13 @@ final class SegmentWriter implements AutoCloseable {
             records.add(record);
             end = record.end();
         }
-        if (end > fileBytes && end - start < SMALL_APPEND_BYTES) {
-            put(ByteBuffer.wrap(ZEROS));
-        }
         drain();
+        if (end > fileBytes && end - start < SMALL_APPEND_BYTES) {
+            while (position + PAGE_BYTES <= end + ZERO_BYTES) {
+                put(ByteBuffer.wrap(ZERO_PAGE, 0, PAGE_BYTES - (int) (position % PAGE_BYTES)));
+                drain();
+            }
+        }
         channel.force(false);
         fileBytes = Math.max(fileBytes, position);
         for (SegmentRecord record : records) {

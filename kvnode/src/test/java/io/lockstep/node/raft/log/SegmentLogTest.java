@@ -94,6 +94,7 @@ class SegmentLogTest {
                     first += random.nextInt((int) (next - first) / 2 + 1);
                     log.cutBefore(first);
                 }
+                log.awaitDeletions();
                 for (String name : Entries.filesIn(before)) {
                     if (random.nextInt(3) == 0) {
                         Files.delete(before.resolve(name));
@@ -227,6 +228,7 @@ class SegmentLogTest {
     void cutBefore_deletesTheFilesThatHaveOnlyEarlierEntries() throws IOException {
         appendEach(6, SEGMENT_BYTES / 2);
         log.cutBefore(4);
+        log.awaitDeletions();
         assertThat(Entries.filesIn(directory)).containsExactly("2.segment", "3.segment");
         assertThat(log.read(3)).isNull();
         assertThat(log.bytes(3, 6)).isBetween(6_000L, 6_300L);
