@@ -4,6 +4,7 @@ import com.google.common.primitives.Longs;
 import io.lockstep.node.storage.Cursor;
 import io.lockstep.node.storage.Database;
 import io.lockstep.node.storage.Family;
+import io.lockstep.node.storage.LargeValues;
 import io.lockstep.node.storage.Mutations;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

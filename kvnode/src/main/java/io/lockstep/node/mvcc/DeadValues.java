@@ -3,6 +3,7 @@ package io.lockstep.node.mvcc;
 import com.google.common.primitives.Longs;
 import io.lockstep.node.storage.Database;
 import io.lockstep.node.storage.Family;
+import io.lockstep.node.storage.LargeValues;
 import io.lockstep.node.storage.Mutations;
 import java.nio.charset.StandardCharsets;
 

@@ -7,6 +7,7 @@ import io.lockstep.api.mvcc.KeyValue;
 import io.lockstep.node.storage.ApplyBatch;
 import io.lockstep.node.storage.Cursor;
 import io.lockstep.node.storage.Family;
+import io.lockstep.node.storage.LargeValues;
 import io.lockstep.node.storage.Reader;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

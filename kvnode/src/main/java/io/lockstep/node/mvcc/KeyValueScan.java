@@ -1,5 +1,7 @@
 package io.lockstep.node.mvcc;
 
+import io.lockstep.node.storage.LargeValues;
+
 /** A scan of the keys of a range at one revision, in unsigned key order. */
 interface KeyValueScan extends AutoCloseable {
     /** Moves to the next key, and returns false if there is none. A new scan is positioned before the first key. */

@@ -6,6 +6,7 @@ import io.lockstep.node.storage.ApplyBatch;
 import io.lockstep.node.storage.Cursor;
 import io.lockstep.node.storage.Database;
 import io.lockstep.node.storage.Family;
+import io.lockstep.node.storage.LargeValues;
 import io.lockstep.node.storage.Mutations;
 import io.lockstep.node.storage.Reader;
 import io.lockstep.node.storage.SortedRows;

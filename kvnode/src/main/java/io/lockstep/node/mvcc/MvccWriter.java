@@ -9,6 +9,7 @@ import io.lockstep.node.error.KvError;
 import io.lockstep.node.error.KvException;
 import io.lockstep.node.storage.ApplyBatch;
 import io.lockstep.node.storage.Family;
+import io.lockstep.node.storage.LargeValues;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -160,14 +161,18 @@ public final class MvccWriter {
         byte[] userKey = kv.getKey().toByteArray();
         noteChange(userKey);
         byte[] encoded = kv.toByteArray();
-        boolean isLarge = kv.getValue().size() >= largeFromBytes;
-        batch.put(
-                Family.CURRENT,
-                userKey,
-                isLarge ? LargeValues.store(batch, kv, encoded, changedKeys.size() - 1) : encoded);
+        batch.put(Family.CURRENT, userKey, rowOf(kv, encoded));
         recordChange(userKey, kv, encoded.length, old);
         commandChanges.add(new KeyChange(nextRevision(), kv.getKey(), kv, old));
         return encoded.length;
+    }
+
+    private byte[] rowOf(KeyValue kv, byte[] encoded) {
+        if (kv.getValue().size() < largeFromBytes) {
+            return encoded;
+        }
+        byte[] rest = kv.toBuilder().clearValue().build().toByteArray();
+        return LargeValues.store(batch, LargeValues.address(nextRevision(), changedKeys.size() - 1), encoded, rest);
     }
 
     /**

@@ -2,6 +2,7 @@ package io.lockstep.node.mvcc;
 
 import io.lockstep.node.storage.Cursor;
 import io.lockstep.node.storage.Family;
+import io.lockstep.node.storage.LargeValues;
 import io.lockstep.node.storage.Reader;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;

@@ -6,6 +6,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnsafeByteOperations;
 import com.google.protobuf.WireFormat;
 import io.lockstep.api.mvcc.KeyValue;
+import io.lockstep.node.storage.LargeValues;
 import io.lockstep.node.storage.Reader;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,6 +1,7 @@
 package io.lockstep.node.mvcc;
 
 import io.lockstep.node.storage.Family;
+import io.lockstep.node.storage.LargeValues;
 import io.lockstep.node.storage.Reader;
 import org.jspecify.annotations.Nullable;
 

@@ -1,10 +1,10 @@
 package io.lockstep.node.share;
 
 import com.google.protobuf.ByteString;
-import io.lockstep.node.mvcc.LargeValues;
 import io.lockstep.node.share.ShareRows.Entry;
 import io.lockstep.node.storage.Cursor;
 import io.lockstep.node.storage.Family;
+import io.lockstep.node.storage.LargeValues;
 import io.lockstep.node.storage.Reader;
 import io.lockstep.proto.share.Row;
 import io.lockstep.proto.share.Share;

@@ -145,8 +145,8 @@ public final class Database implements Reader, AutoCloseable {
         return family.ordinal() < handles.size();
     }
 
-    /** Returns the handle for a put, which creates the family if necessary. */
-    ColumnFamilyHandle handleToPut(Family family) throws RocksDBException {
+    /** Returns the handle for a write, which creates the family if necessary. */
+    ColumnFamilyHandle handleToWrite(Family family) throws RocksDBException {
         if (!has(family)) {
             synchronized (flushing) {
                 handles.add(rocks.createColumnFamily(options.of(family)));

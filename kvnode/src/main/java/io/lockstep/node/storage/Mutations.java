@@ -16,7 +16,7 @@ public final class Mutations implements AutoCloseable {
 
     public void put(Family family, byte[] key, byte[] value) {
         try {
-            batch.put(database.handleToPut(family), key, value);
+            batch.put(database.handleToWrite(family), key, value);
         } catch (RocksDBException e) {
             throw new StorageException("cannot add to a write batch", e);
         }
@@ -24,7 +24,7 @@ public final class Mutations implements AutoCloseable {
 
     public void delete(Family family, byte[] key) {
         try {
-            batch.delete(database.handle(family), key);
+            batch.delete(database.handleToWrite(family), key);
         } catch (RocksDBException e) {
             throw new StorageException("cannot add to a write batch", e);
         }

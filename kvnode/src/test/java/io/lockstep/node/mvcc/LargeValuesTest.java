@@ -10,6 +10,7 @@ import io.lockstep.api.mvcc.KeyValue;
 import io.lockstep.node.storage.Cursor;
 import io.lockstep.node.storage.Database;
 import io.lockstep.node.storage.Family;
+import io.lockstep.node.storage.LargeValues;
 import io.lockstep.node.storage.Mutations;
 import io.lockstep.node.storage.OpenDatabase;
 import java.nio.file.Path;
@@ -260,6 +261,15 @@ class LargeValuesTest {
 
         assertThat(apart.database.bytes(Family.VALUES)).isBetween(6L << 20, 8L << 20);
         assertThat(dead.isMergeDue()).isFalse();
+    }
+
+    @Test
+    void firstValue_thatACopyReplacesInTheSameBatch_isNeverStored() {
+        apart.put("k0", value(new Random(1), LARGE));
+        apart.writer.beginCopy();
+        apart.writer.place(key(0), null, apart.writer.newest(key(0)));
+        write(apart);
+        assertThat(addresses(apart.database)).isEmpty();
     }
 
     @Test

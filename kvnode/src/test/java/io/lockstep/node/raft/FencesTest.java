@@ -281,7 +281,9 @@ class FencesTest {
 
         @Override
         public void execute(Runnable task) {
-            boolean wakesReplicators = Thread.currentThread().getName().contains("NodeImpl-Disruptor");
+            boolean wakesReplicators = StackWalker.getInstance()
+                    .walk(frames ->
+                            frames.anyMatch(frame -> frame.getMethodName().equals("executeApplyingTasks")));
             if (wakesReplicators && rejectOnce.compareAndSet(true, false)) {
                 throw new RejectedExecutionException("injected: the pool is full");
             }

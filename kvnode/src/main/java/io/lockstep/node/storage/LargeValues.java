@@ -1,9 +1,5 @@
-package io.lockstep.node.mvcc;
+package io.lockstep.node.storage;
 
-import io.lockstep.api.mvcc.KeyValue;
-import io.lockstep.node.storage.ApplyBatch;
-import io.lockstep.node.storage.Family;
-import io.lockstep.node.storage.Reader;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
@@ -23,44 +19,49 @@ import java.util.Arrays;
  */
 public final class LargeValues {
     /** A list pays a search for each such value. Below this size, that costs more than the puts gain. */
-    static final int MIN_BYTES = 32 << 10;
+    public static final int MIN_BYTES = 32 << 10;
 
     private static final int ADDRESS_AT = 1 + Integer.BYTES;
 
     /** The size of a stub before the version without its value. */
-    static final int HEAD_BYTES = ADDRESS_AT + Long.BYTES + Integer.BYTES;
+    public static final int HEAD_BYTES = ADDRESS_AT + Long.BYTES + Integer.BYTES;
 
     private LargeValues() {}
 
+    /** Returns the address for a change: its revision, and its position within that revision. */
+    public static byte[] address(long revision, int sub) {
+        return ByteBuffer.allocate(HEAD_BYTES - ADDRESS_AT)
+                .putLong(revision)
+                .putInt(sub)
+                .array();
+    }
+
     /**
-     * Writes the version, and returns its stub.
+     * Writes a version, and returns its stub.
      *
-     * @param sub the position of the change within the version's revision
+     * @param rest the version without its value
      */
-    static byte[] store(ApplyBatch batch, KeyValue kv, byte[] encoded, int sub) {
-        byte[] rest = kv.toBuilder().clearValue().build().toByteArray();
-        byte[] stub = ByteBuffer.allocate(HEAD_BYTES + rest.length)
+    public static byte[] store(ApplyBatch batch, byte[] address, byte[] encoded, byte[] rest) {
+        batch.put(Family.VALUES, address, encoded);
+        return ByteBuffer.allocate(HEAD_BYTES + rest.length)
                 .put((byte) 0)
                 .putInt(encoded.length)
-                .putLong(kv.getModRevision())
-                .putInt(sub)
+                .put(address)
                 .put(rest)
                 .array();
-        batch.put(Family.VALUES, addressIn(stub), encoded);
-        return stub;
     }
 
     /** @param row a stored version or a stub; its first {@link #HEAD_BYTES} are enough, as in the next two methods */
-    static boolean isStub(byte[] row) {
+    public static boolean isStub(byte[] row) {
         return row.length > 0 && row[0] == 0;
     }
 
     /** Returns the size of the version that a stub stands for. */
-    static int sizeIn(byte[] stub) {
+    public static int sizeIn(byte[] stub) {
         return ByteBuffer.wrap(stub).getInt(1);
     }
 
-    static byte[] addressIn(byte[] stub) {
+    public static byte[] addressIn(byte[] stub) {
         return Arrays.copyOfRange(stub, ADDRESS_AT, HEAD_BYTES);
     }
 
