@@ -19,7 +19,7 @@ public final class CompactionWorkload implements Workload {
     private static final int READ_BACK = 300;
 
     private long newestRevision = 1; // shared by the client threads, guarded by this
-    private int values; // shared by the client threads, guarded by this
+    private final Values values = new Values();
 
     @Override
     public String name() {
@@ -31,7 +31,7 @@ public final class CompactionWorkload implements Workload {
         int share = random.nextInt(1_000);
         String key = PREFIX + random.nextInt(KEYS);
         if (share < 450) {
-            return new Action.Write(key, "v." + values++);
+            return new Action.Write(key, values.next());
         }
         if (share < 550) {
             return new Action.Delete(key);
