@@ -141,6 +141,39 @@ class PeerTransportTest {
     }
 
     @Test
+    void notices_toAPeerThatDoesNotRead_areDroppedInsteadOfQueued() throws Exception {
+        AtomicInteger arrived = new AtomicInteger();
+        int notices = 40;
+        try (MeteredLink link = new MeteredLink()) {
+            PeerMember behindIt = new PeerMember(2, new PeerAddress("127.0.0.1", link.port(), 3));
+            List<PeerMember> members = List.of(one, behindIt);
+            PeerTransport sender = start(one, 7, members, null);
+            start(behindIt, link.farPort(), 7, members, null).calls().handle("k", (from, payload) -> {
+                arrived.addAndGet(payload.isEmpty() ? 0 : 1);
+                return CompletableFuture.completedFuture(ByteString.EMPTY);
+            });
+            awaitEmptyCall(sender);
+            link.stop();
+            ByteString large = ByteString.copyFrom(new byte[1 << 20]);
+            for (int notice = 0; notice < notices; notice++) {
+                sender.calls().notify(2, "k", large);
+            }
+            link.pass(2 * notices << 20);
+            awaitEmptyCall(sender);
+            assertThat(arrived.get()).as("the notices that were queued").isLessThan(notices);
+        }
+    }
+
+    private static void awaitEmptyCall(PeerTransport caller) {
+        await().atMost(PATIENCE)
+                .ignoreExceptions()
+                .until(() -> caller.calls()
+                        .call(2, "k", ByteString.EMPTY, PATIENCE)
+                        .join()
+                        .isEmpty());
+    }
+
+    @Test
     void requestBuffer_reusedByTheCallerRightAfterSending_isNotWhatArrives() throws Exception {
         CompletableFuture<ByteString> seen = new CompletableFuture<>();
         PeerTransport sender = start(one);
