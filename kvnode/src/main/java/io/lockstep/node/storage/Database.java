@@ -185,7 +185,11 @@ public final class Database implements Reader, AutoCloseable {
 
     private byte @Nullable [] read(Family family, byte[] key, ReadOptions how) {
         try {
-            return rocks.get(handle(family), how, key);
+            byte[] value = has(family) ? rocks.get(handle(family), how, key) : null;
+            if (value == null && family == Family.VALUES) {
+                throw LargeValues.missing(key);
+            }
+            return value;
         } catch (RocksDBException e) {
             throw damage.failure("cannot read the state database", e);
         }

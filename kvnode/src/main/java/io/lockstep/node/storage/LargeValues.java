@@ -2,6 +2,9 @@ package io.lockstep.node.storage;
 
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.Objects;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.Status;
 
 /**
  * Stores a version with a large value once, apart from the rows that move.
@@ -53,7 +56,7 @@ public final class LargeValues {
 
     /** @param row a stored version or a stub; its first {@link #HEAD_BYTES} are enough, as in the next two methods */
     public static boolean isStub(byte[] row) {
-        return row.length > 0 && row[0] == 0;
+        return row.length >= HEAD_BYTES && row[0] == 0;
     }
 
     /** Returns the size of the version that a stub stands for. */
@@ -67,14 +70,12 @@ public final class LargeValues {
 
     /** Returns the serialised version of a row. The reader must be the one that the row came from. */
     public static byte[] whole(Reader reader, byte[] row) {
-        if (!isStub(row)) {
-            return row;
-        }
-        byte[] encoded = reader.get(Family.VALUES, addressIn(row));
-        if (encoded == null) {
-            throw new IllegalStateException("the state lacks a large value of revision "
-                    + ByteBuffer.wrap(row).getLong(ADDRESS_AT));
-        }
-        return encoded;
+        return isStub(row) ? Objects.requireNonNull(reader.get(Family.VALUES, addressIn(row))) : row;
+    }
+
+    /** Only stubs have addresses. So a database that lacks the row at one is damaged, as if a checksum had failed. */
+    static RocksDBException missing(byte[] address) {
+        String what = "a large value of revision " + ByteBuffer.wrap(address).getLong() + " is missing";
+        return new RocksDBException(what, new Status(Status.Code.Corruption, Status.SubCode.None, what));
     }
 }
