@@ -17,11 +17,21 @@ public record KeyChange(
         @Nullable StoredKeyValue previous) {
     static final int OVERHEAD_BYTES = 128;
 
+    /**
+     * Reads the replaced value, if that is large and no command has needed it. The apply thread calls this before it
+     * passes the change to another thread, and before it lets a compaction remove that value.
+     */
+    public void readPrevious() {
+        if (previous != null) {
+            previous.readValue();
+        }
+    }
+
     /** Estimates the memory that this change occupies. */
     public long sizeBytes() {
         return OVERHEAD_BYTES
                 + key.size()
                 + (put == null ? 0 : put.getValue().size() + key.size())
-                + (previous == null ? 0 : previous.encoded().length);
+                + (previous == null ? 0 : previous.sizeBytes());
     }
 }

@@ -91,7 +91,7 @@ public final class MvccWriter {
 
     public @Nullable StoredKeyValue newest(ByteString key) {
         byte[] row = batch.get(Family.CURRENT, key.toByteArray());
-        return row == null ? null : StoredKeyValue.whole(batch, row);
+        return row == null ? null : StoredKeyValue.onDemand(batch, row);
     }
 
     /** Evaluates a transaction's comparisons against the state before the transaction. */
@@ -241,7 +241,7 @@ public final class MvccWriter {
     private List<StoredKeyValue> newestOf(KeyRange range) {
         if (range.single()) {
             byte[] row = batch.get(Family.CURRENT, range.start());
-            return row == null ? List.of() : List.of(StoredKeyValue.whole(batch, row));
+            return row == null ? List.of() : List.of(StoredKeyValue.onDemand(batch, row));
         }
         List<StoredKeyValue> found = new ArrayList<>();
         if (range.isEmpty()) {
@@ -250,8 +250,8 @@ public final class MvccWriter {
         long bytes = 0;
         try (NewestScan scan = new NewestScan(batch, range)) {
             while (scan.advance()) {
-                StoredKeyValue kv = StoredKeyValue.whole(batch, scan.row());
-                bytes += kv.encoded().length;
+                StoredKeyValue kv = StoredKeyValue.onDemand(batch, scan.row());
+                bytes += kv.sizeBytes();
                 requireWithinBound(bytes);
                 found.add(kv);
             }

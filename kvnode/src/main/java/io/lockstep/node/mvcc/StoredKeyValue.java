@@ -11,20 +11,25 @@ import io.lockstep.node.storage.Reader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A serialised KeyValue whose numbers are parsed while its key and value stay in place. Most reads need at most the
- * numbers, and copy the serialised form unchanged. One that is made of a stub alone ({@link LargeValues}) has all but
- * the value, and throws if that is asked for.
+ * numbers, and copy the serialised form unchanged. One that is made of a stub ({@link LargeValues}) has all but the
+ * value.
  */
 public final class StoredKeyValue {
     /** What the key's row holds: the serialised pair, or a stub. */
     private final byte[] row;
 
     /** The serialised pair; without its value unless {@link #isWhole}. */
-    private final byte[] encoded;
+    private byte[] encoded;
 
-    private final boolean isWhole;
+    private boolean isWhole;
+
+    /** Where a missing value can be read. */
+    private @Nullable Reader source;
+
     private int keyStart;
     private int keyEnd;
     private long createRevision;
@@ -43,7 +48,7 @@ public final class StoredKeyValue {
         this.isWhole = isWhole;
     }
 
-    /** Parses a row without reading a large value. */
+    /** Parses a row without reading a large value. Asking for that value is an error. */
     static StoredKeyValue of(byte[] row) {
         return parsed(
                 LargeValues.isStub(row)
@@ -54,6 +59,29 @@ public final class StoredKeyValue {
     /** Parses a row that came from this reader, and reads its value if that is stored apart. */
     static StoredKeyValue whole(Reader reader, byte[] row) {
         return parsed(new StoredKeyValue(row, LargeValues.whole(reader, row), true));
+    }
+
+    /**
+     * Parses a row that came from this reader, and reads a large value only when it is needed. Call {@link #readValue}
+     * before the result goes to another thread, or outlives the reader's state.
+     */
+    static StoredKeyValue onDemand(Reader reader, byte[] row) {
+        StoredKeyValue kv = of(row);
+        kv.source = kv.isWhole ? null : reader;
+        return kv;
+    }
+
+    void readValue() {
+        if (isWhole) {
+            return;
+        }
+        if (source == null) {
+            throw new IllegalStateException("the large value of revision " + modRevision + " was not read");
+        }
+        encoded = LargeValues.whole(source, row);
+        isWhole = true;
+        source = null;
+        parsed(this);
     }
 
     private static StoredKeyValue parsed(StoredKeyValue kv) {
@@ -141,7 +169,8 @@ public final class StoredKeyValue {
 
     /** Returns the value without copying it. */
     public ByteString value() {
-        return UnsafeByteOperations.unsafeWrap(encoded(), valueStart, valueEnd - valueStart);
+        readValue();
+        return UnsafeByteOperations.unsafeWrap(encoded, valueStart, valueEnd - valueStart);
     }
 
     byte[] row() {
@@ -149,9 +178,7 @@ public final class StoredKeyValue {
     }
 
     byte[] encoded() {
-        if (!isWhole) {
-            throw new IllegalStateException("the large value of revision " + modRevision + " was not read");
-        }
+        readValue();
         return encoded;
     }
 

@@ -89,6 +89,7 @@ public final class WatchHub implements AutoCloseable {
         if (changes.areOnDisk() || queuedBytes.get() + bytes > limits.maxQueuedBytes()) {
             lost.set(true);
         } else {
+            changes.changes().forEach(KeyChange::readPrevious);
             queuedBytes.addAndGet(bytes);
             batches.add(changes);
         }

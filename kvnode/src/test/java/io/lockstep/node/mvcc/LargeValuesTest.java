@@ -1,6 +1,7 @@
 package io.lockstep.node.mvcc;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.lockstep.api.Compare;
@@ -215,8 +216,7 @@ class LargeValuesTest {
         return found;
     }
 
-    @Test
-    void keysOnlyCountsAndComparisonsOfNumbers_readNoValue() {
+    private void putTwiceAndLoseTheValues() {
         apart.put("k0", value(new Random(1), LARGE));
         apart.put("k0", value(new Random(2), LARGE));
         write(apart);
@@ -224,6 +224,31 @@ class LargeValuesTest {
             addresses(apart.database).forEach(address -> lose.delete(Family.VALUES, address.toByteArray()));
             apart.database.write(lose);
         }
+    }
+
+    @Test
+    void missingValue_marksTheStateAsDamaged() {
+        putTwiceAndLoseTheValues();
+
+        assertThatThrownBy(() -> read(apart, all())).hasMessageContaining("a large value of revision 3 is missing");
+        assertThat(apart.database.damage().isFound()).isTrue();
+    }
+
+    @Test
+    void putsAndDeletions_readNoValue() {
+        putTwiceAndLoseTheValues();
+
+        assertThat(apart.writer.delete(KeyRange.of(key(0), key(KEYS)))).hasSize(1);
+        apart.writer.dropCommand();
+        assertThat(apart.writer.delete(KeyRange.of(key(0), ByteString.EMPTY))).hasSize(1);
+        apart.writer.dropCommand();
+        apart.put("k0");
+        assertThat(apart.writer.newest(key(0)).version()).isEqualTo(3);
+    }
+
+    @Test
+    void keysOnlyCountsAndComparisonsOfNumbers_readNoValue() {
+        putTwiceAndLoseTheValues();
         Compare compare = Compare.newBuilder().setKey(key(0)).setVersion(2).build();
 
         assertThat(read(apart, all().setKeysOnly(true))).hasSize(1);
