@@ -158,7 +158,7 @@ class PeerTransportTest {
             for (int notice = 0; notice < notices; notice++) {
                 sender.calls().notify(2, "k", large);
             }
-            link.pass(2 * notices << 20);
+            link.pass(notices * (2 << 20));
             awaitEmptyCall(sender);
             assertThat(arrived.get()).as("the notices that were queued").isLessThan(notices);
         }
